@@ -79,6 +79,32 @@ export class ClusterStatus {
     return newest.disk.votersAt(newest.head);
   }
 
+  /** When a message last reached the log of another shard. */
+  get copiedUs(): number {
+    return this.#history.durability.copiedUs;
+  }
+
+  /** By shard, the end of its newest log. */
+  newestSlots(): ReadonlyMap<number, Slot> {
+    const slots = new Map<number, Slot>();
+    for (const { id, role, shard = 1, disk } of this.#servers) {
+      const head = role === 'replica' && !this.#history.isRetired(id) ? disk?.head() : undefined;
+      const newest = slots.get(shard);
+      if (head !== undefined && (newest === undefined || isAfter(head, newest))) slots.set(shard, head);
+    }
+    return slots;
+  }
+
+  /** The replicas whose logs end before the slot of their shard. */
+  logsBehind(slots: ReadonlyMap<number, Slot>): readonly { readonly id: NodeId; readonly head: Slot | undefined }[] {
+    return this.#servers.flatMap(({ id, role, shard = 1, disk }) => {
+      const slot = slots.get(shard);
+      if (role !== 'replica' || disk === undefined || slot === undefined) return [];
+      const head = disk.head();
+      return head === undefined || isAfter(slot, head) ? [{ id, head }] : [];
+    });
+  }
+
   /** Why the room may make no progress: failures of its voters, of gateways, or a missing leader. */
   blockersOf(room: RoomId): readonly Blocker[] {
     const { connectivity, leaders } = this.#history.health;

@@ -13,6 +13,7 @@ import { nextPage, type PostHealOptions, probes, readBacks } from '../workload/i
 import type { Checker } from './checker.ts';
 import { describeStuckReason } from './describe.ts';
 import type { Budget } from './fault-budget.ts';
+import { ProgressWatch } from './progress.ts';
 
 type ReadOperation = Extract<Operation, { kind: 'read' }>;
 
@@ -54,22 +55,26 @@ export interface DirectorOptions {
  * 1. Chaos: operations and faults.
  * 2. Heal: everything broken is mended, except retired nodes. In core mode only a quorum of each
  * shard is healed. When the last packet in flight has landed, clients send probes. Everything due
- * must then arrive within `heal.within`.
+ * must then arrive. Time runs out when nothing due has come for `heal.within`.
  * 3. Read-back: every room is read once, from its oldest message.
  */
 export class Director implements Property {
   /** Defined once the run is stuck. */
   stuck: StuckReason | undefined;
   readonly #options: DirectorOptions;
+  readonly #progress: ProgressWatch;
   readonly #performed: TimedOperation[] = [];
   readonly #pendingProbes = new Map<Token, RoomId>();
   readonly #workingRooms = new Set<RoomId>();
   readonly #pendingReads = new Map<number, ReadOperation>();
   #nextRead = firstReadBackNumber;
   #isReadingBack = false;
+  /** The start of the phase, or the latest progress in it. */
+  #advancedUs = 0;
 
   constructor(options: DirectorOptions) {
     this.#options = options;
+    this.#progress = new ProgressWatch(options.simulator, options.status);
   }
 
   /** The operations that reached a running node, in order. */
@@ -135,6 +140,7 @@ export class Director implements Property {
     simulator.heal();
     for (const client of probing.clients) this.#perform(client, { kind: 'connect' });
     checker.healed();
+    checker.addObserver(this.#progress);
     const landedUs = Math.max(simulator.nowUs, simulator.lastArrivalUs);
     simulator.schedule(landedUs, () => this.#sendProbes());
   }
@@ -154,7 +160,7 @@ export class Director implements Property {
 
   /** Probes show whether a room works. Those of one room follow each other with a gap, so that they do not race. */
   #sendProbes(): void {
-    const { simulator, heal } = this.#options;
+    const { simulator } = this.#options;
     const startUs = simulator.nowUs + probeGapUs;
     const rounds = new Map<RoomId, number>();
     for (const { room, node, operation } of probes(this.#probeOptions())) {
@@ -165,16 +171,24 @@ export class Director implements Property {
         if (this.#pendingProbes.has(operation.message.token)) this.#perform(node, operation);
       });
     }
-    this.#poll(startUs + heal.withinUs);
+    this.#advancedUs = startUs;
+    this.#poll();
   }
 
-  #poll(deadlineUs: number): void {
+  #poll(): void {
     const { simulator } = this.#options;
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
       if (!this.#isPending()) this.#nextPhase();
-      else if (simulator.nowUs >= deadlineUs) this.#onDeadline();
-      else this.#poll(deadlineUs);
+      else if (this.#stalledUs() >= this.#options.heal.withinUs) this.#onDeadline();
+      else this.#poll();
     });
+  }
+
+  /** For how long nothing due has come. After a violation reports prove nothing: they may repeat without end. */
+  #stalledUs(): number {
+    const { simulator, checker } = this.#options;
+    if (!checker.hasViolation) this.#advancedUs = Math.max(this.#advancedUs, this.#progress.poll());
+    return simulator.nowUs - this.#advancedUs;
   }
 
   #isPending(): boolean {
@@ -214,7 +228,7 @@ export class Director implements Property {
   }
 
   #nextPhase(): void {
-    const { simulator, checker, canReadBack, heal } = this.#options;
+    const { simulator, checker, canReadBack } = this.#options;
     if (this.#isReadingBack || !canReadBack) {
       simulator.stop();
       return;
@@ -225,7 +239,8 @@ export class Director implements Property {
     this.#nextRead += all.length;
     for (const { operation } of all) this.#pendingReads.set(operation.read, operation);
     for (const { node, operation } of all) this.#perform(node, operation);
-    this.#poll(simulator.nowUs + heal.withinUs);
+    this.#advancedUs = simulator.nowUs;
+    this.#poll();
   }
 
   #probeOptions(): PostHealOptions {

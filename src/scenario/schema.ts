@@ -45,7 +45,7 @@ function timeLimitSection(defaultText: string, description: string) {
 }
 
 const healSchema = mapping({
-  within: timeLimit('10s', 'Time after the chaos in which everything due must arrive.'),
+  within: timeLimit('10s', 'Longest time after the chaos in which nothing that is due arrives.'),
   mode: keyword(['all', 'core'])
     .prefault('all')
     .describe(
@@ -115,12 +115,15 @@ export const sections = {
     .describe(
       'Order of events in the same microsecond: entry (first in, first out) or drawn (random). Default: drawn with swarm, else entry.',
     ),
-  answered: timeLimitSection('5s', 'Longest time from a broadcast to its outcome, while no fault interferes.')
+  answered: timeLimitSection(
+    '5s',
+    'Longest time without an answer to a broadcast or an earlier request, while no fault interferes.',
+  )
     .prefault({})
     .describe('Deadline of answers.'),
   prompt: timeLimitSection(
     '5s',
-    'Longest time until a connected client has each message, and until a client is connected.',
+    'Longest time until a connected client has its next message, and until a client is connected.',
   )
     .prefault({})
     .describe('Deadline of deliveries.'),

@@ -21,13 +21,17 @@ interface DiskLog {
 }
 
 export class QuorumDurability {
+  /** When a message of any room was last secured in another log than before. */
+  copiedUs = 0;
+  readonly #nowUs: () => number;
   readonly #broadcasts: Broadcasts;
   readonly #logs = new Map<NodeId, DiskLog>();
   /** By room, the name of its log. */
   readonly #logOfRoom = new Map<RoomId, string>();
 
   /** Only disks of replicas count. A client's disk is its own memory. */
-  constructor(nodes: readonly (NodeInfo | undefined)[], broadcasts: Broadcasts) {
+  constructor(nodes: readonly (NodeInfo | undefined)[], broadcasts: Broadcasts, nowUs: () => number) {
+    this.#nowUs = nowUs;
     this.#broadcasts = broadcasts;
     for (const node of nodes) {
       if (node?.role !== 'replica' || node.disk === undefined) continue;
@@ -109,10 +113,20 @@ export class QuorumDurability {
         if (slot.index > agreed.index) break;
         const broadcast = this.#broadcasts.of(token);
         broadcast.secured = true;
+        this.#recordLog(broadcast, slot.log);
         if (!this.#logOfRoom.has(room)) this.#logOfRoom.set(room, slot.log);
       }
       log.securedUpTo = agreed;
     }
+  }
+
+  /** A room that moves is copied to another log, message by message. */
+  #recordLog(broadcast: BroadcastRecord, log: string): void {
+    const isCopy = broadcast.securedIn !== undefined && broadcast.securedIn !== log;
+    broadcast.securedIn = log;
+    if (!isCopy || broadcast.request === undefined) return;
+    this.copiedUs = this.#nowUs();
+    broadcast.request.room.copiedUs = this.copiedUs;
   }
 
   /** Whether a majority of each set of voters at this slot holds it. */

@@ -80,6 +80,8 @@ export class HistoryRecorder implements History, Property {
    * first for its message.
    */
   isRoutine = false;
+  /** When the client of the latest delivery had last got further in that room. Not kept for routine deliveries. */
+  previousAdvanceUs = 0;
   /** Whether the latest `resumed` came after a delivery of the same incarnation. Such a report is ignored. */
   resumedLate = false;
   readonly broadcasts = new Broadcasts();
@@ -101,7 +103,7 @@ export class HistoryRecorder implements History, Property {
   constructor(context: HistoryContext) {
     this.context = context;
     this.#incarnations = new Incarnations(context.nodes.length - 1);
-    this.durability = new QuorumDurability(context.nodes, this.broadcasts);
+    this.durability = new QuorumDurability(context.nodes, this.broadcasts, context.nowUs);
     this.voters = new Voters(context.nodes, this.durability);
     this.health = new ClusterHealth(context);
     this.#appliedIsReported = context.observes.has('applied');
@@ -143,7 +145,11 @@ export class HistoryRecorder implements History, Property {
     this.deliveredEntry = entry;
     const isNext = entry?.delivered === true && entry.matches(message) && room.members.deliverNext(client, position);
     this.report = isNext ? undefined : this.#compareDelivery(client, room, position, message);
-    this.isRoutine = isNext && this.context.nowUs() - entry.dueSinceUs <= this.context.deadlines.promptUs;
+    const nowUs = this.context.nowUs();
+    this.isRoutine = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.promptUs;
+    if (!this.isRoutine) this.previousAdvanceUs = room.advanceTimes.get(client);
+    // The time only matters to later positions that are due already.
+    if (position < room.length || room.unplaced.size > 0) room.advanceTimes.set(client, nowUs);
   }
 
   applied(node: NodeId, name: RoomId, position: number, message: Message): void {

@@ -24,6 +24,21 @@ class ReplicaProgress {
   highest = 0;
 }
 
+/** A virtual time for each client, 0 at first. Pages of 64 clients keep memory low with many rooms. */
+class ClientTimes {
+  readonly #pages: (Float64Array | undefined)[] = [];
+
+  get(client: NodeId): number {
+    return this.#pages[client >>> 6]?.[client & 63] ?? 0;
+  }
+
+  set(client: NodeId, atUs: number): void {
+    const index = client >>> 6;
+    this.#pages[index] ??= new Float64Array(64);
+    this.#pages[index][client & 63] = atUs;
+  }
+}
+
 /** All that is known about one room. */
 export class RoomRecord {
   readonly name: RoomId;
@@ -41,6 +56,10 @@ export class RoomRecord {
   /** Whether the room exists from the start. Others exist once a node reports something in them. */
   isOriginal = false;
   acceptedCount = 0;
+  /** When one of its messages was last secured in another log than before: the progress of a move. */
+  copiedUs = 0;
+  /** When each client last got further in this room. */
+  readonly advanceTimes = new ClientTimes();
   /** Accepted messages without a position in L(r). */
   readonly unplaced = new Set<BroadcastRecord>();
   readonly #replicas = new Map<NodeId, ReplicaProgress>();
@@ -239,6 +258,8 @@ export class BroadcastRecord {
   delivered = false;
   /** Whether a quorum's disks hold it, or once did. */
   secured = false;
+  /** The log in which it was secured last. */
+  securedIn: string | undefined;
 
   constructor(token: Token) {
     this.token = token;

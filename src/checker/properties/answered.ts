@@ -3,6 +3,9 @@
  * its broadcasts gets an outcome other than `unknown` before a deadline. After heal, everything
  * that running clients requested is answered, and probes are accepted and delivered. Joins, leaves
  * and reads are only checked if the protocol reports them.
+ *
+ * A broadcast may wait in a queue. Its time starts again with each answer to an earlier request, and
+ * while its room is copied to another shard. Answers to later requests do not count.
  */
 import {
   isProbe,
@@ -17,7 +20,7 @@ import type { BroadcastRecord, BroadcastRequest } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, formatMs, impossibleChecks } from './context.ts';
 
 const clauses = {
-  late: 'while nothing fails, every broadcast of a running client gets an outcome in time',
+  late: 'while nothing fails, every broadcast of a running client gets an outcome in time after its request, or after the answer to an earlier one',
   unknown: 'while nothing fails, no outcome is unknown',
   unresolved: 'after heal every pending broadcast gets an outcome',
   'probe-unaccepted': 'after heal a probe broadcast is accepted in each room',
@@ -31,6 +34,7 @@ type Clause = keyof typeof clauses;
 
 /** A join, leave or read without an answer. */
 interface PendingRequest {
+  readonly atUs: number;
   readonly client: NodeId;
   readonly operation: Extract<Operation, { kind: 'join' | 'leave' | 'read' }>;
 }
@@ -51,6 +55,8 @@ class Answered extends CommonProperty<Clause> {
   readonly #acceptedProbes = new Set<BroadcastRecord>();
   readonly #requests = new Map<Token, PendingRequest>();
   readonly #reads = new Map<number, PendingRequest>();
+  /** Answers that pending broadcasts may have waited for. Invariant: both times ascend. */
+  readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
   #isSettled = false;
 
   requested(client: NodeId, operation: Operation): void {
@@ -58,6 +64,7 @@ class Answered extends CommonProperty<Clause> {
     if (nodes[client]?.role !== 'client' || this.#isSettled) return;
     // In a deleted room, joins, leaves and reads need no answer. A broadcast must be refused.
     if (operation.kind !== 'broadcast' && 'room' in operation && history.room(operation.room).end !== undefined) return;
+    const atUs = this.context.nowUs();
     switch (operation.kind) {
       case 'broadcast': {
         const broadcast = history.broadcasts.latestRequested;
@@ -67,15 +74,15 @@ class Answered extends CommonProperty<Clause> {
         break;
       }
       case 'join':
-        if (observes.has('memberJoined')) this.#requests.set(operation.request, { client, operation });
+        if (observes.has('memberJoined')) this.#requests.set(operation.request, { client, operation, atUs });
         break;
       case 'leave':
         if (observes.has('memberLeft') && this.#willBeMember(client, operation.room)) {
-          this.#requests.set(operation.request, { client, operation });
+          this.#requests.set(operation.request, { client, operation, atUs });
         }
         break;
       case 'read':
-        if (observes.has('readReturned')) this.#reads.set(operation.read, { client, operation });
+        if (observes.has('readReturned')) this.#reads.set(operation.read, { client, operation, atUs });
         break;
       case 'disconnect':
         this.#checkPending();
@@ -90,6 +97,7 @@ class Answered extends CommonProperty<Clause> {
     const isProbing = this.#unacceptedProbes.has(broadcast);
     if (!this.#broadcasts.delete(broadcast) && !isProbing) return;
     this.#checkLateness(broadcast, request);
+    this.#recordAnswer(request.atUs);
     if (outcome === 'unknown' && this.#healthySinceUs(client) <= request.atUs) {
       const sentence = `${this.nameOf(client)} does not know the outcome of ${token}, although nothing failed since its request`;
       this.context.reportViolation('unknown', { sentence, nodes: [client], room, token });
@@ -216,10 +224,20 @@ class Answered extends CommonProperty<Clause> {
   #resolveRequest(kind: 'join' | 'leave', room: RoomId, client: NodeId, request: Token): void {
     const pending = this.#requests.get(request);
     if (pending === undefined || pending.client !== client) return;
-    if (pending.operation.kind === kind && pending.operation.room === room) this.#requests.delete(request);
+    if (pending.operation.kind !== kind || pending.operation.room !== room) return;
+    this.#requests.delete(request);
+    this.#checkPending();
+    this.#recordAnswer(pending.atUs);
   }
 
-  /** Runs before something fails: reports the requests whose deadline has already passed. */
+  #recordAnswer(requestedUs: number): void {
+    const answers = this.#answers;
+    while ((answers.at(-1)?.requestedUs ?? -1) >= requestedUs) answers.pop();
+    if (this.#broadcasts.size === 0) answers.length = 0;
+    else answers.push({ requestedUs, atUs: this.context.nowUs() });
+  }
+
+  /** Runs before the time starts again: reports the requests whose deadline has already passed. */
   #checkPending(): void {
     const { nowUs, deadlines } = this.context;
     for (const broadcast of this.#broadcasts) {
@@ -232,7 +250,8 @@ class Answered extends CommonProperty<Clause> {
   #checkLateness({ token }: BroadcastRecord, { sender, room, atUs }: BroadcastRequest): void {
     const { nowUs, deadlines } = this.context;
     if (nowUs() - atUs <= deadlines.answeredUs) return;
-    const waitedUs = nowUs() - Math.max(atUs, this.#healthySinceUs(sender));
+    const advancedUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
+    const waitedUs = nowUs() - Math.max(atUs, advancedUs, room.copiedUs, this.#healthySinceUs(sender));
     if (waitedUs <= deadlines.answeredUs) return;
     const sentence = `${this.nameOf(sender)} waited ${formatMs(waitedUs)} for the outcome of ${token}, although nothing failed; the limit is ${formatMs(deadlines.answeredUs)} (answered.within)`;
     this.context.reportViolation('late', { sentence, nodes: [sender], room: room.name, token });

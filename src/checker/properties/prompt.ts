@@ -3,7 +3,8 @@
  * client that wants to be connected gets connected before one. A client counts as connected only
  * while it and its gateway run, packets pass between them, and the gateway can reach a quorum of
  * the room's shard. *all-or-nothing* checks that everything arrives in the end; this property is
- * about time.
+ * about time. The time for a message starts again with each delivery before it in its room, so a
+ * client that catches up over a slow link is not late.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { Quorums } from '../cluster/connectivity.ts';
@@ -11,7 +12,7 @@ import type { RoomRecord } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, formatMs, formatPosition } from './context.ts';
 
 const clauses = {
-  late: 'a connected client delivers a message in time after it was applied or accepted',
+  late: 'a connected client delivers a message in time after it was applied or accepted, or after the message before it',
   uncovered: 'when a client disconnects, and at the end, it has delivered everything that was due by then',
   'connected-late': 'while nothing fails, a client that wants to be connected gets connected in time',
   unconnected: 'after heal every client is connected',
@@ -85,7 +86,7 @@ class Prompt extends CommonProperty<Clause> {
   /** The delivery seems late. Check whether the client was reachable all that time. */
   #checkLate(client: NodeId, room: RoomRecord, position: number): void {
     if (!room.members.isDue(client, position)) return;
-    const waitedUs = this.#waitedUs(client, room, position);
+    const waitedUs = this.#waitedUs(client, room, position, this.context.history.previousAdvanceUs);
     if (waitedUs <= this.#deadlineUs) return;
     const sentence = `${this.nameOf(client)} delivered ${formatPosition(room.name, position)} ${formatMs(waitedUs)} after it could have; ${this.#limit}`;
     this.context.reportViolation('late', { sentence, nodes: [client], room: room.name, position });
@@ -98,7 +99,7 @@ class Prompt extends CommonProperty<Clause> {
     for (const room of rooms) {
       const position = room.members.firstMissing(client, room.length, (missing) => room.log[missing]?.broadcast.token);
       if (position === undefined || room.log[position] === undefined) continue;
-      if (this.#waitedUs(client, room, position) <= this.#deadlineUs) continue;
+      if (this.#waitedUs(client, room, position, room.advanceTimes.get(client)) <= this.#deadlineUs) continue;
       this.#reportUncovered(client, room, position, `; ${this.#limit}`);
     }
   }
@@ -114,13 +115,15 @@ class Prompt extends CommonProperty<Clause> {
   }
 
   /** For how long the client could have delivered this position; below 0 if it cannot. */
-  #waitedUs(client: NodeId, room: RoomRecord, position: number): number {
+  #waitedUs(client: NodeId, room: RoomRecord, position: number, advancedUs: number): number {
     const { connectivity, sessions } = this.context.history.health;
     const nowUs = this.context.nowUs();
     const gateway = sessions.gatewayOf(client);
     let sinceUs = Math.max(room.log[position]?.dueSinceUs ?? nowUs, sessions.connectedSinceUs(client));
     sinceUs = Math.max(
       sinceUs,
+      advancedUs,
+      room.copiedUs,
       sessions.wantedSinceUs(client),
       connectivity.runningSinceUs(client),
       connectivity.runningSinceUs(gateway),

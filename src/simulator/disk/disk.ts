@@ -138,6 +138,13 @@ export class SimDisk {
     return new Map(files.map(([name, file]) => [name, file.reportedContent().bytes]));
   }
 
+  /** The size of all files, synced or not. */
+  get sizeBytes(): number {
+    let sizeBytes = 0;
+    for (const file of this.#created?.directory.cached().values() ?? []) sizeBytes += file.size;
+    return sizeBytes;
+  }
+
   unsyncedChanges(): UnsyncedChanges {
     if (this.#created === undefined) return { files: [], inFlight: 0 };
     const { directory, operations } = this.#created;

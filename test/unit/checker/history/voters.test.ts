@@ -10,7 +10,7 @@ function scene() {
   const nodes = disks.map((disk, nth) => {
     return { id: nth + 1, name: `s${nth + 1}`, role: 'replica', shard: nth + 1, leads: false, disk } as const;
   });
-  const secured = new QuorumDurability([undefined, ...nodes], new Broadcasts());
+  const secured = new QuorumDurability([undefined, ...nodes], new Broadcasts(), () => 0);
   const voters = new Voters([undefined, ...nodes], secured);
   const room = new RoomRecord('general');
   const write = (node: 1 | 2, token: string) => {

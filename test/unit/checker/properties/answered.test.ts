@@ -13,6 +13,11 @@ describeProperty(
   answered,
   [
     rejects(late, 'an outcome that comes after six seconds', `${delivered}\n waits 6000\n c1 learns a accepted`),
+    rejects(
+      late,
+      'an outcome after six seconds in which only a later request is answered',
+      'c1 broadcasts a\n waits 1\n c2 broadcasts b\n waits 3000\n c2 learns b refused\n waits 3000\n c1 learns a refused',
+    ),
     rejects(late, 'a refusal that comes after six seconds', 'c1 broadcasts a\n waits 6000\n c1 learns a refused'),
     rejects(
       late,
@@ -148,6 +153,10 @@ describeProperty(
     ),
   ],
   [
+    accepts(
+      'outcomes that come in order, one every three seconds',
+      'c1 broadcasts a\n c1 broadcasts b\n waits 3000\n c1 learns a refused\n waits 3000\n c1 learns b refused',
+    ),
     accepts(
       'a join of a room that should be created again, and is not',
       's1 wants delete\n s1 deletes behind 0\n c1 wants join j in general~2\n healed\n overdue',

@@ -25,6 +25,11 @@ const twoVoters = `${connected}
 describeProperty(
   prompt,
   [
+    rejects(
+      late,
+      'a delivery six seconds after the one before it',
+      `${almost}\n c1 broadcasts b\n s1 s2 s3 apply b at 2\n c1 c2 deliver b at 2\n waits 3000\n c3 delivers a at 1\n waits 6000\n c3 delivers b at 2`,
+    ),
     rejects(late, 'a delivery after six seconds', `${almost}\n waits 6000\n c3 delivers a at 1`),
     rejects(
       late,
@@ -177,6 +182,10 @@ describeProperty(
     ),
   ],
   [
+    accepts(
+      'a client that catches up with one message every three seconds',
+      `${almost}\n c1 broadcasts b\n s1 s2 s3 apply b at 2\n c1 c2 deliver b at 2\n waits 3000\n c3 delivers a at 1\n waits 3000\n c3 delivers b at 2`,
+    ),
     accepts('deliveries at once', `${almost}\n c3 delivers a at 1`),
     accepts('a delivery after four seconds', `${almost}\n waits 4000\n c3 delivers a at 1`),
     accepts(

@@ -1,0 +1,90 @@
+/**
+ * When something that is due last came, after heal. A slow system is not stuck while it makes
+ * progress. Repetitions do not count, so a system that is busy without result is stuck.
+ */
+import type { ClusterStatus } from '../checker/index.ts';
+import type { NodeId, Property, RoomId, Slot, Token } from '../contract/index.ts';
+import type { Simulator } from '../simulator/index.ts';
+
+export class ProgressWatch implements Property {
+  readonly #simulator: Simulator;
+  readonly #status: ClusterStatus;
+  readonly #seen = new Set<string>();
+  /** Nodes that ended by themselves after heal. Each of their processes may report everything again. */
+  readonly #crashed = new Set<NodeId>();
+  /** The largest size of a replica's disk, by replica and end of its log. */
+  readonly #sizesBytes = new Map<string, number>();
+  /** By shard, the end of the newest log at the latest report. Later entries are due to nobody. */
+  #dueSlots: ReadonlyMap<number, Slot> = new Map();
+  #hasNewReport = true;
+  #latestUs = 0;
+
+  constructor(simulator: Simulator, status: ClusterStatus) {
+    this.#simulator = simulator;
+    this.#status = status;
+  }
+
+  /** The time of the latest progress, rounded up to a call of this method. */
+  poll(): number {
+    const isNew = this.#hasNewReport || this.#status.copiedUs > this.#latestUs;
+    this.#hasNewReport = false;
+    if (isNew) this.#dueSlots = this.#status.newestSlots();
+    if (isNew || this.#isAnyCatchingUp()) this.#latestUs = this.#simulator.nowUs;
+    return this.#latestUs;
+  }
+
+  /** A process that repeats a delivery violates *exactly-once*, so each one is new. */
+  delivered(node: NodeId): void {
+    this.#hasNewReport ||= !this.#crashed.has(node);
+  }
+
+  applied(node: NodeId): void {
+    this.#hasNewReport ||= !this.#crashed.has(node);
+  }
+
+  restored(node: NodeId, room: RoomId, position: number): void {
+    this.#countOnce(`restored ${node} ${room} ${position}`);
+  }
+
+  outcome(_node: NodeId, _room: RoomId, token: Token): void {
+    this.#countOnce(`answered ${token}`);
+  }
+
+  memberJoined(_node: NodeId, _room: RoomId, _client: NodeId, request: Token): void {
+    this.#countOnce(`answered ${request}`);
+  }
+
+  memberLeft(_node: NodeId, _room: RoomId, _client: NodeId, request: Token): void {
+    this.#countOnce(`answered ${request}`);
+  }
+
+  readReturned(_node: NodeId, read: number): void {
+    this.#countOnce(`read ${read}`);
+  }
+
+  connected(node: NodeId): void {
+    this.#countOnce(`connected ${node}`);
+  }
+
+  crashed(node: NodeId): void {
+    this.#crashed.add(node);
+  }
+
+  #countOnce(key: string): void {
+    this.#hasNewReport ||= !this.#seen.has(key);
+    this.#seen.add(key);
+  }
+
+  /** Parts of a snapshot, and entries without messages, lead to no report. Only the disk shows them. */
+  #isAnyCatchingUp(): boolean {
+    let isAny = false;
+    for (const { id, head } of this.#status.logsBehind(this.#dueSlots)) {
+      const key = `${id} ${head?.epoch} ${head?.index}`;
+      const { sizeBytes } = this.#simulator.node(id).disk;
+      if (sizeBytes <= (this.#sizesBytes.get(key) ?? 0)) continue;
+      this.#sizesBytes.set(key, sizeBytes);
+      isAny = true;
+    }
+    return isAny;
+  }
+}

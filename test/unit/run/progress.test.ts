@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { run, scheduleOfSeed } from '../../../src/index.ts';
+import { inlineScenario } from '../../reference/inline-scenario.ts';
+
+const away = (node: string) => `faults: [{ at: 10ms, crash: ${node}, restart: 6s }]`;
+
+it.each([
+  ['a room is read back message by message', 'settings: { page: 1 }'],
+  ['a client catches up message by message', `settings: { page: 1, window: 1 }, ${away('c2')}`],
+  [
+    'a replica gets a snapshot in small parts',
+    `settings: { snapshotBytes: 500, chunkBytes: 32 }, ${away('[s1r3, s2r3]')}`,
+  ],
+  [
+    'a room moves message by message',
+    'settings: { append: 1 }, operations: [{ at: 4s, node: gw1, command: move, arguments: { room: general, to: 1 } }]',
+  ],
+])('holds although it takes longer than every time limit that %s', (_, keys) => {
+  const { scenario, protocol } = inlineScenario(`protocol: rooms, topology: { shards: 2, clients: 2, rooms: 1 },
+    network: { latency: wan }, workload: { broadcasts: 100, every: 50ms, senders: [c1] },
+    heal: { within: 3s }, answered: { within: 3s }, prompt: { within: 3s }, ${keys}`);
+  const { violations, reason, virtualUs } = run({ scenario, protocol, schedule: scheduleOfSeed('1') });
+  expect({ violations, reason }).toEqual({ violations: [], reason: null });
+  expect(virtualUs).toBeGreaterThan(10_000_000);
+});
