@@ -81,7 +81,7 @@ export class PropertyChecker implements Observations, WorldEvents {
           if (!Object.hasOwn(factory.clauses, clause)) {
             throw new Error(`property ${factory.name} reports the clause "${clause}", which it does not declare`);
           }
-          if (factory.livenessClauses?.includes(clause) && options.isBeyondBudget?.() === true) return;
+          if (factory.livenessClauses?.includes(clause) && options.isBeyondBudget?.(finding) === true) return;
           this.hasViolation = true;
           this.#violationLog.add({
             property: factory.name,
@@ -303,8 +303,8 @@ export class PropertyChecker implements Observations, WorldEvents {
 export interface PropertyCheckerOptions {
   readonly history: HistoryRecorder;
   readonly properties: readonly PropertyFactory[];
-  /** Whether faults exceeded the protocol's fault budget. Liveness clauses are then not reported. Default: never. */
-  isBeyondBudget?(): boolean;
+  /** Whether faults beyond the protocol's fault budget explain this finding of a liveness clause. Default: never. */
+  isBeyondBudget?(finding: Finding): boolean;
   /** The number of the event that is being handled, from 1. */
   event(): number;
 }

@@ -79,6 +79,23 @@ export class ClusterStatus {
     return newest.disk.votersAt(newest.head);
   }
 
+  /** The sets of voters that the shard may need: those that a quorum agreed on last, and those of newer logs. */
+  decidingVoterSets(shard: number): readonly (readonly NodeId[])[] {
+    const agreed = this.#history.durability.agreementOf(shard);
+    if (agreed === undefined) return this.#voterSetsOfLogs(shard);
+    const newer = this.#logsOf(shard).filter(({ head }) => isAfter(head, agreed.slot));
+    return [...agreed.voterSets, ...newer.flatMap(({ disk, head }) => disk.votersAt(head))];
+  }
+
+  /** The shards that a room may depend on. All of them without a room, or if a command may have moved it. */
+  shardsOf(room: RoomId | undefined): readonly number[] {
+    const replicas =
+      room === undefined || this.#history.requests.isNamedByCommand(room)
+        ? this.#servers.flatMap(({ id, role }) => (role === 'replica' ? [id] : []))
+        : this.votersOf(room);
+    return [...new Set(replicas.map((id) => this.#shardOf(id)))];
+  }
+
   /** When a message last reached the log of another shard. */
   get copiedUs(): number {
     return this.#history.durability.copiedUs;

@@ -138,7 +138,7 @@ export interface PropertyFactory {
   readonly summary: string;
   /** The parts of the promise: a sentence for each, by name. Names must not change. */
   readonly clauses: Readonly<Record<string, string>>;
-  /** Clauses that something must happen. Not checked once the faults exceed the protocol's budget. */
+  /** Clauses that something must happen. Not reported if faults beyond the protocol's budget explain the finding. */
   readonly livenessClauses?: readonly string[];
   create(context: PropertyContext): Property;
   /** The parts that cannot be checked, because the protocol does not report enough; one sentence each. */

@@ -91,7 +91,7 @@ export interface Mutant<Packet extends AnyPacket> {
 
 /**
  * The damage that a protocol claims to survive. It must also survive any number of crashes, power losses, disk
- * errors, stalls, full disks and torn sectors. Beyond the budget only safety is checked, and no time limits.
+ * errors, stalls, full disks and torn sectors. In a shard beyond the budget only safety is checked.
  * Lying syncs, misdirected writes, files that are rolled back, and rot in the last synced data are beyond
  * every budget.
  */
@@ -100,8 +100,8 @@ export interface FaultBudget {
   readonly badCopies: number;
   /**
    * How many replicas of a shard may be lost for good with their disks: a number for the whole run, or
-   * `minority`: any, as long as replicas without damage are a quorum of the current voters. Without a disk
-   * reader all replicas count as voters. A fixed leader must never be lost.
+   * `minority`: any, as long as more than half of the current voters remain, and at least half remain without
+   * damage. Without a disk reader all replicas count as voters. A fixed leader must never be lost.
    */
   readonly lostNodes: number | 'minority';
   /** Files of a replica that are copies of each other. One of them has to stay undamaged. */

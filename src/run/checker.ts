@@ -98,16 +98,17 @@ export function createChecker({ protocol, layout, topology, deadlines, clock }: 
     nowUs: clock.nowUs,
   });
   const status = new ClusterStatus(history);
-  const budget = new Budget(protocol.faultBudget, layout.nodes, (replicas, shard) => status.isQuorum(replicas, shard));
+  const budget = new Budget(protocol.faultBudget, layout.nodes, status);
   const ownProperties = (protocol.properties ?? []).map((factory) =>
     safePropertyFactory(factory, (breach) => breaches.report(0, breach)),
   );
   const checker = new PropertyChecker({
     history,
     properties: [...commonProperties, ...ownProperties],
-    isBeyondBudget: () => budget.isExceeded,
+    isBeyondBudget: (finding) => budget.excuses(finding),
     event: clock.event,
   });
+  checker.addObserver(budget);
   breaches.subscribe(checker);
   return { checker, status, budget, diskReaders: [undefined, ...nodes.map(({ disk }) => disk)] };
 }
@@ -120,11 +121,12 @@ const boundMs = 10_000;
  * later error is a contract breach, and the property gets no more events.
  */
 function safePropertyFactory(factory: PropertyFactory, onBreach: (breach: ContractBreach) => void): PropertyFactory {
-  const { name, summary, clauses, notChecked } = factory;
+  const { name, summary, clauses, livenessClauses = [], notChecked } = factory;
   return {
     name,
     summary,
     clauses,
+    livenessClauses,
     create: (context) => safeProperty(name, createProperty(factory, context), onBreach),
     ...(notChecked !== undefined && {
       notChecked: (context) => callOrThrow(name, () => notChecked.call(factory, context)),

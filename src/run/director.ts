@@ -43,7 +43,7 @@ export interface DirectorOptions {
   readonly probing: Omit<PostHealOptions, 'performed' | 'isNextMessageDue'>;
   readonly chaosEndUs: number;
   readonly heal: Scenario['heal'];
-  /** Once it is exceeded, nothing is due any more. */
+  /** Nothing is due that damage beyond it explains. */
   readonly budget: Budget;
   /** Whether the protocol reports reads. */
   readonly canReadBack: boolean;
@@ -64,6 +64,8 @@ export class Director implements Property {
   readonly #options: DirectorOptions;
   readonly #progress: ProgressWatch;
   readonly #performed: TimedOperation[] = [];
+  /** With the operations whose node did not run. */
+  readonly #requested: TimedOperation[] = [];
   readonly #pendingProbes = new Map<Token, RoomId>();
   readonly #workingRooms = new Set<RoomId>();
   readonly #pendingReads = new Map<number, ReadOperation>();
@@ -130,7 +132,9 @@ export class Director implements Property {
 
   #perform(node: NodeId, operation: Operation): void {
     const { simulator } = this.#options;
-    if (simulator.perform(node, operation)) this.#performed.push({ atUs: simulator.nowUs, node, operation });
+    const timed = { atUs: simulator.nowUs, node, operation };
+    this.#requested.push(timed);
+    if (simulator.perform(node, operation)) this.#performed.push(timed);
   }
 
   #heal(): void {
@@ -198,22 +202,21 @@ export class Director implements Property {
 
   /**
    * The deadline has passed. If every room accepted a probe, whatever is still due is a violation.
-   * If a room accepts nothing, or cannot be read, the run is stuck. Beyond the fault budget neither
-   * is reported.
+   * If a room accepts nothing, or cannot be read, the run is stuck. Neither is reported if damage
+   * beyond the fault budget explains it.
    */
   #onDeadline(): void {
-    const { simulator, checker, status, heal, budget } = this.#options;
-    const deadRoom = [...this.#pendingProbes.values()].find((room) => !this.#workingRooms.has(room));
-    const [pendingRead] = this.#pendingReads.values();
-    const room = deadRoom ?? pendingRead?.room;
-    if (room === undefined || budget.isExceeded) {
+    const { simulator, checker, status, heal } = this.#options;
+    const awaitedOperations = this.#awaitedOperations();
+    const room = awaitedOperations.find(({ kind, room }) => kind === 'read' || !this.#workingRooms.has(room))?.room;
+    if (room === undefined) {
       checker.onDeadline(`the limit after heal is ${formatDuration(heal.withinUs)} (heal.within)`);
       this.#pendingProbes.clear();
       this.#pendingReads.clear();
       this.#nextPhase();
       return;
     }
-    const what = deadRoom === undefined ? `${room} cannot be read back` : `${room} accepts nothing`;
+    const what = this.#isReadingBack ? `${room} cannot be read back` : `${room} accepts nothing`;
     const awaited = [...this.#pendingProbes].flatMap(([token, probed]) => (probed === room ? [token] : []));
     const stuckReason = describeStuckReason(room, awaited, status, (id) => simulator.node(id).name);
     const due = checker.pending();
@@ -225,6 +228,23 @@ export class Director implements Property {
     const reason = `${undecidedClause.property} is undecided: ${what} ${within}; ${stuckReason}${rest}`;
     this.stuck = { reason, undecidedClause };
     simulator.stop();
+  }
+
+  /** The probes and read-backs without an answer that the fault budget does not excuse. */
+  #awaitedOperations(): readonly { readonly kind: 'broadcast' | 'read'; readonly room: RoomId }[] {
+    const { budget } = this.#options;
+    // A client may read one at a time, so an excused read also excuses its later ones.
+    const blockedReaders = new Set<NodeId>();
+    return this.#requested.flatMap(({ node, operation }) => {
+      if (operation.kind !== 'broadcast' && operation.kind !== 'read') return [];
+      const isExcused = budget.excuses({ nodes: [node], room: operation.room });
+      if (operation.kind === 'read' && isExcused) blockedReaders.add(node);
+      const isAwaited =
+        operation.kind === 'read'
+          ? this.#pendingReads.has(operation.read) && !blockedReaders.has(node)
+          : this.#pendingProbes.has(operation.message.token) && !isExcused;
+      return isAwaited ? [operation] : [];
+    });
   }
 
   #nextPhase(): void {

@@ -1,16 +1,20 @@
 /**
- * Decides whether the faults of a run exceed the fault budget of its protocol.
+ * Decides in which shards the faults of a run exceed the fault budget of its protocol, and which
+ * findings that excuses. The answer goes by who votes now, so a change of voters can change it.
  *
- * A shard may hold bad copies on as many replicas as the protocol declares. Two replicas with
- * different bad entries count as two. A shard may also lose as many replicas to wiped disks as
- * declared; if that is `minority`, bad copies count towards it.
+ * A shard may hold bad copies on as many voters as the protocol declares. Two replicas with
+ * different bad entries count as two, and a repair is not noticed. A shard may also lose as many
+ * replicas to wiped disks as declared. If that is `minority`, the remaining voters must be a
+ * majority, and every majority must include one without damage: then each committed entry has a
+ * good copy.
  *
  * Some faults exceed every budget: a lying sync, a misdirected write, a file rolled back, and rot
  * in the latest sync. All of these lose the data synced last, and look like a torn write. So does
  * the loss of a fixed leader.
  */
-import type { FaultBudget, NodeId, NodeSpec } from '../contract/index.ts';
-import { getOrCreate } from '../contract/maps.ts';
+
+import type { ClusterStatus } from '../checker/index.ts';
+import type { FaultBudget, Finding, NodeId, NodeSpec, Property } from '../contract/index.ts';
 import type { DiskDamage } from '../simulator/index.ts';
 
 type BudgetNode = Pick<NodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
@@ -22,101 +26,131 @@ const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
   'rot-of-last-batch',
 ]);
 
-export class Budget {
+type BudgetStatus = Pick<ClusterStatus, 'decidingVoterSets' | 'shardsOf'>;
+
+export class Budget implements Property {
   readonly #badCopies: number;
   readonly #lostNodes: number | 'minority';
   readonly #redundantFiles: readonly string[];
   readonly #nodes: readonly BudgetNode[];
-  readonly #isQuorum: (replicas: readonly NodeId[], shard: number) => boolean;
-  /** By shard. */
-  readonly #badReplicas = new Map<number, Set<NodeId>>();
-  readonly #lostReplicas = new Map<number, Set<NodeId>>();
+  readonly #status: BudgetStatus;
+  readonly #badReplicas = new Set<NodeId>();
+  readonly #lostReplicas = new Set<NodeId>();
   /** By node. A file stays in here even if it is written again. */
   readonly #badRedundantFiles = new Map<NodeId, Set<string>>();
+  /** Nodes with damage that exceeds the budget whoever votes. */
+  readonly #exceedingNodes = new Set<NodeId>();
   readonly #exceededBy = new Set<string>();
+  /** By shard, the latest fault that counts against its voters. */
+  readonly #latestFaults = new Map<number, string>();
 
-  /**
-   * Without a declared budget, no bad copy and no loss is allowed. `isQuorum` says whether these
-   * replicas are a quorum of their shard now.
-   */
-  constructor(
-    faultBudget: FaultBudget | undefined,
-    nodes: readonly BudgetNode[],
-    isQuorum: (replicas: readonly NodeId[], shard: number) => boolean = () => false,
-  ) {
-    this.#isQuorum = isQuorum;
+  /** Without a declared budget, no bad copy and no loss is allowed. */
+  constructor(faultBudget: FaultBudget | undefined, nodes: readonly BudgetNode[], status: BudgetStatus) {
+    this.#status = status;
     this.#badCopies = faultBudget?.badCopies ?? 0;
     this.#lostNodes = faultBudget?.lostNodes ?? 0;
     this.#redundantFiles = faultBudget?.redundantFiles ?? [];
     this.#nodes = nodes;
   }
 
-  /** In order of their first occurrence. */
+  /** The faults that exceeded the budget when they happened, in order; then those that do with the present voters. */
   get exceededBy(): readonly string[] {
-    return [...this.#exceededBy];
+    const now = [...this.#latestFaults].flatMap(([shard, fault]) => (this.#votersSurvive(shard) ? [] : [fault]));
+    return [...new Set([...this.#exceededBy, ...now])];
   }
 
+  /** Whether it is exceeded anywhere now. */
   get isExceeded(): boolean {
-    return this.#exceededBy.size > 0;
+    return this.#exceedingNodes.size > 0 || [...this.#latestFaults.keys()].some((shard) => !this.#votersSurvive(shard));
+  }
+
+  /**
+   * Whether damage beyond the budget explains that something is late or missing: damage of one of these
+   * nodes, of a gateway, or of a shard that they or the room depend on.
+   */
+  excuses({ nodes, room }: Pick<Finding, 'nodes' | 'room'>): boolean {
+    if (!this.isExceeded) return false;
+    const exceeding = [...this.#exceedingNodes];
+    if (exceeding.some((node) => nodes.includes(node) || this.#nodes[node - 1]?.role === 'gateway')) return true;
+    const own = nodes.flatMap((node) => this.#shardOf(node) ?? []);
+    const shards = room === undefined && own.length > 0 ? own : this.#status.shardsOf(room);
+    return shards.some((shard) => this.#inShard(exceeding, shard).length > 0 || !this.#votersSurvive(shard));
   }
 
   /** `file` is the damaged one. */
   recordDamage(node: NodeId, fault: DiskDamage, file = ''): void {
-    if (fault === 'wipe') {
-      this.#recordLoss(node);
-      return;
+    const shard = this.#shardOf(node);
+    // Only replicas hold copies that others rely on.
+    if (shard === undefined && fault === 'wipe') return;
+    if (shard === undefined || this.#exceedsWhoeverVotes(node, shard, fault, file)) {
+      this.#exceedingNodes.add(node);
+      this.#exceededBy.add(fault);
     }
-    if (alwaysExceeding.has(fault) || !this.allowsBadCopy(node, file)) this.#exceededBy.add(fault);
-    if (this.#nodes[node - 1]?.role === 'replica') this.#ofShard(this.#badReplicas, node).add(node);
+    if (shard === undefined) return;
+    if (fault === 'wipe') this.#lostReplicas.add(node);
+    else this.#badReplicas.add(node);
     if (this.#redundantFiles.includes(file))
       this.#badRedundantFiles.set(node, new Set(this.#badRedundantFiles.get(node)).add(file));
-  }
-
-  /** Whether one more bad copy, in this file of this node, is within the budget. */
-  allowsBadCopy(node: NodeId, file = ''): boolean {
-    if (this.#nodes[node - 1]?.role !== 'replica') return false;
-    const badRedundantFiles = this.#badRedundantFiles.get(node);
-    if (
-      this.#redundantFiles.includes(file) &&
-      this.#redundantFiles.every((other) => other === file || badRedundantFiles?.has(other))
-    )
-      return false;
-    const bad = new Set(this.#ofShard(this.#badReplicas, node)).add(node);
-    return bad.size <= this.#badCopies && this.#isQuorumWithout(bad, node);
-  }
-
-  holdsBadCopy(node: NodeId): boolean {
-    return this.#ofShard(this.#badReplicas, node).has(node);
-  }
-
-  /** Only replicas hold copies that others rely on. */
-  #recordLoss(node: NodeId): void {
-    const { role, isFixedLeader } = this.#nodes[node - 1] ?? {};
-    if (role !== 'replica') return;
-    const lost = this.#ofShard(this.#lostReplicas, node).add(node);
-    const areTooMany = this.#lostNodes !== 'minority' && lost.size > this.#lostNodes;
-    if (isFixedLeader === true || areTooMany || !this.#isQuorumWithout(this.#ofShard(this.#badReplicas, node), node)) {
-      this.#exceededBy.add('wipe');
-    }
+    this.#latestFaults.set(shard, fault);
+    if (!this.#votersSurvive(shard)) this.#exceededBy.add(fault);
   }
 
   /**
-   * If any minority may be lost: whether the shard still has a quorum without its lost replicas and
-   * these bad ones.
+   * A replica that the voters can spare counts as lost, because an operator may make them depend on it later.
+   * A scenario that retires more is stuck.
    */
-  #isQuorumWithout(bad: ReadonlySet<NodeId>, node: NodeId): boolean {
-    if (this.#lostNodes !== 'minority') return true;
-    const { shard = 1 } = this.#nodes[node - 1] ?? {};
-    const lost = this.#ofShard(this.#lostReplicas, node);
-    const replicas = this.#nodes.flatMap((other, place) =>
-      other.role === 'replica' && (other.shard ?? 1) === shard ? [place + 1] : [],
-    );
-    const remaining = replicas.filter((id) => !lost.has(id) && !bad.has(id));
-    return this.#isQuorum(remaining, shard);
+  retired(node: NodeId): void {
+    const shard = this.#shardOf(node);
+    if (shard === undefined || this.#lostReplicas.has(node) || this.#lostNodes !== 'minority') return;
+    const remains = (voter: NodeId) => voter !== node && !this.#lostReplicas.has(voter);
+    if (!this.#status.decidingVoterSets(shard).every((set) => set.filter(remains).length * 2 > set.length)) return;
+    this.#lostReplicas.add(node);
+    this.#latestFaults.set(shard, 'retire');
   }
 
-  #ofShard(sets: Map<number, Set<NodeId>>, node: NodeId): Set<NodeId> {
-    const shard = this.#nodes[node - 1]?.shard ?? 1;
-    return getOrCreate(sets, shard, () => new Set());
+  /** Whether one more bad copy, in this file of this node, is within the budget. Spares count: they may vote later. */
+  allowsBadCopy(node: NodeId, file = ''): boolean {
+    const shard = this.#shardOf(node);
+    if (shard === undefined || this.#isLastGoodFile(node, file)) return false;
+    const bad = new Set(this.#badReplicas).add(node);
+    return this.#inShard(bad, shard).length <= this.#badCopies && this.#votersSurvive(shard, bad);
+  }
+
+  holdsBadCopy(node: NodeId): boolean {
+    return this.#badReplicas.has(node);
+  }
+
+  #exceedsWhoeverVotes(node: NodeId, shard: number, fault: DiskDamage, file: string): boolean {
+    if (fault !== 'wipe') return alwaysExceeding.has(fault) || this.#isLastGoodFile(node, file);
+    if (this.#nodes[node - 1]?.isFixedLeader === true) return true;
+    return this.#lostNodes !== 'minority' && this.#inShard(this.#lostReplicas, shard).length >= this.#lostNodes;
+  }
+
+  #isLastGoodFile(node: NodeId, file: string): boolean {
+    const bad = this.#badRedundantFiles.get(node);
+    return (
+      this.#redundantFiles.includes(file) && this.#redundantFiles.every((other) => other === file || bad?.has(other))
+    );
+  }
+
+  #votersSurvive(shard: number, bad: ReadonlySet<NodeId> = this.#badReplicas): boolean {
+    const sets = this.#status.decidingVoterSets(shard);
+    if (new Set(sets.flat().filter((voter) => bad.has(voter))).size > this.#badCopies) return false;
+    if (this.#lostNodes !== 'minority') return true;
+    return sets.every((voters) => {
+      const remaining = voters.filter((voter) => !this.#lostReplicas.has(voter));
+      const good = remaining.filter((voter) => !bad.has(voter));
+      return remaining.length * 2 > voters.length && good.length * 2 >= voters.length;
+    });
+  }
+
+  #inShard(nodes: Iterable<NodeId>, shard: number): readonly NodeId[] {
+    return [...nodes].filter((node) => this.#shardOf(node) === shard);
+  }
+
+  /** Undefined for a node that is no replica. */
+  #shardOf(node: NodeId): number | undefined {
+    const { role, shard = 1 } = this.#nodes[node - 1] ?? {};
+    return role === 'replica' ? shard : undefined;
   }
 }

@@ -13,11 +13,18 @@ import type { BroadcastRecord, Broadcasts, RoomRecord } from './room.ts';
 
 /** The log on one replica's disk. */
 interface DiskLog {
+  readonly shard: number;
   readonly reader: DiskReader;
   /** The last slot that is synced. */
   head: Slot | undefined;
   /** Up to this slot, all messages of this log are secured. */
   securedUpTo: Slot | undefined;
+}
+
+/** A slot that a quorum holds, or once did. */
+interface Agreement {
+  readonly slot: Slot;
+  readonly voterSets: readonly (readonly NodeId[])[];
 }
 
 export class QuorumDurability {
@@ -26,6 +33,7 @@ export class QuorumDurability {
   readonly #nowUs: () => number;
   readonly #broadcasts: Broadcasts;
   readonly #logs = new Map<NodeId, DiskLog>();
+  readonly #agreements = new Map<number, Agreement>();
   /** By room, the name of its log. */
   readonly #logOfRoom = new Map<RoomId, string>();
 
@@ -35,7 +43,7 @@ export class QuorumDurability {
     this.#broadcasts = broadcasts;
     for (const node of nodes) {
       if (node?.role !== 'replica' || node.disk === undefined) continue;
-      this.#logs.set(node.id, { reader: node.disk, head: undefined, securedUpTo: undefined });
+      this.#logs.set(node.id, { shard: shardNumber(node), reader: node.disk, head: undefined, securedUpTo: undefined });
     }
   }
 
@@ -91,6 +99,11 @@ export class QuorumDurability {
     return newest?.reader.votersAt(newest.head);
   }
 
+  /** The newest one of the shard. Later damage of disks does not change it. */
+  agreementOf(shard: number): Agreement | undefined {
+    return this.#agreements.get(shard);
+  }
+
   /** The highest new slot that a quorum holds, among the ends of all logs. */
   #highestAgreed({ reader, securedUpTo }: DiskLog, head: Slot): Slot | undefined {
     if (this.#quorumHolds(reader, head)) return head;
@@ -117,6 +130,9 @@ export class QuorumDurability {
         if (!this.#logOfRoom.has(room)) this.#logOfRoom.set(room, slot.log);
       }
       log.securedUpTo = agreed;
+      const known = this.#agreements.get(log.shard);
+      if (known === undefined || isAfter(agreed, known.slot))
+        this.#agreements.set(log.shard, { slot: agreed, voterSets: reader.votersAt(agreed) });
     }
   }
 

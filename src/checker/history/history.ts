@@ -59,10 +59,10 @@ class Requests {
   }
 
   /**
-   * Whether an operator may have requested the deletion of this room. Only the protocol knows what
+   * Whether an operator may have requested to delete or move this room. Only the protocol knows what
    * its commands mean, so any command that names the room counts.
    */
-  isDeletionRequested(room: RoomId): boolean {
+  isNamedByCommand(room: RoomId): boolean {
     return this.#commandArguments.has(room) || this.#commandArguments.has(nameOfRoom(room));
   }
 }
@@ -219,7 +219,7 @@ export class HistoryRecorder implements History, Property {
   roomDeleted(_node: NodeId, name: RoomId, position: number): void {
     const room = this.room(name);
     if (room.end !== undefined || position < room.length || !this.#isReached(room, position)) return;
-    if (!this.requests.isDeletionRequested(name)) return;
+    if (!this.requests.isNamedByCommand(name)) return;
     room.end = position;
     room.members.close(position);
   }

@@ -182,12 +182,16 @@ class Answered extends CommonProperty<Clause> {
       const sentence = `${asked.room.name} does not ${isAccepted ? 'deliver' : 'accept'} ${token}`;
       yield { clause, sentence, client: asked.sender, room: asked.room.name, token };
     }
+    const readers = new Set<NodeId>();
     for (const { client, operation } of [...this.#requests.values(), ...this.#reads.values()]) {
       const { kind, room } = operation;
       // The room may never have been created: no property says what commands do.
       if (!this.context.history.room(room).exists) continue;
       const whose = `${this.nameOf(client)}'s ${kind}`;
       if (kind === 'read') {
+        // A client may read one at a time. Its oldest read then explains the others.
+        if (readers.has(client)) continue;
+        readers.add(client);
         yield {
           clause: 'read-unreturned',
           sentence: `${whose} ${operation.read} of ${room} returned nothing`,

@@ -64,7 +64,7 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
     if (end === position) return;
     const finding = { nodes: [node], room: name, position };
     const action = `${this.nameOf(node)} has ${name} deleted behind #${position}`;
-    if (!history.requests.isDeletionRequested(name)) {
+    if (!history.requests.isNamedByCommand(name)) {
       this.context.reportViolation('deleted-unasked', {
         sentence: `${action}, which no operator requested`,
         ...finding,

@@ -9,7 +9,12 @@ const nodes = [
   { role: 'gateway' } as const,
   { role: 'client' } as const,
 ];
-const budget = (badCopies: number) => new Budget({ badCopies, lostNodes: 0 }, nodes);
+const voting = (voters: (shard: number) => number[]) => ({
+  decidingVoterSets: (shard: number) => [voters(shard)],
+  shardsOf: (room?: string) => (room === undefined ? [1, 2] : [Number(room)]),
+});
+const twoShards = voting((shard) => (shard === 1 ? [1, 2, 3] : [4, 5, 6]));
+const budget = (badCopies: number) => new Budget({ badCopies, lostNodes: 0 }, nodes, twoShards);
 
 describe('the fault budget', () => {
   it('allows bad copies on as many replicas per shard as the protocol declares', () => {
@@ -22,7 +27,11 @@ describe('the fault budget', () => {
   });
 
   it('allows all but one of the redundant files of a node to go bad', () => {
-    const made = new Budget({ badCopies: 1, lostNodes: 0, redundantFiles: ['hard-state-1', 'hard-state-2'] }, nodes);
+    const made = new Budget(
+      { badCopies: 1, lostNodes: 0, redundantFiles: ['hard-state-1', 'hard-state-2'] },
+      nodes,
+      twoShards,
+    );
     for (const file of ['hard-state-2', 'log', 'hard-state-2']) made.recordDamage(2, 'rot', file);
     expect(['hard-state-1', 'hard-state-2', 'log'].filter((file) => made.allowsBadCopy(2, file))).toEqual([
       'hard-state-2',
@@ -34,7 +43,7 @@ describe('the fault budget', () => {
   });
 
   it('allows no bad copy without a declaration', () => {
-    for (const made of [budget(0), new Budget(undefined, nodes)]) {
+    for (const made of [budget(0), new Budget(undefined, nodes, twoShards)]) {
       expect(made.allowsBadCopy(1)).toBe(false);
       made.recordDamage(1, 'rot');
       expect(made.exceededBy).toEqual(['rot']);
@@ -46,7 +55,7 @@ describe('the fault budget', () => {
   });
 
   it('allows as many lost replicas per shard as declared, besides bad copies', () => {
-    const one = new Budget({ badCopies: 1, lostNodes: 1 }, nodes);
+    const one = new Budget({ badCopies: 1, lostNodes: 1 }, nodes, twoShards);
     for (const node of [2, 5, 7, 8]) one.recordDamage(node, 'wipe');
     expect(one.exceededBy).toEqual([]);
     expect(one.allowsBadCopy(1)).toBe(true);
@@ -56,10 +65,12 @@ describe('the fault budget', () => {
 
   it('allows any minority of the current voters to be lost, if declared', () => {
     let voters = [1, 2, 3];
-    const suffice = (left: readonly number[]) =>
-      left.filter((node) => voters.includes(node)).length * 2 > voters.length;
     const five = [1, 1, 1, 1, 1].map((shard) => ({ role: 'replica', shard }) as const);
-    const made = new Budget({ badCopies: 0, lostNodes: 'minority' }, five, suffice);
+    const made = new Budget(
+      { badCopies: 0, lostNodes: 'minority' },
+      five,
+      voting(() => voters),
+    );
     made.recordDamage(3, 'wipe');
     voters = [1, 2, 4];
     made.recordDamage(2, 'wipe');
@@ -70,22 +81,49 @@ describe('the fault budget', () => {
 
   it('counts bad copies towards that minority', () => {
     const three = [1, 1, 1].map((shard) => ({ role: 'replica', shard }) as const);
-    const suffice = (left: readonly number[]) => left.length > 1;
-    const made = new Budget({ badCopies: 1, lostNodes: 'minority' }, three, suffice);
+    const made = new Budget({ badCopies: 1, lostNodes: 'minority' }, three, twoShards);
     expect(made.allowsBadCopy(1)).toBe(true);
     made.recordDamage(2, 'wipe');
     expect(made.allowsBadCopy(1)).toBe(false);
-    const other = new Budget({ badCopies: 1, lostNodes: 'minority' }, three, suffice);
+    const other = new Budget({ badCopies: 1, lostNodes: 'minority' }, three, twoShards);
     other.recordDamage(1, 'rot');
     other.recordDamage(2, 'wipe');
     expect(other.exceededBy).toEqual(['wipe']);
   });
 
+  it('goes by the voters now, whenever the damage happened', () => {
+    let voters = [1, 2, 3];
+    const made = new Budget(
+      { badCopies: 1, lostNodes: 'minority' },
+      nodes,
+      voting(() => voters),
+    );
+    made.recordDamage(1, 'rot');
+    const exceeded = [[1, 2], [1], [2]].map((next) => {
+      voters = next;
+      return made.isExceeded;
+    });
+    expect(exceeded).toEqual([false, true, false]);
+    made.retired(3);
+    voters = [2, 3];
+    expect(made.exceededBy).toEqual(['retire']);
+  });
+
+  it('excuses only the damaged shard, or the damaged client', () => {
+    const made = budget(0);
+    made.recordDamage(1, 'rot');
+    const findings = [{ nodes: [8], room: '1' }, { nodes: [8], room: '2' }, { nodes: [2] }, { nodes: [5] }];
+    expect(findings.map((finding) => made.excuses(finding))).toEqual([true, false, true, false]);
+    made.recordDamage(8, 'rot');
+    expect(findings.map((finding) => made.excuses(finding))).toEqual([true, true, true, false]);
+  });
+
   it('is always exceeded by the loss of a fixed leader', () => {
-    const generous = new Budget({ badCopies: 0, lostNodes: 3 }, [
-      { role: 'replica', isFixedLeader: true },
-      { role: 'replica' },
-    ]);
+    const generous = new Budget(
+      { badCopies: 0, lostNodes: 3 },
+      [{ role: 'replica', isFixedLeader: true }, { role: 'replica' }],
+      twoShards,
+    );
     generous.recordDamage(2, 'wipe');
     expect(generous.exceededBy).toEqual([]);
     generous.recordDamage(1, 'wipe');
@@ -116,5 +154,32 @@ describe('a lone replica that falls silent because its disk rots', () => {
   it('holds if that exceeds its budget, and is stuck otherwise', () => {
     expect(judged(0)).toEqual({ verdict: 'held', beyondBudget: ['rot'] });
     expect(judged(1)).toEqual({ verdict: 'stuck', beyondBudget: [] });
+  });
+});
+
+describe('a run of rooms', () => {
+  const judged = (keys: string) => {
+    const { scenario, protocol } = inlineScenario(
+      `protocol: rooms, heal: { within: 2s }, workload: { broadcasts: 40, every: 30ms, reads: 10 }, ${keys}`,
+    );
+    const { verdict, beyondBudget } = run({ scenario, protocol, schedule: scheduleOfSeed('1') });
+    return [verdict, ...beyondBudget];
+  };
+  const voters = (at: string, replicas: string) =>
+    `topology: { clients: 2 }, disk: { sector: 64B }, operations: [{ at: ${at}, node: s1r1, command: voters, arguments: { replicas: ${replicas} } }]`;
+  const rot = 'faults: [{ at: 500ms, rot: s1r1, spares: last-batch }, { at: 1s, power-loss: s1r1, restart: 10ms }]';
+
+  it('exceeds the budget if the operator leaves only a voter that rotted before', () => {
+    expect(judged(`${voters('600ms', '1')}, ${rot}`)).toEqual(['held', 'rot']);
+  });
+
+  it('is within the budget if one of two voters rots', () => {
+    expect(judged(`${voters('100ms', '1 2')}, ${rot}`)).toEqual(['held']);
+  });
+
+  it('is stuck if one shard stands still while another is beyond the budget', () => {
+    const wiped = 'topology: { shards: 2, clients: 2, rooms: 3 }, faults: [{ at: 600ms, wipe: [s1r1, s1r2] }';
+    expect(judged(`${wiped}]`)).toEqual(['held', 'wipe']);
+    expect(judged(`${wiped}, { at: 600ms, crash: [s2r1, s2r2], restart: never }]`)).toEqual(['stuck', 'wipe']);
   });
 });
