@@ -101,6 +101,16 @@ export class ClusterStatus {
     return this.#history.durability.copiedUs;
   }
 
+  /** The last index of the node's log; 0 without one. */
+  logLengthOf(node: NodeId): number {
+    return this.#history.context.nodes[node]?.disk?.head()?.index ?? 0;
+  }
+
+  /** Whether something was requested in a room that does not exist. The request may wait for the room. */
+  get isRoomAwaited(): boolean {
+    return [...this.#history.rooms].some(({ exists }) => !exists);
+  }
+
   /** By shard, the end of its newest log. */
   newestSlots(): ReadonlyMap<number, Slot> {
     const slots = new Map<number, Slot>();

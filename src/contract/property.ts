@@ -111,6 +111,7 @@ export interface ContractBreach {
     | 'threw'
     | 'endless'
     | 'flood'
+    | 'restless'
     | 'asynchronous'
     | 'banned'
     | 'misused'

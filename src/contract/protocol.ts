@@ -46,6 +46,10 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly hasUnknownSometimes?: boolean;
   /** Its handlers wait for threads of their own, and end by themselves if these take too much processor time. */
   readonly keepsHandlerLimit?: boolean;
+  /** The kinds of packets that it goes on sending while nothing is requested or broken. Default: any. */
+  readonly heartbeats?: readonly string[];
+  /** It writes, or passes packets around, without end and on purpose. Then it need not come to rest. */
+  readonly neverRests?: boolean;
   /** Promises of its own, checked besides the common ones. */
   readonly properties?: readonly PropertyFactory[];
   readonly mutants?: Readonly<Record<string, Mutant<Packet>>>;

@@ -67,6 +67,8 @@ export function programProtocol(
     codec,
     hasUnknownSometimes: true,
     keepsHandlerLimit: true,
+    // Services poll and write logs, and nothing tells that from useless work.
+    neverRests: true,
     observes: ['resumed', ...observes],
     layout: (topology) => layOutPrograms(located, topology),
   };

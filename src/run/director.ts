@@ -1,10 +1,10 @@
 /**
- * Drives a run through its phases: chaos, heal, read-back. Also decides which replicas heal leaves
- * out, and whether the run is stuck.
+ * Drives a run through its phases: chaos, heal, read-back, rest. Also decides which replicas heal
+ * leaves out, and whether the run is stuck.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
-import type { Message, NodeId, Operation, Outcome, Property, RoomId, Token } from '../contract/index.ts';
+import type { Message, NodeId, Operation, Outcome, Property, Protocol, RoomId, Token } from '../contract/index.ts';
 import type { Nemesis } from '../faults/index.ts';
 import { type TimedOperation, uniformBelow } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
@@ -14,6 +14,7 @@ import type { Checker } from './checker.ts';
 import { describeStuckReason } from './describe.ts';
 import type { Budget } from './fault-budget.ts';
 import { ProgressWatch } from './progress.ts';
+import { RestWatch } from './rest.ts';
 
 type ReadOperation = Extract<Operation, { kind: 'read' }>;
 
@@ -25,6 +26,10 @@ export interface StuckReason {
 
 /** How often the director checks whether everything due has arrived. */
 const pollIntervalUs = 50_000;
+const restPollIntervalUs = 10_000;
+
+/** A system has at least this many quiet stretches of time to come to rest: a late timer may have work left. */
+const stretchesToRest = 4;
 
 /** Between heal and the first probe, and between two probes of a room. */
 const probeGapUs = 20_000;
@@ -47,6 +52,7 @@ export interface DirectorOptions {
   readonly budget: Budget;
   /** Whether the protocol reports reads. */
   readonly canReadBack: boolean;
+  readonly protocol: Pick<Protocol, 'heartbeats' | 'neverRests'>;
 }
 
 /**
@@ -57,6 +63,7 @@ export interface DirectorOptions {
  * shard is healed. When the last packet in flight has landed, clients send probes. Everything due
  * must then arrive. Time runs out when nothing due has come for `heal.within`.
  * 3. Read-back: every room is read once, from its oldest message.
+ * 4. Rest: if nothing is broken, disks must stop growing and packets must fall to heartbeats.
  */
 export class Director implements Property {
   /** Defined once the run is stuck. */
@@ -210,7 +217,7 @@ export class Director implements Property {
     const awaitedOperations = this.#awaitedOperations();
     const room = awaitedOperations.find(({ kind, room }) => kind === 'read' || !this.#workingRooms.has(room))?.room;
     if (room === undefined) {
-      checker.onDeadline(`the limit after heal is ${formatDuration(heal.withinUs)} (heal.within)`);
+      this.#reportOverdue();
       this.#pendingProbes.clear();
       this.#pendingReads.clear();
       this.#nextPhase();
@@ -250,7 +257,7 @@ export class Director implements Property {
   #nextPhase(): void {
     const { simulator, checker, canReadBack } = this.#options;
     if (this.#isReadingBack || !canReadBack) {
-      simulator.stop();
+      this.#awaitRest();
       return;
     }
     this.#isReadingBack = true;
@@ -261,6 +268,59 @@ export class Director implements Property {
     for (const { node, operation } of all) this.#perform(node, operation);
     this.#advancedUs = simulator.nowUs;
     this.#poll();
+  }
+
+  #reportOverdue(): void {
+    const { checker, heal } = this.#options;
+    checker.onDeadline(`the limit after heal is ${formatDuration(heal.withinUs)} (heal.within)`);
+  }
+
+  #awaitRest(): void {
+    const { simulator, checker, status, budget, heal, protocol } = this.#options;
+    const isBroken = checker.hasViolation || budget.isExceeded || simulator.nodes.some((node) => node?.retired);
+    if (isBroken || protocol.neverRests === true) {
+      simulator.stop();
+      return;
+    }
+    this.#advancedUs = simulator.nowUs;
+    this.#pollRest(
+      new RestWatch({
+        simulator,
+        heartbeats: status.isRoomAwaited ? undefined : protocol.heartbeats,
+        maxStretchUs: heal.withinUs,
+        logLengthOf: (node) => status.logLengthOf(node),
+      }),
+    );
+  }
+
+  #pollRest(rest: RestWatch): void {
+    const { simulator } = this.#options;
+    simulator.schedule(simulator.nowUs + restPollIntervalUs, () => {
+      if (this.#isRestDecided(rest)) simulator.stop();
+      else this.#pollRest(rest);
+    });
+  }
+
+  /** A command that is still under way may make something due again, or exceed the budget. */
+  #isRestDecided(rest: RestWatch): boolean {
+    const { checker, budget, heal } = this.#options;
+    const activity = rest.poll();
+    if (rest.isAtRest || budget.isExceeded) return true;
+    const limitUs = Math.max(heal.withinUs, stretchesToRest * rest.stretchUs);
+    const isOverdue = this.#stalledUs() >= limitUs;
+    if (activity !== undefined && isOverdue) {
+      const sentence = `${activity.sentence}; nothing was requested or broken for ${formatDuration(limitUs)}`;
+      checker.contractBroken(activity.node, { clause: 'restless', sentence });
+      return true;
+    }
+    if (rest.areTimersStopped || !rest.isQuiet) return false;
+    if (checker.pending() === undefined) {
+      rest.stopTimers();
+      this.#advancedUs = this.#options.simulator.nowUs;
+      return false;
+    }
+    if (isOverdue) this.#reportOverdue();
+    return isOverdue;
   }
 
   #probeOptions(): PostHealOptions {

@@ -213,7 +213,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions): E
   const nemesis = createNemesis(schedule, { plan, status, budget, simulator, needsEventNames });
   tracers.add({ record: (entry) => nemesis.onEvent(entry) });
   const director = new Director({
-    ...{ simulator, checker, status, nemesis, operations, chaosEndUs, budget },
+    ...{ simulator, checker, status, nemesis, operations, chaosEndUs, budget, protocol },
     probing: plan.probing,
     heal: scenario.heal,
     canReadBack: observationsOf(protocol).has('readReturned'),

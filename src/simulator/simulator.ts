@@ -44,6 +44,7 @@ export class Simulator {
   readonly #log: EventLog;
   readonly #runner: HandlerRunner;
   readonly #transport: Transport;
+  readonly #timers: Timers;
   readonly #dispatcher: EventDispatcher;
   readonly #floods: FloodDetector;
   #endReason: EndReason | undefined;
@@ -86,6 +87,7 @@ export class Simulator {
     this.#log = log;
     this.#runner = runner;
     this.#transport = transport;
+    this.#timers = timers;
     this.#dispatcher = dispatcher;
     this.#floods = new FloodDetector({ queue, log, nodes, timers, inFlight: transport.inFlight });
   }
@@ -125,6 +127,21 @@ export class Simulator {
   /** When the last packet in flight arrives. */
   get lastArrivalUs(): number {
     return this.#transport.lastArrivalUs;
+  }
+
+  /** The longest delay of the timers that are set. */
+  get longestTimerUs(): number {
+    return this.#timers.longestDelayUs;
+  }
+
+  /** From now on no timer of a process fires. */
+  stopTimers(): void {
+    this.#timers.areStopped = true;
+  }
+
+  /** Calls `onSend` for each packet that is sent from now on. */
+  watchPackets(onSend: (from: NodeId, to: NodeId, kind: string) => void): void {
+    this.#transport.onSend = onSend;
   }
 
   /** @throws Error when no node has this id. */

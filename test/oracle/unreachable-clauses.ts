@@ -4,8 +4,17 @@ const ofSound = 'sound: histories have no contract breaches; its unit test has o
 const timed = 'timed: histories have no deadlines; its unit test has them';
 
 export const unreachableClauses: ReadonlyMap<string, string> = new Map([
-  ...['threw', 'asserted', 'endless', 'flood', 'asynchronous', 'banned', 'misused', 'impure', 'misread'].map(
-    (clause) => [`sound/${clause}`, ofSound] as const,
-  ),
+  ...[
+    'threw',
+    'asserted',
+    'endless',
+    'flood',
+    'restless',
+    'asynchronous',
+    'banned',
+    'misused',
+    'impure',
+    'misread',
+  ].map((clause) => [`sound/${clause}`, ofSound] as const),
   ...['answered/late', 'prompt/late', 'prompt/connected-late'].map((clause) => [clause, timed] as const),
 ]);

@@ -239,6 +239,11 @@ export const pins: Readonly<Record<string, Pin>> = {
     set: ['topology={ replicas: 3, gateways: 1, clients: 4, rooms: 1 }', 'disk.latency=hdd', 'network.duplicate=1%'],
     ...{ seed: 1, by: 'sound' },
   },
+  'rooms change-never-ends': {
+    in: 'steady',
+    set: ['operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }]'],
+    ...{ seed: 1, by: 'sound' },
+  },
   'rooms old-voters-after-change': { in: 'grow-shrink', seed: 1, by: 'persisted' },
 };
 

@@ -48,6 +48,7 @@ const memberRules: readonly MemberRule[] = [
     requirement: `lists of names by role (${roles.join(', ')})`,
     isValid: recordOf((names, role) => roles.some((known) => known === role) && listOf(isSingleLine)(names)),
   },
+  { member: 'heartbeats', requirement: 'a list of kinds of packets', isValid: listOf(isSingleLine) },
   { member: 'sometimes', requirement: 'a list of names', isValid: listOf(isSingleLine) },
   {
     member: 'properties',

@@ -130,6 +130,11 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'roomDeleted',
       'becameLeader',
     ],
+    heartbeats: [
+      ...['appendEntries', 'appendEntriesResponse', 'subscribe', 'effects', 'leaderHint', 'hello', 'helloResponse'],
+      // A removed voter may never learn of its removal, and goes on asking for pre-votes (thesis, section 4.2.3).
+      ...['requestVote', 'requestVoteResponse'],
+    ],
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
     commands: {
       gateway: ['drain', 'serve', 'move', 'delete', 'create'],

@@ -297,6 +297,11 @@ const table: Readonly<Record<string, MutantEntry>> = {
     breaks: ['sound'],
     rules: { mayContinue: () => true },
   },
+  'change-never-ends': {
+    summary: 'A change of voters starts again when it is complete, and fills the log with configurations.',
+    breaks: ['sound'],
+    rules: { continuesChange: () => true },
+  },
   'old-voters-after-change': {
     summary: 'The first voters commit entries, even after the voters have changed.',
     rules: { votersAt: (configurations) => configurations.at(0).sets },

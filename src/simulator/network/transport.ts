@@ -110,6 +110,7 @@ const sampleMask = 63;
 export class Transport {
   /** When the last packet in flight arrives. */
   lastArrivalUs = 0;
+  onSend: ((from: NodeId, to: NodeId, kind: string) => void) | undefined;
   readonly inFlight = new InFlightPackets();
   readonly sealer = new Sealer();
   /** Encodes every packet; undefined where packets travel as objects. */
@@ -158,6 +159,7 @@ export class Transport {
     const wirePacket = this.wire === undefined ? packet : this.wire.encode(packet);
     if (network.isMetered) network.setPacketSize(wireBytes(wirePacket));
     const fate = network.decide(from, to, packet.kind, this.#codec?.key?.(packet));
+    this.onSend?.(from, to, packet.kind);
     if (fate.isDefault) {
       this.#log.trace('send', from, to, this.#log.event, packet);
       this.#transmit(from, to, wirePacket, content, fate.arrivalUs);

@@ -15,6 +15,7 @@ export interface Timer {
   readonly slot: number;
   fire: () => void;
   isArmed: boolean;
+  delayUs: number;
   /** Its deadline on the node's monotonic clock. */
   dueClockUs: number;
   /** Its deadline in virtual time, at the clock's present rate; `Infinity` while the clock is frozen. */
@@ -31,6 +32,8 @@ export interface Timer {
 
 /** The timers of all nodes, by slot. */
 export class Timers {
+  /** Once set, no timer fires. */
+  areStopped = false;
   readonly #timers: (Timer | undefined)[] = [];
   readonly #free: number[] = [];
   readonly #queue: EventQueue;
@@ -45,6 +48,11 @@ export class Timers {
     return this.#timers[slot] as Timer;
   }
 
+  /** The longest delay of all armed timers; 0 without one. */
+  get longestDelayUs(): number {
+    return this.#timers.reduce((us, timer) => (timer?.isArmed ? Math.max(us, timer.delayUs) : us), 0);
+  }
+
   create(node: NodeId, name: string): Timer {
     const slot = this.#free.pop() ?? this.#timers.length;
     const fire = () => undefined;
@@ -54,6 +62,7 @@ export class Timers {
       slot,
       fire,
       isArmed: false,
+      delayUs: 0,
       dueClockUs: 0,
       fireAtUs: 0,
       cause: 0,
@@ -68,6 +77,7 @@ export class Timers {
   arm(timer: Timer, clock: NodeClock, delayUs: number, fire: () => void): void {
     const { nowUs } = this.#queue;
     timer.isArmed = true;
+    timer.delayUs = delayUs;
     timer.dueClockUs = clock.monotonicUs(nowUs) + delayUs;
     timer.fire = fire;
     timer.cause = this.#log.event;
@@ -102,7 +112,7 @@ export class Timers {
     timer.queuedEntries--;
     if (timer.queuedUs === -1 || timer.queuedUs > nowUs) return false;
     timer.queuedUs = -1;
-    if (!timer.isArmed) return false;
+    if (!timer.isArmed || this.areStopped) return false;
     if (timer.fireAtUs > nowUs) {
       this.#enqueueAtDeadline(timer);
       return false;

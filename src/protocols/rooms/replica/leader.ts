@@ -320,7 +320,7 @@ class Reconfiguration {
   start(number: number, voters: readonly NodeId[]): Configuration | undefined {
     const { current } = this.#replica.log.configurations;
     if (!this.#mayChange || number !== current.changeCount + 1) return undefined;
-    return { sets: current.sets, targetVoters: remainingTarget(current, voters), changeCount: number };
+    return { sets: current.sets, targetVoters: this.#remainingTarget(current, voters), changeCount: number };
   }
 
   /** The next step of the change in progress, if it is due. */
@@ -330,12 +330,12 @@ class Reconfiguration {
     if ((replacement === undefined && targetVoters.length === 0) || !this.#mayChange) return undefined;
     if (replacement !== undefined) {
       const alone = { sets: [replacement], changeCount };
-      return { ...alone, targetVoters: remainingTarget(alone, targetVoters) };
+      return { ...alone, targetVoters: this.#remainingTarget(alone, targetVoters) };
     }
     const isReady = (node: NodeId) => voters.includes(node) || this.#hasCaughtUp(node, index);
     if (!targetVoters.every(isReady)) return undefined;
     const between = { sets: this.#replica.options.rules.transitionalVoters(voters, targetVoters), changeCount };
-    return { ...between, targetVoters: remainingTarget(between, targetVoters) };
+    return { ...between, targetVoters: this.#remainingTarget(between, targetVoters) };
   }
 
   get #mayChange(): boolean {
@@ -349,14 +349,14 @@ class Reconfiguration {
     const { log, options } = this.#replica;
     return this.#progress.matches(learner, Math.max(since, log.last - options.settings.append));
   }
-}
 
-/** `wanted`, or nobody if exactly these vote already. */
-function remainingTarget({ sets }: Pick<Configuration, 'sets'>, wanted: readonly NodeId[]): readonly NodeId[] {
-  const [voters = [], replacement] = sets;
-  const isThere =
-    replacement === undefined && wanted.length === voters.length && wanted.every((node) => voters.includes(node));
-  return isThere ? [] : wanted;
+  /** `wanted`, or nobody if exactly these vote already. */
+  #remainingTarget({ sets }: Pick<Configuration, 'sets'>, wanted: readonly NodeId[]): readonly NodeId[] {
+    const [voters = [], replacement] = sets;
+    const isReached =
+      replacement === undefined && wanted.length === voters.length && wanted.every((node) => voters.includes(node));
+    return this.#replica.options.rules.continuesChange(isReached) ? wanted : [];
+  }
 }
 
 interface PendingRead {

@@ -128,6 +128,8 @@ export interface Rules extends DeliveryRules {
    * committed (Ongaro on raft-dev, 2015).
    */
   mayChangeVoters(isSettled: boolean, commitTerm: number, term: number): boolean;
+  /** Whether a change of voters goes on: not once exactly the wanted replicas vote. */
+  continuesChange(isReached: boolean): boolean;
   /**
    * Whether a read may be answered: after a majority has answered a heartbeat sent since it arrived (thesis,
    * section 6.4).
@@ -187,6 +189,7 @@ export const soundRules: Rules = {
   knowsCommitIndex: (commitTerm, term) => commitTerm === term,
   transitionalVoters: (voters, wanted) => [voters, wanted],
   mayChangeVoters: (isSettled, commitTerm, term) => isSettled && commitTerm === term,
+  continuesChange: (isReached) => !isReached,
   mayAnswerRead: (needed, confirmed) => confirmed >= needed,
   continuesAfter: (error) => error === undefined,
   waitsForFileName: (isNewSegment) => isNewSegment,

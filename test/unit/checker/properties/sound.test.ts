@@ -8,6 +8,7 @@ describeProperty(
     rejects('sound/threw', 'a handler that throws', 's1 breaks threw'),
     rejects('sound/endless', 'a handler without end', 's1 breaks endless'),
     rejects('sound/flood', 'packets that lead to more and more of them', 's1 breaks flood'),
+    rejects('sound/restless', 'a system that never comes to rest', 's1 breaks restless'),
     rejects('sound/asynchronous', 'a handler that returns a thenable', 'c1 breaks asynchronous'),
     rejects('sound/banned', 'a handler that looks at a real clock', 'c1 breaks banned'),
     rejects('sound/misused', 'a Host used outside its handlers', 's2 breaks misused'),

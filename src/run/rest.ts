@@ -1,0 +1,107 @@
+/**
+ * Checks that a system comes to rest once nothing is requested, due or broken. First there must be a
+ * quiet stretch, in which no disk of a server grows and only heartbeats are sent. Then all timers
+ * stop, and the packets must die out: a heartbeat is a packet that a timer causes.
+ *
+ * Left out: disks of clients, and work that is rarer than the stretch is long.
+ */
+import type { NodeId } from '../contract/index.ts';
+import type { Simulator } from '../simulator/index.ts';
+
+/** Something that a system at rest does not do. */
+export interface Activity {
+  readonly node: NodeId;
+  readonly sentence: string;
+}
+
+/** A quiet stretch ends early after this share of the run's events, so that fast heartbeats and large rooms stay cheap. */
+const [eventsDivisor, minEvents, maxEvents] = [25, 250, 20_000];
+
+/** Without timers, only a disk operation can end a silence. This is longer than nearly all of them. */
+const lastQuietUs = 100_000;
+
+export interface RestOptions {
+  readonly simulator: Simulator;
+  /** Kinds of packets; undefined: every kind may be a heartbeat. */
+  readonly heartbeats: readonly string[] | undefined;
+  readonly maxStretchUs: number;
+  /** The last index of a node's log. It grows even if compaction keeps the disk small. */
+  logLengthOf(node: NodeId): number;
+}
+
+export class RestWatch {
+  /** Long enough for each timer that is set to fire, even if its delay varies. */
+  readonly stretchUs: number;
+  readonly #options: RestOptions;
+  readonly #servers: { readonly id: NodeId; sizeBytes: number; logLength: number }[];
+  readonly #firstEvent: number;
+  #activity: Activity | undefined;
+  #quietSince: { readonly atUs: number; readonly event: number };
+  #areTimersStopped = false;
+
+  constructor(options: RestOptions) {
+    const { simulator, maxStretchUs, logLengthOf } = options;
+    this.#options = options;
+    this.#servers = simulator.nodes.flatMap((node) =>
+      node === undefined || node.spec.role === 'client'
+        ? []
+        : [{ id: node.id, sizeBytes: node.disk.sizeBytes, logLength: logLengthOf(node.id) }],
+    );
+    this.stretchUs = Math.min(maxStretchUs, 2 * simulator.longestTimerUs);
+    this.#firstEvent = simulator.events;
+    this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
+    simulator.watchPackets((from, to, kind) => this.#onPacket(from, to, kind));
+  }
+
+  /** An activity since the last call, if there was one. */
+  poll(): Activity | undefined {
+    const { simulator } = this.#options;
+    this.#checkDisks();
+    const activity = this.#activity;
+    this.#activity = undefined;
+    if (activity !== undefined) this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
+    return activity;
+  }
+
+  /** Whether the quiet stretch is complete. The longer a system was active, the more events its stretch may take. */
+  get isQuiet(): boolean {
+    const { nowUs, events } = this.#options.simulator;
+    const { atUs, event } = this.#quietSince;
+    const share = Math.max(minEvents, Math.floor(this.#firstEvent / eventsDivisor));
+    return nowUs - atUs > this.stretchUs || events - event >= Math.min(maxEvents, share + event - this.#firstEvent);
+  }
+
+  stopTimers(): void {
+    this.#areTimersStopped = true;
+    this.#options.simulator.stopTimers();
+  }
+
+  get areTimersStopped(): boolean {
+    return this.#areTimersStopped;
+  }
+
+  get isAtRest(): boolean {
+    const { nowUs, lastArrivalUs } = this.#options.simulator;
+    return this.#areTimersStopped && nowUs > Math.max(lastArrivalUs, this.#quietSince.atUs + lastQuietUs);
+  }
+
+  #onPacket(from: NodeId, to: NodeId, kind: string): void {
+    const { simulator, heartbeats } = this.#options;
+    if (this.#activity !== undefined || (!this.#areTimersStopped && heartbeats?.includes(kind) !== false)) return;
+    const why = this.#areTimersStopped ? 'although no timer fires' : 'which is none of the `heartbeats`';
+    const sentence = `${simulator.node(from).name} still sends ${simulator.node(to).name} ${kind}, ${why}`;
+    this.#activity = { node: from, sentence };
+  }
+
+  #checkDisks(): void {
+    const { simulator, logLengthOf } = this.#options;
+    for (const server of this.#servers) {
+      const { name, disk } = simulator.node(server.id);
+      const [sizeBytes, logLength] = [disk.sizeBytes, logLengthOf(server.id)];
+      if (sizeBytes <= server.sizeBytes && logLength <= server.logLength) continue;
+      server.sizeBytes = Math.max(server.sizeBytes, sizeBytes);
+      server.logLength = logLength;
+      this.#activity = { node: server.id, sentence: `${name} still adds data to its disk` };
+    }
+  }
+}
