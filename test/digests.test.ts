@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { catalogue, counterNames } from '../src/faults/index.ts';
-import { knownNamesOf, parseScenario, registry, replay, run, scheduleOfSeed } from '../src/index.ts';
+import { knownNamesOf, parseScenario, registry, replay, simulate } from '../src/index.ts';
 
 /**
  * A run depends only on code, scenario and schedule. The digests of every shipped scenario with its own seed, and
@@ -32,10 +32,7 @@ describe('the scenario', () => {
     // What programs send also depends on Node and their packages. See programs.test.ts.
     if (scenario.large || scenario.programs !== undefined) continue;
     it(`${scenario.name} ends as it expects, with the pinned digest and the faults of the catalogue`, () => {
-      const protocol = registry.get(scenario.protocol);
-      if (protocol === undefined) throw new Error(`${path} names an unknown protocol`);
-      const { mutant, seed } = scenario;
-      const { digest, ...result } = run({ scenario, protocol, mutant, schedule: scheduleOfSeed(seed) });
+      const { digest, ...result } = simulate(path);
       expect(result).toMatchObject({ asExpected: true, unmet: [] });
       check(scenario.name, digest);
       for (const fault of catalogue.filter((entry) => entry.isCounted && entry.scenario === scenario.name)) {

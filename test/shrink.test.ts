@@ -62,8 +62,7 @@ describe('a shrunk failure', () => {
     const { prepared: again } = prepareText({ file: 'story.json', text: JSON.stringify(read.scenario) }, tried);
     const signatureOf = (schedule: Schedule) => {
       const { violations, undecidedClause, verdict, digest } = run({
-        ...runOptionsOf(again),
-        schedule,
+        ...runOptionsOf(again, schedule),
         keepGoing: false,
       });
       const violation = violations[0] ?? undecidedClause;

@@ -12,7 +12,7 @@ import {
   readRegression,
   setupErrorIn,
 } from '../explore/failures/file.ts';
-import { hasPrograms, loadOwnProtocol } from '../explore/loader/own-protocol.ts';
+import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../explore/loader/own-protocol.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -166,7 +166,8 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
       }
     });
   for (const { file, text } of readAll(found.regressions)) addRegression(text, file);
-  for (const { file, text } of readAll(found.files)) {
+  for (const { file, text: content } of readAll(found.files)) {
+    const text = scenarioTextOf(file, content);
     if (file.endsWith('.json') && isFailureText(text)) {
       addRegression(text, file);
       continue;
@@ -222,7 +223,7 @@ export const runSyntax = 'SCENARIO.yaml[+MUTANT][:SEED]';
 export function parseRunName(
   given: string,
 ): { readonly file: string; readonly mutant: string | undefined; readonly seed: string | undefined } | undefined {
-  const [, file, mutant, seed] = /^(.+\.ya?ml)(?:\+([^:]*))?(?::(.*))?$/s.exec(given) ?? [];
+  const [, file, mutant, seed] = /^(.+\.(?:ya?ml|m?[jt]s))(?:\+([^:]*))?(?::(.*))?$/s.exec(given) ?? [];
   return file === undefined ? undefined : { file, mutant, seed };
 }
 

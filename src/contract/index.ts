@@ -23,6 +23,10 @@ export type {
   WorldEvents,
 } from './property.ts';
 export {
+  type CommandArgument,
+  type CommandSpec,
+  commandArgumentKinds,
+  commandName,
   type FaultBudget,
   LayoutError,
   type Mutant,

@@ -37,9 +37,9 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly faultBudget?: FaultBudget;
   /**
    * The commands that an operator may give to its nodes, by role. A scenario with another command is an error.
-   * Default: any.
+   * Default: any. `chaos: everything` gives the commands that have a `CommandSpec`, and not those with only a name.
    */
-  readonly commands?: Readonly<Partial<Record<Role, readonly string[]>>>;
+  readonly commands?: Readonly<Partial<Record<Role, readonly (string | CommandSpec)[]>>>;
   /** The names that it may report to `observe.sometimes`. */
   readonly sometimes?: readonly string[];
   /** It may report any other name, too: they are not known before the run. */
@@ -76,6 +76,28 @@ export interface Setting {
   readonly default: number;
   readonly min: number;
   readonly max: number;
+  /** Narrower bounds for `chaos: everything`. The protocol must work with any combination of drawn values. */
+  readonly chaos?: { readonly min: number; readonly max: number };
+}
+
+/** A command that an operator may give at any time. */
+export interface CommandSpec {
+  readonly name: string;
+  readonly arguments?: Readonly<Record<string, CommandArgument>>;
+  /** A command that the same node gets a little later, and at no other time. Arguments of the same name are equal. */
+  readonly followedBy?: string;
+}
+
+/**
+ * The values of an argument. `room`: a room of the topology. `next room`: its second generation, `general~2`. `shard`:
+ * a number from 1. `replicas`: some replicas of the node's shard by their numbers, `1 3 4`. A list: one of its values.
+ */
+export type CommandArgument = (typeof commandArgumentKinds)[number] | readonly (string | number | boolean)[];
+
+export const commandArgumentKinds = ['room', 'next room', 'shard', 'replicas'] as const;
+
+export function commandName(command: string | CommandSpec): string {
+  return typeof command === 'string' ? command : command.name;
 }
 
 /** A variant of a protocol with a known bug. It shows that the checks find such a bug. */

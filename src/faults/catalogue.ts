@@ -353,7 +353,7 @@ const linkFaults = entriesOf('network', [
   {
     name: 'partition',
     summary:
-      'Nodes are cut off from others: both ways, one way, in halves with a bridge, in a ring, by zone. Packets in flight still arrive.',
+      'Nodes are cut off from others: both ways, one way, in halves with a bridge, in a ring, at random, by zone. Packets in flight still arrive.',
     setting: 'faults: [{ every: 1s..2s, partition: { isolate: leader }, mend: 500ms }]',
     default: 'no rule; mend: 200ms..2s',
     decisionId:
@@ -437,11 +437,11 @@ const nodeFaults = entriesOf('node', [
     name: 'order',
     summary: 'Events that are due in the same microsecond happen in a random order.',
     setting: 'order: drawn',
-    default: 'entry; drawn with swarm',
+    default: 'entry',
     decisionId:
       'send FROM>TO KIND [KEY] #n order, … copy 2 order; OPERATION NODE FILES #n order; timer NODE/BOOT NAME #n order',
     isCounted: false,
-    scenario: 'swarm',
+    scenario: 'flaky-network',
   },
   {
     name: 'crash',

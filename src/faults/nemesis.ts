@@ -5,7 +5,7 @@
  */
 
 import type { NodeId } from '../contract/index.ts';
-import { chance, type FaultTime, type ScheduledFault } from '../random/index.ts';
+import type { FaultTime, ScheduledFault } from '../random/index.ts';
 import type { CutShape, FaultAct, FaultRule, Target } from '../scenario/types.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { type EventNames, type MatchesTarget, Triggers } from './events.ts';
@@ -32,8 +32,6 @@ export interface NemesisOptions {
   readonly badCopies?: BadCopyBudget;
   /** By region name, for partitions by zone. */
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
-  /** In a swarm, each seed turns on this share of the rules, each with its own pace. Default: all rules. */
-  readonly swarm?: { readonly sharePpm: number } | undefined;
   /** The last time for a fault of an `every` rule. */
   readonly chaosEndUs: number;
   /** If given, exactly these faults happen, whatever the rules say about times. */
@@ -56,11 +54,8 @@ export class Nemesis {
   readonly #chaosEndUs: number;
   readonly #faultCounts: number[];
   readonly #triggers: Triggers;
-  /** By rule, the length of its gaps in percent; 0 if the rule is off in this seed. */
-  readonly #paces: readonly number[];
   /** Undefined if the rules decide. */
   readonly #scheduled: ScheduledFaults | undefined;
-  readonly #swarm: NemesisOptions['swarm'];
   readonly #eventNames: EventNames | undefined;
   readonly #injectedFaults: InjectedFault[] = [];
   /** Injections that run after all other events of this microsecond. */
@@ -79,8 +74,6 @@ export class Nemesis {
     });
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = options.rules.map(() => 0);
-    this.#swarm = options.swarm;
-    this.#paces = this.#labels.map((label) => this.#paceOf(label));
     const matchesTarget: MatchesTarget = (target, node) => this.#injector.matchesTarget(target, node);
     this.#triggers = new Triggers(options.rules, matchesTarget);
     this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.#labels);
@@ -97,22 +90,10 @@ export class Nemesis {
     return this.#faultCounts;
   }
 
-  /** Whether the rule is off in this seed of a swarm. */
-  isDisabled(rule: number): boolean {
-    return this.#paces[rule] === 0;
-  }
-
   /** Whether the rule held packets for an event that never came, so that only time released them. */
   neverTriggered(rule: number): boolean {
     const faultRule = this.#rules[rule];
     return faultRule?.verb === 'hold' && !this.#injector.hasOccurred(faultRule.opens);
-  }
-
-  /** Rules that are on in this seed of a swarm, with their paces. */
-  get enabledRules(): readonly string[] {
-    return this.#labels.flatMap((label, rule) =>
-      this.isDisabled(rule) ? [] : [`${label} at ${this.#paces[rule]}% of its gaps`],
-    );
   }
 
   /** The names of the rules, as used in decision IDs. */
@@ -138,7 +119,6 @@ export class Nemesis {
       return;
     }
     for (const [rule, { timing }] of this.#rules.entries()) {
-      if (this.isDisabled(rule)) continue;
       if (timing.kind === 'at')
         this.#simulator.schedule(Math.max(timing.atUs, this.#simulator.nowUs), () => this.#injectIfDecided(rule, 1));
       else if (timing.kind === 'every') this.#scheduleNext(rule, 1, Math.max(timing.fromUs, this.#simulator.nowUs));
@@ -169,7 +149,7 @@ export class Nemesis {
     const { timing } = this.#rules[rule] as FaultRule;
     if (timing.kind !== 'every') return;
     const gapUs = drawInRange(this.#simulator, `${this.#decisionId(rule, nth)} gap`, timing.everyUs);
-    const atUs = sinceUs + Math.max(1, Math.floor((gapUs * (this.#paces[rule] as number)) / 100));
+    const atUs = sinceUs + Math.max(1, gapUs);
     if (atUs > Math.min(this.#chaosEndUs, timing.untilUs ?? this.#chaosEndUs)) return;
     this.#simulator.schedule(atUs, () => {
       this.#runLastNow(() => {
@@ -206,7 +186,7 @@ export class Nemesis {
    */
   #onTriggered(event: string, rule: number, nth: number, it: NodeId): void {
     const { timing } = this.#rules[rule] as FaultRule;
-    if (timing.kind !== 'after' || this.isDisabled(rule)) return;
+    if (timing.kind !== 'after') return;
     const decisionId = this.#decisionId(rule, nth);
     const delayUs = drawInRange(this.#simulator, `${decisionId} delay`, timing.delayUs);
     if (this.#simulator.decisions.decide(`${decisionId} happens`, 0, () => 1) !== 0)
@@ -242,15 +222,6 @@ export class Nemesis {
     });
   }
 
-  /** Decision IDs: `fault LABEL on` (default 0) and `fault LABEL pace` (percent, default 100). */
-  #paceOf(label: string): number {
-    const swarm = this.#swarm;
-    if (swarm === undefined) return 100;
-    const { decisions } = this.#simulator;
-    const isOn = decisions.decide(`fault ${label} on`, 0, (word) => (chance(word, swarm.sharePpm) ? 1 : 0)) !== 0;
-    return isOn ? drawInRange(this.#simulator, `fault ${label} pace`, { min: 50, max: 150 }) : 0;
-  }
-
   #decisionId(rule: number, nth: number): string {
     return `fault ${this.#labels[rule]} #${nth}`;
   }
@@ -281,6 +252,7 @@ function cutLabel(cut: CutShape): string {
       return targetLabel(cut.target);
     case 'bridge':
     case 'ring':
+    case 'split':
       return `${cut.kind}-${targetLabel(cut.target)}`;
     case 'between':
       return `${targetLabel(cut.a)}-and-${targetLabel(cut.b)}`;

@@ -165,7 +165,7 @@ const runSchema = z.strictObject({
   neverReached: z.array(z.string()),
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
   notChecked: z.array(z.string()),
-  swarm: z.array(z.string()),
+  drawn: z.record(z.string(), z.unknown()).nullable().describe('the scenario that `chaos` drew for this seed'),
   notes: z.array(z.string()),
   latencyUs: z
     .strictObject({ p50: countSchema, p99: countSchema, max: countSchema })
@@ -226,7 +226,7 @@ export function reportJsonSchema(): object {
   return { title: 'Results of tutti', ...z.toJSONSchema(reportSchema) };
 }
 
-type DeepReadonly<Value> = { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
+type DeepReadonly<Value> = unknown extends Value ? Value : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 
 export type Report = DeepReadonly<z.infer<typeof reportSchema>>;
 export type ErrorJson = z.infer<typeof errorSchema>;
@@ -262,7 +262,7 @@ export function runLine(result: RunResult): string {
 }
 
 function runJson(result: RunResult): Report['runs'][number] {
-  const { violations, undecidedClause: _, unmet: __, endedEarly: ___, drawableFaults: ____, ...run } = result;
+  const { violations, undecidedClause: _, unmet: __, endedEarly: ___, ...run } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,

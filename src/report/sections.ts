@@ -9,7 +9,7 @@ const labelWidth = 11;
 
 /**
  * What the runs exercised, what they never reached, and what could not be checked. Counts of several runs are
- * added up; latencies are those of the slowest. Faults that could be drawn at random but never were count 0.
+ * added up; latencies are those of the slowest.
  * Unless `isComplete`, a long list of unchecked parts is shortened to the names of the properties.
  */
 export function exercisedSections(runs: readonly RunResult[], colors: Colors, isComplete: boolean): string[] {
@@ -35,7 +35,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     )}`,
   ];
   const sometimes = sumCounts(runs.map((run) => run.sometimes));
-  const faults = sumCounts([...(runs.length > 1 ? runs.map(zeroCounts) : []), ...runs.map((run) => run.faults)]);
+  const faults = sumCounts(runs.map((run) => run.faults));
   const never = runs[0]?.neverReached.filter((name) => !sometimes.has(name)) ?? [];
   return [
     ...section('exercised', figures, colors.strong),
@@ -43,7 +43,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
     ...section('never', wrapItems(never), colors.warn),
     ...section('unchecked', notCheckedLines(runs, isComplete), colors.warn),
-    ...section('swarm', runs.length === 1 ? wrapItems(runs[0]?.swarm ?? []) : [], colors.strong),
+    ...section('drawn', runs.length === 1 ? drawnLines(runs[0]?.drawn ?? {}) : [], colors.strong),
     ...section('note', uniqueTexts([...runs.flatMap(({ notes }) => notes), ...missedFaults(runs)]), colors.warn),
   ];
 }
@@ -91,8 +91,23 @@ function missedFaults(runs: readonly RunResult[]): string[] {
   return names.length === 0 ? [] : [`with this seed these faults never happened: ${names.join(', ')}`];
 }
 
-function zeroCounts({ drawableFaults }: RunResult): ReadonlyMap<string, number> {
-  return new Map(drawableFaults.map((name) => [name, 0]));
+const drawnSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'workload', 'operations', 'faults'];
+
+/** The main sections of a drawn scenario, as a file has them. */
+function drawnLines(scenario: NonNullable<RunResult['drawn']>): string[] {
+  return drawnSections.flatMap((key) => {
+    const value = scenario[key];
+    if (value === undefined) return [];
+    if (Array.isArray(value)) return [`${key}:`, ...value.map(({ atLeast: _, ...entry }) => `  - ${flowYaml(entry)}`)];
+    return wrapItems(`${key}: ${flowYaml(value)}`.split(', ')).map((line, nth) => (nth === 0 ? line : `  ${line}`));
+  });
+}
+
+function flowYaml(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(flowYaml).join(', ')}]`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  const entries = Object.entries(value).map(([key, item]) => `${key}: ${flowYaml(item)}`);
+  return `{ ${entries.join(', ')} }`;
 }
 
 export function formatCounts(counts: ReadonlyMap<string, number>): string[] {

@@ -24,14 +24,7 @@ import type {
   Topology,
 } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
-import {
-  type LinkClass,
-  linkClasses,
-  perLinkKeys,
-  type Scenario,
-  triggerEventsOf,
-  variedCounts,
-} from '../scenario/index.ts';
+import { type LinkClass, linkClasses, perLinkKeys, type Scenario, triggerEventsOf } from '../scenario/index.ts';
 import { callSite, describeThrown, type Simulator } from '../simulator/index.ts';
 import { Budget } from './fault-budget.ts';
 import { callUserCode, type Layout, requireUserValue, SetupError, UserCodeError } from './layout.ts';
@@ -391,9 +384,7 @@ function unusedTopology({ protocol, topology }: Scenario, { name, topologyOption
 }
 
 /** Settings for a class of links of which this run has none. */
-function missingLinks({ network, swarm }: Scenario, { name }: Protocol, nodes: Nodes): readonly string[] {
-  // With another seed there may be such links.
-  if (swarm?.vary.some(([varied]) => variedCounts.some((count) => count === varied))) return [];
+function missingLinks({ network }: Scenario, { name }: Protocol, nodes: Nodes): readonly string[] {
   return linkClasses.flatMap((link) => {
     const keys = perLinkKeys(network, link);
     if (keys.length === 0 || nodes.length < 2 || hasLinks(link, nodes)) return [];

@@ -26,7 +26,7 @@ import {
   createChecker,
   observationsOf,
 } from './checker.ts';
-import { defaultsOf, diskOf, drawFaultSet, drawSettings, networkOf, topologyOf } from './config.ts';
+import { diskOf, networkOf, topologyOf } from './config.ts';
 import { Director, type DirectorOptions } from './director.ts';
 import type { Budget } from './fault-budget.ts';
 import {
@@ -93,10 +93,7 @@ export interface Execution {
   readonly reconnectTimes: ReconnectTimes;
   readonly budget: Budget;
   readonly protocol: Protocol;
-  /** The scenario as this seed draws it. */
   readonly scenario: Scenario;
-  /** The faults and settings that this seed of a swarm turned on; empty without a swarm. */
-  readonly swarm: readonly string[];
   /** All planned operations, whether or not the run got to them. */
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
@@ -128,17 +125,6 @@ class RunClock {
 
   follow(simulator: Simulator): void {
     this.#simulator = simulator;
-  }
-}
-
-/** The names of nodes, for decisions. The first decisions are how many nodes there are, so names come later. */
-class NodeNames {
-  #layout: Layout | undefined;
-  readonly nameOf = (id: NodeId): string => this.#layout?.nodes[id - 1]?.name ?? `node-${id}`;
-  readonly idOf = (name: string): NodeId | undefined => this.#layout?.nodeId(name);
-
-  follow(layout: Layout): void {
-    this.#layout = layout;
   }
 }
 
@@ -226,47 +212,45 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions): E
   }
   const end = checker.hasViolation && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'endless-event') finishChecks({ plan, checking, simulator, director });
-  const swarm = scenario.swarm === undefined ? [] : [...plan.drawn, ...nemesis.enabledRules];
   return {
     ...{ end, simulator, checker, diskReaders, director, nemesis, statistics, reconnectTimes, budget },
-    ...{ protocol, scenario, swarm, operations, chaosEndUs },
+    ...{ protocol, scenario, operations, chaosEndUs },
   };
 }
 
 /** All that is decided before the first event. */
 interface RunPlan {
   readonly protocol: Protocol;
-  /** The scenario as this seed draws it. */
   readonly scenario: Scenario;
   readonly topology: Topology;
   readonly layout: Layout;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
-  readonly names: NodeNames;
+  readonly nameOf: (id: NodeId) => string;
   readonly decisions: Decisions;
   readonly probing: DirectorOptions['probing'];
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
-  /** The settings and faults that a swarm drew. */
-  readonly drawn: readonly string[];
 }
 
 /** @throws SetupError when protocol, scenario and schedule do not fit each other. */
 function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): RunPlan {
-  const { scenario: given, schedule, setupMs = given.limits.handlerMs } = options;
+  const { scenario, schedule, setupMs = scenario.limits.handlerMs } = options;
+  if (scenario.chaos !== undefined) {
+    throw new SetupError('`chaos` needs a seed that draws the scenario: use simulate() or explore() with seeds', [
+      'chaos',
+    ]);
+  }
   const protocol = instantiateProtocol(options);
-  const names = new NodeNames();
-  const decisions = new Decisions(schedule, { nameOf: names.nameOf, idOf: names.idOf, record, nowUs });
-  const varied = drawSettings(given, defaultsOf(protocol), decisions);
-  const topology = topologyOf(varied.scenario, protocol);
+  const topology = topologyOf(scenario, protocol);
   const layout = layOut(protocol, topology, { atLoad: options.breaches ?? [], boundMs: setupMs });
-  names.follow(layout);
-  checkNodeNames(given, layout);
-  checkCommands(given, layout, protocol);
-  const nodesByRegion = nodesByRegionOf(given, layout);
-  if (given.network.wire === 'encoded' && protocol.codec === undefined) {
+  const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
+  const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs });
+  checkNodeNames(scenario, layout);
+  checkCommands(scenario, layout, protocol);
+  const nodesByRegion = nodesByRegionOf(scenario, layout);
+  if (scenario.network.wire === 'encoded' && protocol.codec === undefined) {
     throw new SetupError(`\`wire: encoded\` needs a codec, and ${protocol.name} has none`, ['network', 'wire']);
   }
-  const { scenario, enabled } = drawFaultSet(varied.scenario, decisions);
   checkScheduledFaults(schedule, scenario.faults);
   const probing = { rooms: topology.rooms, clients: layout.clients, decisions };
   const planned =
@@ -280,11 +264,10 @@ function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): Run
         })
       : resolveOperations(schedule.operations, layout);
   const endUs = schedule.healAtUs ?? chaosEndOf(planned, scenario.faults);
-  checkFaultCounts(given.faults, endUs);
+  checkFaultCounts(scenario.faults, endUs);
   const operations = planned.filter(({ atUs }) => atUs <= endUs);
-  const drawn = [...varied.drawn, ...enabled];
   return {
-    ...{ protocol, scenario, topology, layout, nodesByRegion, names, decisions, probing, operations, drawn },
+    ...{ protocol, scenario, topology, layout, nodesByRegion, nameOf, decisions, probing, operations },
     chaosEndUs: endUs,
   };
 }
@@ -389,10 +372,9 @@ function createNemesis(
     gatewayOf: observes.has('connected') ? (client) => status.gatewayOf(client) : undefined,
     votersOf: (shard) => status.voterSetsOf(shard),
     badCopies: budget,
-    swarm: scenario.swarm,
     chaosEndUs: plan.chaosEndUs,
     scheduledFaults: faults,
-    eventNames: needsEventNames ? new EventNames(plan.names.nameOf) : undefined,
+    eventNames: needsEventNames ? new EventNames(plan.nameOf) : undefined,
   });
 }
 

@@ -6,6 +6,7 @@
 import {
   type AnyPacket,
   type ContractBreach,
+  commandName,
   type DiskReader,
   LayoutError,
   type NodeId,
@@ -111,7 +112,7 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
  * @throws SetupError for the first command that does not.
  */
 export function checkCommands({ operations }: Scenario, layout: Layout, { commands = {} }: Protocol): void {
-  const rolesWith = (name: string) => roles.filter((role) => commands[role]?.includes(name));
+  const rolesWith = (name: string) => roles.filter((role) => commands[role]?.map(commandName).includes(name));
   for (const [index, { node, operation }] of operations.entries()) {
     const role = layout.nodes[(layout.nodeId(node) ?? 0) - 1]?.role;
     if (operation.kind !== 'command' || role === undefined) continue;

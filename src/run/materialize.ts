@@ -9,12 +9,6 @@ import { type Execution, execute, type RunOptions } from './execution.ts';
 const replacedDecisions = [/^fault .* #\d+ (gap|delay|happens)$/, /^(broadcast|read|membership) #\d+ /] as const;
 
 /**
- * Which rules of the fault plan a swarm turned on. These decisions only matter for the verdict: a
- * rule that was on and injected nothing makes a run vacuous.
- */
-const swarmDecisions = /^fault [^#]* (on|pace)$/;
-
-/**
  * A schedule for the same run that needs no seed. It lists every fault and operation with its time,
  * and every other decision that differs from its default.
  */
@@ -22,27 +16,15 @@ export function materialize(options: RunOptions): Schedule {
   return materializeExecution(execute(options, { recordDecisions: true }));
 }
 
-/**
- * The same for an execution that was recorded, up to its end. `isBare` leaves out decisions that
- * only matter for the verdict.
- */
-export function materializeExecution(
-  { simulator, nemesis, operations, chaosEndUs }: Execution,
-  { isBare = false }: { readonly isBare?: boolean } = {},
-): Schedule {
+/** The same for an execution that was recorded, up to its end. */
+export function materializeExecution({ simulator, nemesis, operations, chaosEndUs }: Execution): Schedule {
   const { recorded = [], determined = [] } = simulator.decisions;
   // A decision for a pattern is listed once for each match.
   const values = new Map(
     [...recorded, ...determined].map(({ decisionId, pattern = decisionId, value }) => [pattern, value]),
   );
   const overrides = [...values]
-    .filter(
-      ([decisionId]) =>
-        !(
-          replacedDecisions.some((replaced) => replaced.test(decisionId)) ||
-          (isBare && swarmDecisions.test(decisionId))
-        ),
-    )
+    .filter(([decisionId]) => !replacedDecisions.some((replaced) => replaced.test(decisionId)))
     .map(([decision, value]) => ({ decision, value }));
   const nameOf = (id: number) => simulator.nodes[id]?.name ?? '';
   return {

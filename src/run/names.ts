@@ -2,9 +2,8 @@
 import { commonProperties } from '../checker/index.ts';
 import type { Protocol } from '../contract/index.ts';
 import { counterNames } from '../faults/index.ts';
-import { Decisions } from '../random/index.ts';
 import type { KnownNames, ProtocolNames } from '../scenario/index.ts';
-import { defaultsOf, drawSettings, topologyOf } from './config.ts';
+import { topologyOf } from './config.ts';
 import type { RunOptions } from './execution.ts';
 import { layOut } from './layout.ts';
 
@@ -29,12 +28,7 @@ function protocolNamesOf(protocol: Protocol): ProtocolNames {
   };
 }
 
-/** The names of a run's nodes, from id 1. The schedule matters, because a swarm may draw how many nodes there are. */
-export function nodeNamesOf({
-  scenario,
-  protocol,
-  schedule,
-}: Pick<RunOptions, 'scenario' | 'protocol' | 'schedule'>): readonly string[] {
-  const varied = drawSettings(scenario, defaultsOf(protocol), new Decisions(schedule, { nameOf: String }));
-  return layOut(protocol, topologyOf(varied.scenario, protocol)).nodes.map(({ name }) => name);
+/** The names of a run's nodes, from id 1. */
+export function nodeNamesOf({ scenario, protocol }: Pick<RunOptions, 'scenario' | 'protocol'>): readonly string[] {
+  return layOut(protocol, topologyOf(scenario, protocol)).nodes.map(({ name }) => name);
 }

@@ -93,10 +93,8 @@ export interface RunResult {
   readonly latencyUs: Percentiles;
   /** How often clients were disconnected and missed something, and how long it took them to catch up. */
   readonly reconnects: Percentiles & { readonly count: number };
-  /** Faults and settings that the swarm turned on, with their strengths; empty without a swarm. */
-  readonly swarm: readonly string[];
-  /** Faults that other seeds of the swarm may turn on; empty without a swarm. */
-  readonly drawableFaults: readonly string[];
+  /** The scenario that `chaos` drew for this seed, as the data of a file. Null without `chaos`. */
+  readonly drawn: Readonly<Record<string, unknown>> | null;
   /** Checks that were not possible, and why. */
   readonly notChecked: readonly string[];
   readonly notes: readonly string[];

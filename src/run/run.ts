@@ -4,7 +4,6 @@ import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator } from '../simulator/index.ts';
 import { decisiveMomentOf, recordTrace } from './causal-path.ts';
 import { unusedNotes } from './checker.ts';
-import { drawableFaults } from './config.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import type { Histogram, Percentiles, RunResult } from './result.ts';
 import { decideVerdict, unmetExpectations } from './verdict.ts';
@@ -42,7 +41,7 @@ export function recordedDecisions(options: RunOptions): readonly RecordedDecisio
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { schedule, mutant } = options;
-  const { end, simulator, checker, director, nemesis, statistics, reconnectTimes, budget, protocol, scenario, swarm } =
+  const { end, simulator, checker, director, nemesis, statistics, reconnectTimes, budget, protocol, scenario } =
     execution;
   const { broadcasts, deliveries, outcomes, latenciesUs, sometimesCounts } = statistics;
   const faults = simulator.counters.all;
@@ -83,8 +82,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
     notChecked: checker.notChecked,
-    swarm,
-    drawableFaults: drawableFaults(options.scenario),
+    drawn: null,
     notes: [...unusedNotes(scenario, options.protocol, simulator.nodes), ...unexplainedNotes(checker.violations)],
     path: [],
     moment: null,

@@ -57,7 +57,7 @@ export interface RunCounts {
   readonly refused: number;
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
-  readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'isDisabled' | 'neverTriggered'>;
+  readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'neverTriggered'>;
 }
 
 /** A fault that the scenario configures, and that should therefore happen. */
@@ -91,11 +91,11 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     require(kind, name, found, 1, isRandom && hasFaults ? anySeedPpm : allSeedsPpm);
   }
   for (const [rule, label] of labels.entries()) {
-    const isRequired = !nemesis.isDisabled(rule) && scenario.faults[rule]?.atLeast?.count !== 0;
+    const isRequired = scenario.faults[rule]?.atLeast?.count !== 0;
     if (isRequired && nemesis.neverTriggered(rule)) require('trigger', label, 0);
   }
   for (const [rule, { atLeast }] of scenario.faults.entries()) {
-    if (atLeast !== undefined && !nemesis.isDisabled(rule)) {
+    if (atLeast !== undefined) {
       require('at-least', labels[rule] ?? '', faultCounts[rule] ?? 0, atLeast.count, atLeast.ofPpm);
     }
   }
@@ -110,8 +110,8 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
   const configured: ConfiguredFault[] = [];
   for (const [rule, name] of nemesis.labels.entries()) {
     const { atLeast, timing } = scenario.faults[rule] ?? {};
-    if (nemesis.isDisabled(rule) || atLeast?.count === 0) continue;
-    const isRandom = timing?.kind === 'every' || scenario.swarm !== undefined;
+    if (atLeast?.count === 0) continue;
+    const isRandom = timing?.kind === 'every';
     configured.push({ kind: 'fault', name, found: nemesis.faultCounts[rule] ?? 0, isRandom });
   }
   const addNamed = (name: string, found: number, isRandom: boolean) => {

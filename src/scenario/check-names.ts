@@ -3,15 +3,14 @@
  * rare events, properties, counters. With `--protocol`, names that only the file's own protocol knows are
  * ignored and reported.
  */
-import type { Protocol } from '../contract/index.ts';
+import { commandName, type Protocol } from '../contract/index.ts';
 import { triggerEventsOf } from './checks.ts';
 import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
 import { joinShortened } from './fields.ts';
 import { programsProtocol } from './programs.ts';
 import type { Path, SourceDocument } from './source.ts';
 import { clientPattern } from './targets.ts';
-import { variedCounts } from './topology.ts';
-import type { Expectation, FaultRule, ParseOptions, PlannedOperation, Scenario } from './types.ts';
+import type { Expectation, FaultRule, ParseOptions, PlannedOperation } from './types.ts';
 import { didYouMean } from './wording.ts';
 
 /** The valid parts of a file that hold names. */
@@ -19,7 +18,6 @@ export interface NamedParts {
   readonly protocol: string | undefined;
   readonly mutant: string | undefined;
   readonly settings: Readonly<Record<string, number>>;
-  readonly swarm: Scenario['swarm'];
   readonly sometimes: readonly string[];
   /** Invalid entries are undefined, also in `faults`. */
   readonly operations: readonly (PlannedOperation | undefined)[];
@@ -65,10 +63,6 @@ export function checkNames(
       if (event.kind === 'sometimes')
         check.checkInEither(event.name, ['faults', index, ...at, 'sometimes'], ...sometimesName(event.name));
     }
-  }
-  for (const [name, values] of parts.swarm?.vary ?? []) {
-    if ((variedCounts as readonly string[]).includes(name)) continue;
-    for (const [nth, value] of values.entries()) check.checkSetting(name, value, ['swarm', 'vary', name], nth);
   }
   const { mutant, expect } = parts;
   const hasMutant =
@@ -157,23 +151,19 @@ class NameChecker {
     const commandsOf = ({ commands }: ProtocolNames) => {
       if (commands === undefined) return [name];
       const { client = [], gateway = [], replica = [] } = commands;
-      return isClient ? client : [...new Set([...gateway, ...replica])];
+      return [...new Set((isClient ? client : [...gateway, ...replica]).map(commandName))];
     };
     this.checkInProtocol(name, ['operations', nth, 'command'], commandsOf, isClient ? 'client command' : 'command');
   }
 
   /** The value of a setting, if the protocol in use knows it. */
-  checkSetting(
-    name: string,
-    value: number | undefined,
-    path: Path = ['settings', name],
-    nth?: number,
-  ): number | undefined {
+  checkSetting(name: string, value: number | undefined): number | undefined {
+    const path = ['settings', name];
     if (!this.checkInProtocol(name, path, (protocol) => [...protocol.settings.keys()], 'setting')) return undefined;
     const bounds = (this.#substitute ?? this.#fileProtocol)?.settings.get(name);
     if (bounds !== undefined && value !== undefined && (value < bounds.min || value > bounds.max)) {
       const message = `expected ${name} from ${bounds.min} to ${bounds.max}, found ${value}`;
-      this.errors.push(errorAt(this.#source.locationOf(nth === undefined ? path : [...path, nth]), message));
+      this.errors.push(errorAt(this.#source.locationOf(path), message));
     }
     return value;
   }

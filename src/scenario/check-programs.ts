@@ -5,7 +5,6 @@ import { joinShortened } from './fields.ts';
 import { wordOf } from './programs.ts';
 import type { Path, SourceDocument } from './source.ts';
 import { clientPattern } from './targets.ts';
-import { variedCounts } from './topology.ts';
 import type { ProgramPlan, Scenario } from './types.ts';
 import { didYouMean, nearest } from './wording.ts';
 
@@ -28,12 +27,11 @@ export function checkSubject(source: SourceDocument, keys: readonly string[]): r
 type Programs = readonly ProgramPlan[];
 
 interface ProgramScenario extends UncheckedScenario {
-  readonly swarm: Scenario['swarm'];
   readonly heal: Scenario['heal'] | undefined;
 }
 
 export function checkPrograms(
-  { programs, topology, swarm, heal, network, faults }: ProgramScenario,
+  { programs, topology, heal, network, faults }: ProgramScenario,
   source: SourceDocument,
 ): readonly ScenarioError[] {
   if (programs === undefined) return [];
@@ -41,13 +39,9 @@ export function checkPrograms(
   const addError = (path: Path, message: string, remedy?: string) =>
     errors.push(errorAt(source.locationOf(path), message, remedy));
   const countRemedy = '`count` of a program sets the number of its copies';
-  for (const key of variedCounts) {
+  for (const key of ['shards', 'replicas', 'gateways']) {
     if (source.has(['topology', key]))
       errors.push(errorAt(source.locationOfKey(['topology', key]), `programs have no ${key}`, countRemedy));
-  }
-  for (const [name] of swarm?.vary ?? []) {
-    if ((variedCounts as readonly string[]).includes(name))
-      addError(['swarm', 'vary', name], `programs have no ${name}`, countRemedy);
   }
   if (heal?.mode === 'core') {
     addError(['heal', 'mode'], 'programs have no shards, so there is no core to heal', 'remove this key');

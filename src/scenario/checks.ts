@@ -217,6 +217,7 @@ function directTargetsOf(act: FaultAct): readonly LocatedTarget[] {
     case 'isolate':
     case 'bridge':
     case 'ring':
+    case 'split':
       return [[cut.target, [verb, cut.kind]]];
     case 'between':
       return [

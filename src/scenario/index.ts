@@ -5,7 +5,6 @@ export { formatError, type ScenarioError, type SourceLocation } from './errors.t
 export { type InvalidScenario, type ParsedScenario, parseScenario } from './parse.ts';
 export { type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
 export type { Path } from './source.ts';
-export { variedCounts } from './topology.ts';
 export type * from './types.ts';
 export { formatDuration, formatShare } from './units.ts';
 export { nearest } from './wording.ts';

@@ -44,6 +44,7 @@ export function parseScenario(
   keepSeedText(source);
   removeEmptySections(source);
   completePrograms(source);
+  if (source.has(['chaos']) && !source.has(['summary'])) source.document.set('summary', 'Everything goes wrong.');
   const plainData = toPlainData(source);
   if (!('data' in plainData)) return { errors: sortErrors(plainData) };
 
@@ -62,12 +63,11 @@ export function parseScenario(
 
   const { protocol, mutant, settings, sometimes, ignored } = checked;
   const name = whole.data.name ?? nameFromFile(file);
-  const order = whole.data.order ?? (whole.data.swarm === undefined ? 'entry' : 'drawn');
   const { programs = [] } = whole.data;
   const faults = whole.data.faults.map((rule) => preferProgramNames(rule, programs));
   const network = withProgramNodes(whole.data.network, programs);
   return {
-    scenario: { ...whole.data, network, faults, name, order, protocol, mutant, settings, sometimes },
+    scenario: { ...whole.data, network, faults, name, protocol, mutant, settings, sometimes },
     data: { name, ...(data as Readonly<Record<string, unknown>>) },
     ignored,
     errorAt: (path, message, remedy) => errorAt(source.locationOf(path), message, remedy),
@@ -89,7 +89,6 @@ function readParts(data: unknown) {
     mutant: read('mutant', sections.mutant),
     topology: read('topology', sections.topology),
     settings: read('settings', sections.settings) ?? {},
-    swarm: read('swarm', sections.swarm),
     workload: read('workload', sections.workload),
     operations: entries('operations', operationSchema),
     faults: entries('faults', faultSchema).map((rule) => preferProgramNames(rule, programs ?? [])),

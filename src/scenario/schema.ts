@@ -13,14 +13,13 @@ import {
   mapping,
   quantity,
   scalar,
-  sortedKeys,
   text,
   textMatching,
 } from './fields.ts';
 import { programsSchema } from './programs.ts';
 import { topologySchema } from './topology.ts';
 import type { HealPlan } from './types.ts';
-import { duration, share } from './units.ts';
+import { duration } from './units.ts';
 import { quoteValue } from './wording.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
 
@@ -52,24 +51,6 @@ const healSchema = mapping({
       'all: everything is healed, except nodes that never return. core: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed.',
     ),
 }).transform((input): HealPlan => ({ mode: input.mode, withinUs: input.within }));
-
-const numberChoices = list('numbers', count(0, Number.MAX_SAFE_INTEGER)).refine(
-  (input) => input.length > 0,
-  'expected at least one number, found none',
-);
-
-const swarmSchema = mapping({
-  of: quantity(share)
-    .refine((ppm) => ppm > 0, 'expected a share above 0%')
-    .prefault('50%')
-    .describe('Share of the faults that a seed enables.'),
-  vary: mapOf('vary', numberChoices)
-    .prefault({})
-    .describe('Values that each seed draws from a list: shards, replicas, gateways and settings of the protocol.'),
-}).transform((input) => ({
-  sharePpm: input.of,
-  vary: sortedKeys(input.vary).map((name) => [name, input.vary[name] ?? []] as const),
-}));
 
 /** The sections of a file. A missing section counts as empty. */
 export const sections = {
@@ -107,14 +88,12 @@ export const sections = {
     .prefault([])
     .describe('Scripted operations, in addition to the workload.'),
   faults: list('faults', faultSchema).prefault([]).describe('Planned faults. See tutti list faults.'),
-  swarm: swarmSchema
+  chaos: keyword(['everything'] as const)
     .optional()
-    .describe('Swarm testing: each seed enables a random part of the faults, each at a random rate.'),
+    .describe('everything: each seed draws all that this file does not state, and adds faults and commands.'),
   order: keyword(['entry', 'drawn'] as const)
-    .optional()
-    .describe(
-      'Order of events in the same microsecond: entry (first in, first out) or drawn (random). Default: drawn with swarm, else entry.',
-    ),
+    .prefault('entry')
+    .describe('Order of events in the same microsecond: entry (first in, first out) or drawn (random).'),
   answered: timeLimitSection('5s', 'Longest time from a broadcast to its outcome, while no fault interferes.')
     .prefault({})
     .describe('Deadline of answers.'),

@@ -120,6 +120,10 @@ const ring: z.ZodType<CutShape> = mapping({
     .describe('Each of these nodes reaches a different majority of them.'),
 }).transform((input): CutShape => ({ kind: 'ring', target: input.ring }));
 
+const split: z.ZodType<CutShape> = mapping({
+  split: targetSchema.refine(isGroup, 'expected at least 3 nodes').describe('Each of these nodes is on a random side.'),
+}).transform((input): CutShape => ({ kind: 'split', target: input.split }));
+
 const zone: z.ZodType<CutShape> = mapping({
   zone: scalar<string>(
     (value) =>
@@ -137,13 +141,14 @@ const cutSchemas: ReadonlyMap<string, z.ZodType<CutShape>> = new Map([
   ['to', oneWay],
   ['bridge', bridge],
   ['ring', ring],
+  ['split', split],
   ['zone', zone],
 ]);
 
 const examples =
-  '{ isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several } or { zone: eu }';
+  '{ isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several }, { split: several } or { zone: eu }';
 
-export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring, zone], (value) => {
+export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring, split, zone], (value) => {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return {
       wrong: `expected a cut, found ${quoteValue(value)}`,

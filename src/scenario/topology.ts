@@ -5,9 +5,6 @@ import { addIssue, count, keyword, list, mapOf, mapping, oneOf, scalar, sortedKe
 import type { TopologyPlan } from './types.ts';
 import { quoteValue } from './wording.ts';
 
-/** Counts that `swarm.vary` may draw. */
-export const variedCounts = ['shards', 'replicas', 'gateways'] as const satisfies readonly (keyof TopologyPlan)[];
-
 const maxClients = 1_000_000;
 const maxRooms = 10_000;
 /** In all rooms together: the limit of memory. */

@@ -181,13 +181,8 @@ export interface Scenario {
   readonly faults: readonly FaultRule[];
   /** Order of events in the same microsecond: first in, first out, or random. */
   readonly order: 'entry' | 'drawn';
-  /**
-   * Swarm testing: each seed enables a random share of the faults (`sharePpm`), at random rates, and draws
-   * counts of nodes and settings from the lists in `vary`.
-   */
-  readonly swarm?:
-    | { readonly sharePpm: number; readonly vary: readonly (readonly [string, readonly number[]])[] }
-    | undefined;
+  /** Each seed draws all that the file does not state. Only the drawn scenario can run. */
+  readonly chaos?: 'everything' | undefined;
   /** Deadline from a broadcast to its outcome, while no fault interferes. */
   readonly answered: { readonly withinUs: number };
   /** Deadline of a delivery to a connected client, and of a connection. */
@@ -327,9 +322,10 @@ export type HalfOpenAct = ActOnNodes<'half-open'>;
  * `isolate`: the target on one side, all others on the other. `one-way`: packets from the first group do not
  * reach the second. `bridge`: all others form two halves, and only the target reaches both. `ring`: each node of the
  * target reaches a different majority of it. `zone`: one region and the rest; undefined means a random region.
+ * `split`: each node of the target is on a random side.
  */
 export type CutShape =
-  | { readonly kind: 'bridge' | 'ring'; readonly target: Target }
+  | { readonly kind: 'bridge' | 'ring' | 'split'; readonly target: Target }
   | { readonly kind: 'zone'; readonly zone: string | undefined }
   | { readonly kind: 'isolate'; readonly target: Target }
   | { readonly kind: 'between'; readonly a: Target; readonly b: Target }

@@ -1,5 +1,5 @@
 /**
- * If one fault is removed, all other decisions keep their values. In a swarm with all faults, nine in ten of the
+ * If one fault is removed, all other decisions keep their values. In drawn scenarios, nine in ten of the
  * other faults also hit the same target. `npm run identity` measures 200 runs.
  */
 import { expect, it } from 'vitest';

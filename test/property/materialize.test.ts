@@ -8,17 +8,17 @@ import { prepareText } from '../reference/failures.ts';
 import { testsAll } from '../reference/runs.ts';
 import { shipped, shippedFiles } from '../reference/shipped.ts';
 
-/** Explicit schedules do not depend on the protocol. So programs do not run, and of `rooms` only the swarm, which has every fault. */
+/** Explicit schedules do not depend on the protocol. So programs do not run, and of `rooms` only `everything`, which has every fault. */
 const names = [...shippedFiles.keys()].filter((name) => {
   const { protocol, large } = shipped(name);
-  return large !== true && protocol !== 'programs' && (protocol !== 'rooms' || (testsAll && name === 'swarm'));
+  return large !== true && protocol !== 'programs' && (protocol !== 'rooms' || (testsAll && name === 'everything'));
 });
 
 /** A scenario says the same in fewer words. */
 const mostBroadcasts = testsAll ? 50 : 20;
 
 function optionsOf(name: string, seed: string, set: readonly string[] = []): RunOptions {
-  const scenario = shipped(name, set);
+  const scenario = shipped(name, set, seed);
   const protocol = registry.get(scenario.protocol);
   if (protocol === undefined) throw new Error(`no protocol ${scenario.protocol}`);
   return { scenario, protocol, mutant: scenario.mutant, schedule: scheduleOfSeed(seed) };
@@ -64,14 +64,11 @@ describe('a materialized schedule', () => {
     expect(told.digest).toBe(first.digest);
   });
 
-  it('has the same unmet expectations, such as a swarm rule that was on and injected nothing', () => {
+  it('has the same unmet expectations, such as a rule that injected nothing', () => {
     const options = planned('{ every: 60m, crash: client }, { every: 50ms, pause: replica }');
-    const scenario = { ...options.scenario, swarm: { sharePpm: 1_000_000, vary: [] } };
-    const swarm = { ...options, scenario };
-    const [first, told] = [run(swarm), run({ ...swarm, schedule: materialize(swarm) })];
+    const [first, told] = [run(options), run({ ...options, schedule: materialize(options) })];
     expect(first).toMatchObject({ verdict: 'held', unmet: [{ kind: 'fault', name: 'crash-client' }] });
     expect(told).toMatchObject({ unmet: first.unmet, verdict: first.verdict, reason: first.reason });
-    expect(told.swarm).toEqual(first.swarm);
   });
 
   it('lists a default value that is an exception to its pattern', () => {

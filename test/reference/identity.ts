@@ -39,15 +39,12 @@ interface Faults {
 /** Aspects that decide whether a fault happens, not how long, how late or in which order. */
 const faultAspects = / (loss|duplicate|reorder|straggle|corrupt|failure|landed|kept|torn|happens)$/;
 
-/** Small, so that many fit into a test; all of it on. */
-const set = ['swarm.of=100%', 'workload.broadcasts=60', 'workload.reads=5', 'workload.membership=5'];
-
-/** What remains in each of `runs` runs of the swarm. */
+/** What remains in each of `runs` drawn scenarios. */
 export function remainsOf(runs: number): readonly Remains[] {
-  const scenario = shipped('swarm', set);
-  const protocol = registry.get(scenario.protocol);
-  if (protocol === undefined) throw new Error('the swarm names no protocol that is known');
-  return Array.from({ length: runs }, (_, nth) => remains({ scenario, protocol }, String(nth)));
+  return Array.from({ length: runs }, (_, nth) => {
+    const scenario = shipped('everything', ['workload.broadcasts=60', 'network.loss=2%'], String(nth));
+    return remains({ scenario, protocol: registry.get(scenario.protocol)! }, String(nth));
+  });
 }
 
 /** The middle of some shares. */

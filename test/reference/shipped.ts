@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { prepareScenario } from '../../src/explore/api/inputs.ts';
+import { drawnFor } from '../../src/explore/loader/prepare.ts';
 import { shippedScenarios } from '../../src/explore/shipped-scenarios.ts';
-import { knownNamesOf, parseScenario, registry, type Scenario } from '../../src/index.ts';
+import { type Scenario, scheduleOfSeed } from '../../src/index.ts';
 
 /** The shipped scenario files, from the top folder of the project, by name. */
 export const shippedFiles: ReadonlyMap<string, string> = new Map(
@@ -16,10 +17,7 @@ export function shippedFile(name: string): string {
   return file;
 }
 
-/** A shipped scenario, changed as `--set` would. */
-export function shipped(name: string, set: readonly string[] = []): Scenario {
-  const file = shippedFile(name);
-  const parsed = parseScenario(readFileSync(file, 'utf8'), file, knownNamesOf(registry.values()), { set });
-  if ('errors' in parsed) throw new Error(parsed.errors.map(({ message }) => message).join('; '));
-  return parsed.scenario;
+/** A shipped scenario, changed as `--set` would. With `chaos`, the scenario that the seed draws. */
+export function shipped(name: string, set: readonly string[] = [], seed = '1'): Scenario {
+  return drawnFor(prepareScenario(shippedFile(name), { set }), scheduleOfSeed(seed)).scenario;
 }

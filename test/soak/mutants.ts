@@ -1,77 +1,72 @@
 /**
- * `npm run mutants`: how many seeds it takes until each mutant is caught, from seed 1 on, in the
- * scenario in which it is pinned, by a property that it is said to break. The sound protocol runs on
- * the same seeds, and must not be objected to; and how many elements the story of that first catch
- * has, once it is shrunk. `-- --starts 5` begins at five places and gives the median; `-- --only vote`
- * tries those whose names have that. Exits 1 when one is not caught within 2,000 seeds, or the sound
- * protocol is.
+ * `npm run mutants`: the processor time that `chaos: everything` needs to catch each mutant. A catch counts only if the
+ * sound protocol holds with the same seed. Exits with 1 if it does not.
+ *
+ * Options after `--`: `--starts 3` searches from so many places and takes the median, `--seconds 60` limits each search,
+ * `--only REGEX` selects mutants by name, `--first 1` is the first seed.
  */
-import { shrink } from '../../src/explore/shrink/index.ts';
-import { run, scheduleOfSeed } from '../../src/index.ts';
-import { failing } from '../reference/failures.ts';
-import { mutants, objecting, pins } from '../reference/mutants.ts';
-import { shipped } from '../reference/shipped.ts';
+import { parseArgs } from 'node:util';
+import { prepareScenario } from '../../src/explore/api/inputs.ts';
+import { type PreparedScenario, runOptionsOf } from '../../src/explore/loader/prepare.ts';
+import { scheduleOfSeed } from '../../src/index.ts';
+import { runWithDetails, signatureOf } from '../../src/run/index.ts';
+import { mutants } from '../reference/mutants.ts';
 
-const mostSeeds = 2_000;
-/** Between two starts: none meets the seeds of another. */
-const stride = 10_000;
+const { values } = parseArgs({
+  options: {
+    starts: { type: 'string', default: '3' },
+    seconds: { type: 'string', default: '60' },
+    only: { type: 'string', default: '' },
+    first: { type: 'string', default: '1' },
+  },
+});
 
-/** How small the failure of a seed becomes, in words. */
-function storyOf({ name, protocol }: Subject, seed: number): string {
-  const pin = pins[`${protocol.name} ${name}`];
-  if (pin === undefined) return '';
-  const { prepared, failure } = failing(pin.in, String(seed), { mutant: name, ...(pin.set && { set: pin.set }) });
-  const story = shrink(prepared, failure)?.counterexample;
-  return story === undefined ? '' : `a story of ${story.elements.length} of ${story.elementsBefore} elements`;
+/** Between two starts, so that they share no seeds. */
+const stride = 100_000;
+
+interface Search {
+  /** Infinite if the mutant was missed. */
+  readonly seconds: number;
+  readonly text: string;
 }
 
-interface Hunt {
-  /** Undefined where it was not caught. */
-  readonly seeds: number | undefined;
-  readonly by: string;
-  /** A seed on which the sound protocol was objected to. */
-  readonly unsound: number | undefined;
+function usedSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
 }
 
-type Subject = (typeof mutants)[number];
+function failureOf(prepared: PreparedScenario, seed: number): string | undefined {
+  const options = runOptionsOf(prepared, scheduleOfSeed(String(seed)));
+  return signatureOf(runWithDetails({ ...options, keepGoing: false }, {}).result);
+}
 
-function hunt({ protocol, name, mutant }: Subject, start: number): Hunt {
-  const pin = pins[`${protocol.name} ${name}`];
-  if (pin === undefined) throw new Error(`${protocol.name} ${name} has no pin`);
-  const scenario = shipped(pin.in, pin.set);
-  for (let nth = 1; nth <= mostSeeds; nth++) {
-    const options = { scenario, protocol, schedule: scheduleOfSeed(String(start + nth)) };
-    if (objecting(run(options)).length > 0) return { seeds: undefined, by: '', unsound: start + nth };
-    const by = objecting(run({ ...options, mutant: name })).find((property) => mutant.breaks.includes(property));
-    if (by !== undefined) return { seeds: nth, by, unsound: undefined };
+function search(protocol: string, mutant: string, first: number): Search {
+  const sound = prepareScenario({ protocol, chaos: 'everything' }, {});
+  const since = usedSeconds();
+  for (let seed = first; ; seed++) {
+    const signature = failureOf({ ...sound, mutant }, seed);
+    const seconds = usedSeconds() - since;
+    if (seconds > Number(values.seconds)) return { seconds: Infinity, text: `missed in ${seed - first} seeds` };
+    if (signature === undefined) continue;
+    const unsound = failureOf(sound, seed);
+    if (unsound === undefined) return { seconds, text: `${seconds.toFixed(1)} s (seed ${seed}, ${signature})` };
+    console.log(`the sound ${protocol} fails with seed ${seed}: ${unsound}`);
+    process.exitCode = 1;
   }
-  return { seeds: undefined, by: '', unsound: undefined };
 }
 
-/** What follows an option on the command line; undefined where it does not stand there. */
-function told(option: string): string | undefined {
-  const at = process.argv.indexOf(option);
-  return at < 0 ? undefined : process.argv[at + 1];
+function median(numbers: readonly number[]): number {
+  return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Infinity;
 }
 
-const starts = Number(told('--starts') ?? 1);
-const only = told('--only') ?? '';
-if (!Number.isInteger(starts) || starts < 1) throw new Error('--starts takes a whole number of at least 1');
-
-for (const subject of mutants.filter(({ name }) => name.includes(only))) {
-  const { protocol, name } = subject;
-  const hunts = Array.from({ length: starts }, (_, nth) => hunt(subject, nth * stride));
-  const counts = hunts.map(({ seeds }) => seeds ?? Number.POSITIVE_INFINITY).sort((a, b) => a - b);
-  const median = counts[Math.floor(counts.length / 2)] as number;
-  const unsound = hunts.find((one) => one.unsound !== undefined)?.unsound;
-  const by = [...new Set(hunts.map((one) => one.by).filter((one) => one !== ''))].join(', ');
-  const isCaught = counts.every((count) => count <= mostSeeds);
-  if (!isCaught) process.exitCode = 1;
-  const verdict = isCaught ? `${median} ${median === 1 ? 'seed' : 'seeds'}` : `NOT CAUGHT in ${mostSeeds} seeds`;
-  const outcome = unsound === undefined ? verdict : `THE SOUND ONE IS OBJECTED TO on seed ${unsound}`;
-  const first = hunts[0]?.seeds;
-  const story = first === undefined ? '' : storyOf(subject, first);
-  console.log(
-    `${protocol.name.padEnd(11)} ${name.padEnd(32)} ${by.padEnd(24)} ${outcome.padEnd(10)} ${story}`.trimEnd(),
-  );
-}
+const medians = mutants
+  .filter(({ name }) => new RegExp(values.only).test(name))
+  .map(({ protocol, name }) => {
+    const searches = Array.from({ length: Number(values.starts) }, (_, nth) =>
+      search(protocol.name, name, Number(values.first) + nth * stride),
+    );
+    console.log(`${protocol.name.padEnd(11)} ${name.padEnd(32)} ${searches.map(({ text }) => text).join(', ')}`);
+    return median(searches.map(({ seconds }) => seconds));
+  });
+const caught = medians.filter(Number.isFinite).length;
+console.log(`${caught} of ${medians.length} caught within ${values.seconds} s; median ${median(medians).toFixed(1)} s`);

@@ -180,7 +180,7 @@ async function openScenarioSide(
     kind: 'run',
     given,
     description: describeRun({ ...labelsOf(prepared), seed: chosen }),
-    options: { ...runOptionsOf(prepared), schedule: scheduleOfSeed(chosen) },
+    options: runOptionsOf(prepared, scheduleOfSeed(chosen)),
     withInputErrors: (act) => withInputErrors(prepared, act),
   };
 }

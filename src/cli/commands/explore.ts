@@ -52,7 +52,12 @@ const exploreOptions = {
 export type ExploreRequest = OptionValues<typeof exploreOptions>;
 
 export const exploreCommand = defineCommand({
-  arguments: [{ syntax: '[file...]', help: `scenario files or folders (default: ${defaultScenariosHelp})` }],
+  arguments: [
+    {
+      syntax: '[file...]',
+      help: `scenario files, folders, or a protocol file to try everything on (default: ${defaultScenariosHelp})`,
+    },
+  ],
   options: exploreOptions,
   example: 'tutti explore scenarios/disk --for 5m',
   details: `Exit codes:

@@ -1,5 +1,5 @@
 import { commonProperties } from '../../checker/index.ts';
-import type { Protocol } from '../../contract/index.ts';
+import { commandName, type Protocol } from '../../contract/index.ts';
 import { InputError } from '../../explore/api/inputs.ts';
 import { registry } from '../../explore/loader/registry.ts';
 import { catalogue } from '../../faults/index.ts';
@@ -137,7 +137,7 @@ function protocolItem(protocol: Protocol): Item {
     summary,
     details: [
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
-      ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words)),
+      ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),
       ...about('sometimes', sometimes),
       ...Object.entries(settings).map(([key, { summary: text, default: standard, min, max }]) => {
         return [`setting ${key}`, `${text} ${standard} unless set, from ${min} to ${max}`] as const;

@@ -16,7 +16,13 @@ import {
   syncPointsOf,
   withPowerLossAt,
 } from '../../explore/failures/sync-points.ts';
-import { asScenarioError, type PreparedScenario, runOptionsOf, runPrepared } from '../../explore/loader/prepare.ts';
+import {
+  asScenarioError,
+  drawnFor,
+  type PreparedScenario,
+  runOptionsOf,
+  runPrepared,
+} from '../../explore/loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import {
   batchesSummary,
@@ -188,16 +194,15 @@ async function runAll(planned: readonly ScenarioRuns[], context: RunContext): Pr
         if (interrupts.isInterrupted) break;
       }
       const [first] = runs;
-      const [{ seed, syncPoint } = { seed: '' }] = one.runs;
+      const [firstPlanned = { seed: '' }] = one.runs;
       if (first !== undefined && runs.length > 1 && !interrupts.isInterrupted) {
         const what = `${one.name}  seed ${first.seed} again`;
         terminal.progress(what);
-        const subject = runOptionsOf(syncPoint === undefined ? one.prepared : withPowerLossAt(one.prepared, syncPoint));
+        const subject = runOptionsOf(scenarioOf(one.prepared, firstPlanned), scheduleOfSeed(firstPlanned.seed));
         const progress = createProgress(terminal, () => what);
         const onProgress = (at: Progress) => progress.update(at);
         const again = {
           ...subject,
-          schedule: scheduleOfSeed(seed),
           keepGoing: options.keepGoing || undefined,
           onProgress,
         };
@@ -236,7 +241,7 @@ function keepFailure({ prepared: original, runs: planned }: ScenarioRuns, batch:
   const signatures = batch.runs.map(signatureOf);
   const run = planned[signatures.findIndex((signature) => signature !== undefined)];
   if (run === undefined) return undefined;
-  const prepared = run.syncPoint === undefined ? original : withPowerLossAt(original, run.syncPoint);
+  const prepared = scenarioOf(original, run);
   const failure = newFailure(prepared, run.seed, tool);
   if (failure === undefined) return undefined;
   const { scenario, protocol, mutant } = batch;
@@ -261,8 +266,8 @@ function createProgress(terminal: Terminal, what: () => string): RunProgress {
 /** Undefined if an interrupt ended the run before it had a result. */
 function runOne({ prepared: original, regression }: ScenarioRuns, run: PlannedRun, what: string, context: RunContext) {
   const { options, trace, terminal, interrupts, outcome } = context;
-  const { seed, syncPoint } = run;
-  const prepared = syncPoint === undefined ? original : withPowerLossAt(original, syncPoint);
+  const { seed } = run;
+  const prepared = scenarioOf(original, run);
   const { scenario, protocol, mutant } = prepared;
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
   let judgedResult: RunResult | undefined;
@@ -364,6 +369,11 @@ function runsOf(prepared: PreparedScenario, seed: string, { everySync, atSync }:
     throw InputError.of('--every-sync', message);
   }
   return points.map((syncPoint) => ({ seed, syncPoint }));
+}
+
+function scenarioOf(prepared: PreparedScenario, { seed, syncPoint }: PlannedRun): PreparedScenario {
+  const drawn = drawnFor(prepared, scheduleOfSeed(seed));
+  return syncPoint === undefined ? drawn : withPowerLossAt(drawn, syncPoint);
 }
 
 function batchUnit([first]: readonly PlannedRun[]): BatchUnit {

@@ -8,7 +8,7 @@ import { InputError } from '../../scenario/errors.ts';
 import { type Scenario, type ScenarioError, seedError } from '../../scenario/index.ts';
 import { didYouMean, quoteValue } from '../../scenario/wording.ts';
 import { displayPath } from '../../simulator/sandbox/stack-trace.ts';
-import { loadOwnProtocol } from '../loader/own-protocol.ts';
+import { loadOwnProtocol, scenarioTextOf } from '../loader/own-protocol.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -160,12 +160,17 @@ function combineInputs(scenario: ScenarioSource, { protocol, set = [], mutant }:
 }
 
 function readScenario(scenario: Exclude<ScenarioSource, LoadedScenario>): Pick<ScenarioInput, 'file' | 'text'> {
-  if (scenario instanceof URL) return readText(scenario);
+  if (scenario instanceof URL) return readScenarioFile(scenario);
   if (typeof scenario === 'object') return { file: 'scenario', text: JSON.stringify(scenario, undefined, 2) };
   if (typeof scenario !== 'string') {
     throw InputError.of('scenario', `expected the path of a file, its text or its data, found ${quoteValue(scenario)}`);
   }
-  return scenario.includes('\n') ? { file: 'scenario', text: scenario } : readText(scenario);
+  return scenario.includes('\n') ? { file: 'scenario', text: scenario } : readScenarioFile(scenario);
+}
+
+function readScenarioFile(path: string | URL): Pick<ScenarioInput, 'file' | 'text'> {
+  const { file, text } = readText(path);
+  return { file, text: scenarioTextOf(file, text) };
 }
 
 function pathOf(file: string | URL): string {

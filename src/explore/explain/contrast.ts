@@ -50,8 +50,7 @@ export function contrastOf(
   violation: Pick<FailureViolation, 'event' | 'atUs' | 'token' | 'room' | 'position'>,
 ): Contrast | undefined {
   const optionsFor = (tried: Schedule): RunOptions => ({
-    ...runOptionsOf(prepared),
-    schedule: tried,
+    ...runOptionsOf(prepared, tried),
     keepGoing: false,
   });
   const failing = optionsFor(schedule);

@@ -41,7 +41,7 @@ export function explain(
   const scenario = explained === failure ? prepared : prepareWith(prepared, explained.scenario);
   if (scenario === undefined) throw new Error('a shrunk failure has an invalid scenario');
   const { schedule, violation } = explained;
-  const runOptions = { ...runOptionsOf(scenario), schedule, keepGoing: false };
+  const runOptions = { ...runOptionsOf(scenario, schedule), keepGoing: false };
   const { result } = runWithDetails(runOptions, {});
   if (signatureOf(result) !== violation.signature) return undefined;
   progress?.('looking for the nearest run that holds');

@@ -7,7 +7,7 @@ import type { Role } from '../../contract/index.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../../random/index.ts';
 import { type RunOptions, type RunResult, runWithDetails, signatureOf } from '../../run/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../../simulator/index.ts';
-import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
+import { drawnFor, type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
 
 /** Raised when the format changes. */
 export const failureFormat = 2;
@@ -68,12 +68,13 @@ export function asFound(failure: Failure): Failure {
 
 /** Runs the schedule up to the first violation. Undefined if there is none. */
 export function failureOf(
-  prepared: PreparedScenario,
+  given: PreparedScenario,
   schedule: Schedule,
   tool: string,
   onProgress?: RunOptions['onProgress'],
 ): Failure | undefined {
-  const options: RunOptions = { ...runOptionsOf(prepared), schedule, keepGoing: false, onProgress };
+  const prepared = drawnFor(given, schedule);
+  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
   const { result, execution } = runWithDetails(options, { checkpoints: { every: 1 } });
   const violation = violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'world');
   if (violation === undefined) return undefined;

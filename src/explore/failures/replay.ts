@@ -50,7 +50,7 @@ export interface ReplayDivergence {
 }
 
 export function replayOptionsOf({ schedule }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(prepared), schedule, keepGoing: false };
+  return { ...runOptionsOf(prepared, schedule), keepGoing: false };
 }
 
 /** @throws SetupError if scenario, protocol and schedule no longer fit each other. */

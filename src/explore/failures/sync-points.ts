@@ -29,18 +29,15 @@ export function parseSyncPoint(text: string): SyncPoint | undefined {
 export function syncPointsOf(prepared: PreparedScenario, seed: string): readonly SyncPoint[] {
   const counts = new Map<number, number>();
   let isHealed = false;
-  const { simulator } = execute(
-    { ...runOptionsOf(prepared), schedule: scheduleOfSeed(seed) },
-    {
-      tracer: {
-        record(entry) {
-          const { what, node } = entry;
-          if (what === 'heal') isHealed = true;
-          if (!isHealed && isCompletedSync(entry)) counts.set(node, (counts.get(node) ?? 0) + 1);
-        },
+  const { simulator } = execute(runOptionsOf(prepared, scheduleOfSeed(seed)), {
+    tracer: {
+      record(entry) {
+        const { what, node } = entry;
+        if (what === 'heal') isHealed = true;
+        if (!isHealed && isCompletedSync(entry)) counts.set(node, (counts.get(node) ?? 0) + 1);
       },
     },
-  );
+  });
   return [...counts]
     .sort(([a], [b]) => a - b)
     .flatMap(([id, count]) => {

@@ -1,5 +1,5 @@
 /** A scenario may name the file of its protocol: `protocol: ./my-protocol.ts`, seen from the scenario's folder. */
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { type ChosenProtocol, chooseProtocol, isProtocolFile, type ScenarioInput } from './prepare.ts';
@@ -20,6 +20,12 @@ function findOwnProtocol({ file, text }: ScenarioInput) {
   const path = join(dirname(file), name);
   const [from = 0, to = 0] = node?.range ?? [];
   return { path: path.includes('/') ? path : `./${path}`, from, to, location: source.locationOf(['protocol']) };
+}
+
+/** The text of a scenario file. A protocol file in its place stands for `chaos: everything` with this protocol. */
+export function scenarioTextOf(file: string, content: string): string {
+  if (!/\.m?[jt]s$/.test(file)) return content;
+  return `name: everything\nprotocol: ${JSON.stringify(`./${basename(file)}`)}\nchaos: everything\n`;
 }
 
 export function hasPrograms({ file, text }: ScenarioInput): boolean {

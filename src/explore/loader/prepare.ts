@@ -1,6 +1,7 @@
 /** Turns the text of a scenario and the name or file of a protocol into something that can run. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
+import { drawScenario } from '../../chaos/index.ts';
 import type { ContractBreach, Protocol } from '../../contract/index.ts';
 import { kindOf, readFolder } from '../../files/read.ts';
 import { programProtocol } from '../../programs/index.ts';
@@ -60,6 +61,8 @@ export interface PreparedScenario extends ParsedScenario {
   readonly fingerprint: string;
   /** A shorter time limit for handlers than the scenario's. Shrinking uses it, and repeats the last run without it. */
   readonly handlerMs?: number;
+  /** Whether `chaos` drew this scenario. */
+  readonly isDrawn?: true;
 }
 
 /**
@@ -145,6 +148,27 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
   return 'errors' in changed ? undefined : { ...changed, ...(handlerMs !== undefined && { handlerMs }) };
 }
 
+/**
+ * The scenario that a schedule runs in. With `chaos` its seed draws one; any other scenario stays as it is. A mutant gets
+ * the same scenario as its protocol.
+ *
+ * @throws SetupError if the scenario does not fit its protocol.
+ */
+export function drawnFor(prepared: PreparedScenario, { base }: Schedule): PreparedScenario {
+  const { scenario, protocol, reload, breaches, data, file } = prepared;
+  if (scenario.chaos === undefined) return prepared;
+  const seed = base === 'defaults' ? scenario.seed : base.seed;
+  const names = knownNamesOf([...registry.values(), protocol]);
+  const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, names, { protocol: protocol.name });
+  const parse = (changed: unknown) => {
+    const parsed = read(changed);
+    return 'errors' in parsed ? undefined : parsed.scenario;
+  };
+  const drawn = read(drawScenario({ scenario, protocol, reload, breaches, data, parse }, seed));
+  if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
+  return { ...prepared, scenario: drawn.scenario, data: drawn.data, isDrawn: true };
+}
+
 /** Undefined if the scenario names its protocol. */
 export function chosenProtocolOf({
   protocolSpecifier,
@@ -166,12 +190,13 @@ export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario
   return { ...prepared, handlerMs };
 }
 
-export function runOptionsOf(prepared: PreparedScenario): Omit<RunOptions, 'schedule'> {
+export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOptions {
+  const prepared = drawnFor(given, schedule);
   const { scenario: original, protocol, reload, mutant, breaches, handlerMs = Number.POSITIVE_INFINITY } = prepared;
   const { limits } = original;
   const isShorter = handlerMs < limits.handlerMs;
   const scenario = isShorter ? { ...original, limits: { ...limits, handlerMs } } : original;
-  return { scenario, protocol, reload, mutant, breaches };
+  return { scenario, protocol, reload, mutant, breaches, schedule };
 }
 
 function unknownProtocolError(protocolSpecifier: string): ScenarioError {
@@ -219,16 +244,18 @@ export type ExtraRunOptions = Pick<RunOptions, 'tracer' | 'keepGoing' | 'onCheck
 
 /** Runs a schedule. The result's notes name settings of the scenario that the protocol ignores. */
 export function runPrepared(
-  prepared: PreparedScenario,
+  given: PreparedScenario,
   schedule: Schedule,
   extraOptions: ExtraRunOptions = {},
 ): RunResult {
+  const prepared = drawnFor(given, schedule);
   const { ignored, protocol } = prepared;
+  const drawn = prepared.isDrawn ? prepared.data : null;
   const unused = ignored.map((name) => `${protocol.name} ignores ${name}`);
-  const withNotes = (result: RunResult) => ({ ...result, notes: [...result.notes, ...unused] });
+  const withNotes = (result: RunResult) => ({ ...result, drawn, notes: [...result.notes, ...unused] });
   const onResult = extraOptions.onResult && ((result: RunResult) => extraOptions.onResult?.(withNotes(result)));
   return withNotes(
-    run({ ...runOptionsOf(prepared), schedule, ...extraOptions, onResult, stopwatch: () => performance.now() }),
+    run({ ...runOptionsOf(prepared, schedule), ...extraOptions, onResult, stopwatch: () => performance.now() }),
   );
 }
 

@@ -1,5 +1,5 @@
 /** Checks that a value is a protocol, member by member. What `layout` returns is checked when it is called. */
-import { observationNames, type Protocol, roles } from '../../contract/index.ts';
+import { commandArgumentKinds, observationNames, type Protocol, roles } from '../../contract/index.ts';
 
 interface MemberRule {
   readonly member: keyof Protocol;
@@ -27,7 +27,7 @@ const memberRules: readonly MemberRule[] = [
   },
   {
     member: 'settings',
-    requirement: 'settings by name, each { summary, default, min, max } with integers in order',
+    requirement: 'settings by name, each { summary, default, min, max, chaos? } with integers in order',
     isValid: recordOf(isSetting),
   },
   { member: 'codec', requirement: '{ encode, decode, key? } with functions', isValid: isCodec },
@@ -45,8 +45,8 @@ const memberRules: readonly MemberRule[] = [
   },
   {
     member: 'commands',
-    requirement: `lists of names by role (${roles.join(', ')})`,
-    isValid: recordOf((names, role) => roles.some((known) => known === role) && listOf(isSingleLine)(names)),
+    requirement: `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values or one of ${commandArgumentKinds.join(', ')}`,
+    isValid: recordOf((names, role) => roles.some((known) => known === role) && isCommandList(names)),
   },
   { member: 'sometimes', requirement: 'a list of names', isValid: listOf(isSingleLine) },
   {
@@ -130,12 +130,29 @@ function isBudget(value: unknown): boolean {
 
 function isSetting(value: unknown): boolean {
   if (!isObject(value) || !isSingleLine(value.summary)) return false;
-  const [min, defaultValue, max] = [value.min, value.default, value.max];
-  return (
-    [min, defaultValue, max].every(Number.isSafeInteger) &&
-    Number(min) <= Number(defaultValue) &&
-    Number(defaultValue) <= Number(max)
-  );
+  const { min, max, chaos = value } = value;
+  return isObject(chaos) && isAscending([min, value.default, max]) && isAscending([min, chaos.min, chaos.max, max]);
+}
+
+function isAscending(values: readonly unknown[]): boolean {
+  return values.every((value, nth) => Number.isSafeInteger(value) && Number(values[nth - 1] ?? value) <= Number(value));
+}
+
+function isCommandList(commands: unknown): boolean {
+  const isValue = (value: unknown) => typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+  const isArgument = (kind: unknown) =>
+    Array.isArray(kind) ? kind.length > 0 && kind.every(isValue) : commandArgumentKinds.some((known) => known === kind);
+  if (!Array.isArray(commands)) return false;
+  return commands.every((command) => {
+    if (!isObject(command)) return isSingleLine(command);
+    const { name, followedBy = name, arguments: kinds = {} } = command;
+    return (
+      /^[a-z]/.test(String(name)) &&
+      isName(name) &&
+      recordOf(isArgument)(kinds) &&
+      commands.some((other) => other?.name === followedBy)
+    );
+  });
 }
 
 function hasMember(value: unknown, member: string, isValid: (value: unknown) => boolean): boolean {

@@ -160,7 +160,7 @@ export function executeDeviations(
   healAtUs: number,
   tracer: StateTracer,
 ): Execution {
-  const options = { ...runOptionsOf(prepared), schedule: scheduleOf(deviations, healAtUs), keepGoing: false };
+  const options = { ...runOptionsOf(prepared, scheduleOf(deviations, healAtUs)), keepGoing: false };
   return execute(options, { tracer, histories: true, onStart: ({ simulator }) => tracer.started(simulator) });
 }
 

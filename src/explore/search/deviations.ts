@@ -58,7 +58,7 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
 }
 
 /** The search has its own faults, so it ignores those of the scenario and what is expected of them. */
-const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'swarm', 'order', 'atLeast', 'sometimes']);
+const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'order', 'atLeast', 'sometimes']);
 
 export function ignoredSections({ data }: PreparedScenario): readonly string[] {
   return Object.keys(data).filter((section) => ignoredSectionNames.has(section));

@@ -252,11 +252,8 @@ const effects: ReadonlySet<string | undefined> = new Set([
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
-  const subject = runOptionsOf(prepared);
-  const { operations, statistics } = execute(
-    { ...subject, schedule: { base: 'defaults', overrides: [] }, keepGoing: false },
-    {},
-  );
+  const subject = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
+  const { operations, statistics } = execute({ ...subject, keepGoing: false }, {});
   const lastUs = operations.at(-1)?.atUs ?? 0;
   let lastEffectUs = lastUs;
   let isHealed = false;

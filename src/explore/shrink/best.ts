@@ -95,7 +95,7 @@ export type DescribeElement = (element: Element) => string;
 /** Runs the candidate to see the effects of its faults. */
 export function describeElements({ prepared, schedule }: Candidate): DescribeElement {
   const entries: Parameters<typeof describeEvent>[0][] = [];
-  const options = { ...runOptionsOf(prepared), schedule, keepGoing: false };
+  const options = { ...runOptionsOf(prepared, schedule), keepGoing: false };
   const { execution } = runWithDetails(options, { tracer: { record: (entry) => entries.push(entry) } });
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the world';
   const sentenceOf = new Map<string, string>();

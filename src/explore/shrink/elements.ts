@@ -5,9 +5,6 @@
  */
 import type { Schedule } from '../../random/index.ts';
 
-/** Decisions that draw topology and settings at random. */
-export const drawnSettingPrefix = 'swarm vary ';
-
 export interface Element {
   readonly kind: 'fault' | 'operation' | 'chance';
   /** Elements of a class are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
@@ -39,8 +36,6 @@ export function elementOf(decisionId: string): Element | undefined {
       const { elementClass, kind } = packetElement(aspect);
       return { kind, class: elementClass, link, name: `${packet} ${elementClass}` };
     }
-    case 'swarm':
-      return undefined;
     case 'clock':
       return { kind: 'fault', class: 'clock', link: undefined, name: decisionId };
     case 'random':

@@ -5,12 +5,11 @@
  * of runs.
  */
 import { type CounterexampleElement, type Failure, type FailureAsFound, failureOf } from '../failures/failure.ts';
-import { type PreparedScenario, withShortTimeLimit } from '../loader/prepare.ts';
+import { drawnFor, type PreparedScenario, withShortTimeLimit } from '../loader/prepare.ts';
 import { describeElements, Shrinker } from './best.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds, withoutRandomDecisions } from './new-seeds.ts';
 import {
-  fixDrawnSettings,
   isDiskFault,
   mergePatterns,
   pinFaultsToEvents,
@@ -19,6 +18,7 @@ import {
   simplify,
   splitPatterns,
 } from './passes.ts';
+import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
 import { inSmallerCluster, reduceTopology } from './smaller-world.ts';
 import { type FailingCandidate, Trials } from './trials.ts';
 
@@ -53,7 +53,8 @@ const attemptShare = 0.2;
 const shortLength = 8;
 
 /** Undefined if the run no longer fails in the same way. */
-export function shrink(prepared: PreparedScenario, failure: Failure, options: ShrinkOptions = {}): Failure | undefined {
+export function shrink(given: PreparedScenario, failure: Failure, options: ShrinkOptions = {}): Failure | undefined {
+  const prepared = drawnFor(given, failure.schedule);
   if (failure.violation.signature === 'sound/endless') {
     // The last run checks with the scenario's own time limit that the handler is really endless.
     const shrunk = shrinkWithinLimits(withShortTimeLimit(prepared), failure, options);
@@ -113,13 +114,23 @@ function shrinkWithinLimits(prepared: PreparedScenario, failure: Failure, option
     const whole = reduceFully(unfinished?.shrinker.failing ?? start, runs, 1);
     shortest = whole.isMinimal ? whole : shorterOf(unfinished, whole);
   }
-  return toFailure(shortest, trials, failure, elementsOf(start.schedule).length);
+  return toFailure(withFewerLines(shortest, trials), trials, failure, elementsOf(start.schedule).length);
 }
 
 interface Reduction {
   readonly shrinker: Shrinker;
   /** Whether each element is needed. */
   readonly isMinimal: boolean;
+}
+
+/** With default settings, more elements may become needless. */
+function withFewerLines({ shrinker, isMinimal }: Reduction, trials: Trials): Reduction {
+  const before = shrinker.failing;
+  trials.allow(runsPerAttempt, 1);
+  dropUnusedLines(shrinker);
+  if (shrinker.failing === before) return { shrinker, isMinimal };
+  while (dropSingles(shrinker));
+  return { shrinker, isMinimal: isMinimal && !trials.isOver };
 }
 
 function shorterOf(one: Reduction | undefined, other: Reduction): Reduction {
@@ -137,7 +148,7 @@ function plannedElements({ schedule }: FailingCandidate): number {
 
 /** Repeats all passes until nothing changes. */
 function reduceAll(shrinker: Shrinker, trials: Trials): void {
-  fixDrawnSettings(shrinker);
+  dropScriptedOperations(shrinker);
   for (let size = Number.POSITIVE_INFINITY; !trials.isOver; ) {
     dropClasses(shrinker);
     readFromStart(shrinker);

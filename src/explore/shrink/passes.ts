@@ -4,10 +4,9 @@ import { makeMessage } from '../../contract/index.ts';
 import { EventNames } from '../../faults/index.ts';
 import { type Override, patternOf, type Schedule } from '../../random/index.ts';
 import { runWithDetails } from '../../run/index.ts';
-import { variedCounts } from '../../scenario/index.ts';
-import { prepareWith, runOptionsOf } from '../loader/prepare.ts';
+import { runOptionsOf } from '../loader/prepare.ts';
 import type { Shrinker } from './best.ts';
-import { drawnSettingPrefix, elementOf } from './elements.ts';
+import { elementOf } from './elements.ts';
 
 /** Replaces details by simpler ones: default values, empty messages, round times. */
 export function simplify(shrinker: Shrinker): void {
@@ -53,26 +52,6 @@ function roundTimes(shrinker: Shrinker): void {
   }
 }
 
-/** Writes randomly drawn topology and settings into the scenario. */
-export function fixDrawnSettings(shrinker: Shrinker): void {
-  const { prepared, schedule } = shrinker.failing;
-  const { swarm } = prepared.scenario;
-  if (swarm === undefined || swarm.vary.length === 0) return;
-  const sectionOf = (section: string) => (prepared.data[section] ?? {}) as Readonly<Record<string, unknown>>;
-  const topology = { ...sectionOf('topology') };
-  const settings = { ...sectionOf('settings') };
-  for (const { decision, value } of schedule.overrides) {
-    if (!decision.startsWith(drawnSettingPrefix)) continue;
-    const name = decision.slice(drawnSettingPrefix.length);
-    ((variedCounts as readonly string[]).includes(name) ? topology : settings)[name] = value;
-  }
-  const { vary: _, ...rest } = sectionOf('swarm');
-  const fixed = prepareWith(prepared, { ...prepared.data, topology, settings, swarm: rest });
-  if (fixed === undefined) return;
-  const overrides = schedule.overrides.filter(({ decision }) => !decision.startsWith(drawnSettingPrefix));
-  shrinker.tryCandidate({ prepared: fixed, schedule: { ...schedule, overrides } });
-}
-
 interface NamedEvent {
   readonly event: number;
   readonly atUs: number;
@@ -100,7 +79,7 @@ function pinFaultToEvent(shrinker: Shrinker, fault: string): void {
   const nameOf = (node: number) => nodeNames[node] ?? 'world';
   let nodeNames: readonly string[] = [];
   const entries: Parameters<EventNames['onEvent']>[0][] = [];
-  const options = { ...runOptionsOf(prepared), schedule, keepGoing: false };
+  const options = { ...runOptionsOf(prepared, schedule), keepGoing: false };
   const { execution } = runWithDetails(options, { tracer: { record: (entry) => entries.push(entry) } });
   nodeNames = execution.simulator.nodes.map((node) => node?.name ?? 'world');
   names = new EventNames(nameOf);

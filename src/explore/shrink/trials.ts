@@ -15,7 +15,6 @@ import {
 } from '../../run/index.ts';
 import { type FailureViolation, violationOf } from '../failures/failure.ts';
 import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
-import { drawnSettingPrefix } from './elements.ts';
 import { isAboutProbe, kindOfFailure } from './failure-kind.ts';
 
 export interface Candidate {
@@ -113,7 +112,7 @@ export class Trials implements TrialRunner {
     }
     const { result, execution } = (isRecorded ? tried : executeCandidate(candidate, eventLimit, true)) ?? tried;
     this.#eventLimit = Math.min(this.#eventLimit, endlessFactor * result.events + endlessEvents);
-    const schedule = materializeExecution(execution, { isBare: true });
+    const schedule = materializeExecution(execution);
     const { prepared } = candidate;
     const violation = violationOfTrial(tried);
     this.#original ??= { prepared, schedule, isAboutProbe: violation !== undefined && isAboutProbe(violation) };
@@ -135,10 +134,8 @@ export class Trials implements TrialRunner {
   }
 
   /** The kind of failure of the candidate's world without faults and operations. Undefined if it holds. */
-  #kindIfNothingHappens({ prepared, schedule }: Candidate): string | undefined {
-    // These settings are part of the world.
-    const overrides = schedule.overrides.filter(({ decision }) => decision.startsWith(drawnSettingPrefix));
-    const quiet = { prepared, schedule: { ...nothingHappens, overrides } };
+  #kindIfNothingHappens({ prepared }: Candidate): string | undefined {
+    const quiet = { prepared, schedule: nothingHappens };
     const name = hashOf(quiet, endlessEvents);
     if (!this.#kindsOfWorlds.has(name)) {
       this.runs++;
@@ -169,15 +166,12 @@ function executeCandidate(
   maxEvents: number,
   recordDecisions: boolean,
 ): TrialRun | undefined {
-  const subject = runOptionsOf(prepared);
+  const subject = runOptionsOf(prepared, schedule);
   const { limits } = subject.scenario;
   const bounded = { ...limits, events: Math.min(limits.events, maxEvents) };
   const scenario = { ...subject.scenario, limits: bounded };
   try {
-    const { result, execution } = runWithDetails(
-      { ...subject, scenario, schedule, keepGoing: false },
-      { recordDecisions },
-    );
+    const { result, execution } = runWithDetails({ ...subject, scenario, keepGoing: false }, { recordDecisions });
     return { result, execution, isCutShort: execution.end === 'events' && bounded.events < limits.events };
   } catch (error) {
     if (error instanceof SetupError) return undefined;

@@ -166,7 +166,7 @@ function runTask(task: Task, { prepared, failureFile, name, report, isStopped }:
     case 'run': {
       const schedule = failureFile?.failure.schedule ?? scheduleOfSeed(task.seed);
       const { result, checkpoints } = runWithCheckpoints(prepared, schedule, onProgress);
-      const check = task.isChecked ? selfCheck({ ...runOptionsOf(prepared), schedule, onProgress }, result) : undefined;
+      const check = task.isChecked ? selfCheck({ ...runOptionsOf(prepared, schedule), onProgress }, result) : undefined;
       const namedResult = name === undefined ? result : asRegressionResult(result, name);
       const isFailing = signatureOf(result) !== undefined;
       return {
@@ -182,7 +182,7 @@ function runTask(task: Task, { prepared, failureFile, name, report, isStopped }:
       if (failure?.violation.signature === signature) return { kind: 'recorded', failure };
       // A time limit ends an endless handler, which may happen at another event.
       if (signature === 'sound/endless') return { kind: 'recorded', failure: undefined };
-      const check = selfCheck({ ...runOptionsOf(prepared), schedule: scheduleOfSeed(found.seed) }, found);
+      const check = selfCheck(runOptionsOf(prepared, scheduleOfSeed(found.seed)), found);
       // The repeated run may equal the original one, although the run before it did not.
       const { divergence = { cause: 'unrepeatable', firstDifference: undefined } as const } = check;
       const difference = divergence.firstDifference === undefined ? differenceFromFound(task, prepared) : undefined;

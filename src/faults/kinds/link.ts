@@ -204,7 +204,7 @@ class PartitionShapes {
    * The links of a partition; empty if a side has no nodes. Sides of a bridge and places in a ring
    * are drawn per node, so they stay the same when another node or act is removed.
    *
-   * Decision IDs: `target`, `other` for the second side, `side NODE` for a bridge, `place NODE` for
+   * Decision IDs: `target`, `other` for the second side, `side NODE` for a bridge or split, `place NODE` for
    * a ring, `zone` for any zone.
    */
   of(cut: CutShape, decisionId: string): readonly OneWayLinks[] {
@@ -219,6 +219,8 @@ class PartitionShapes {
         return this.#bridge(cut.target, decisionId);
       case 'ring':
         return this.#ring(cut.target, decisionId);
+      case 'split':
+        return this.#split(cut.target, decisionId);
       case 'zone':
         return this.#zone(cut.zone, decisionId);
     }
@@ -282,6 +284,19 @@ class PartitionShapes {
       });
       return [unheard, [id]];
     });
+  }
+
+  /** Each node of the target draws its side. Nodes outside the target reach both sides. */
+  #split(target: Target, decisionId: string): readonly OneWayLinks[] {
+    const { decisions } = this.#context.simulator;
+    const sides: readonly [NodeId[], NodeId[]] = [[], []];
+    for (const id of this.#side(target, `${decisionId} target`, new Set())) {
+      const side = decisions.decide(`${decisionId} side ${this.#context.node(id).name}`, 0, (word) =>
+        uniformBelow(word, 2),
+      );
+      sides[side === 0 ? 0 : 1].push(id);
+    }
+    return bothWays(...sides);
   }
 
   #shuffled(nodes: readonly FaultTarget[], decisionId: string): readonly NodeId[] {

@@ -132,8 +132,14 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     ],
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
     commands: {
-      gateway: ['drain', 'serve', 'move', 'delete', 'create'],
-      replica: ['voters', 'lead', 'drain'],
+      gateway: [
+        { name: 'drain', followedBy: 'serve' },
+        { name: 'serve' },
+        { name: 'move', arguments: { room: 'room', to: 'shard' } },
+        { name: 'delete', arguments: { room: 'room' }, followedBy: 'create' },
+        { name: 'create', arguments: { room: 'next room' } },
+      ],
+      replica: [{ name: 'voters', arguments: { replicas: 'replicas' } }, { name: 'lead' }, { name: 'drain' }],
     },
     sometimes: [
       'torn-tail-cut',

@@ -105,7 +105,7 @@ describe('an exhaustive search', () => {
   });
 
   it('injects its own faults, and ignores those of the scenario', async () => {
-    const withFaults = `${tiny}\nfaults: [{ at: 1ms, crash: chat1, atLeast: 1 }]\nswarm: { of: 50% }\natLeast: { drop: 1 }`;
+    const withFaults = `${tiny}\nfaults: [{ at: 1ms, crash: chat1, atLeast: 1 }]\nchaos: everything\natLeast: { drop: 1 }`;
     const [own, other] = [
       await exhausted(world('chat-server')),
       await exhausted(world('chat-server', { rest: withFaults })),

@@ -124,12 +124,11 @@ describe('a batch that held', () => {
     expect(told).not.toContain('digest');
   });
 
-  it('shows 0 for faults that never happened in a swarm of several seeds', () => {
-    const swarm = (seed: string) =>
-      resultWith({ seed, drawableFaults: ['crash', 'flap'], faults: new Map([['crash', 3]]) });
-    const told = (runs: readonly RunResult[]) => text(evaluateBatch(held, runs), { detail: 'full' });
-    expect(told([swarm('1'), swarm('2')])).toContain('  faults      crash 6, flap 0\n');
-    expect(told([swarm('1')])).toContain('  faults      crash 3\n');
+  it('shows the scenario that a single seed drew', () => {
+    const drawn = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], atLeast: 0 }] };
+    expect(text(evaluateBatch(held, [resultWith({ drawn })]), { detail: 'full' })).toMatch(
+      /drawn +settings: { page: 1 }\n +faults:\n +- { at: 1s, crash: \[s1, s2\] }\n/,
+    );
   });
 
   it('names the random faults that a single run missed', () => {

@@ -51,12 +51,6 @@ describe('settings for links that do not exist', () => {
     expect(notes('chat-server', `network: { ${network} }`)).toEqual(told);
     expect(notes('rooms', `network: { ${network} }`)).toEqual([]);
   });
-
-  it('are not reported if another seed of the swarm may have such links', () => {
-    const network = 'network: { latency: { replica-replica: wan } }';
-    expect(notes('chat-server', `${network}, swarm: { vary: { shards: [1, 2] } }`)).toEqual([]);
-    expect(notes('chat-server', `${network}, swarm: {}`)).toHaveLength(1);
-  });
 });
 
 it('names a coverage mark that faults wait for and another protocol never reports', () => {

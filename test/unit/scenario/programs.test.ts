@@ -76,7 +76,6 @@ describe('of programs it is an error', () => {
     ['network: { regions: { eu: { nodes: [shp] } } }', '6:37: there is no program "shp"; did you mean "shop"?'],
     ['topology: { clients: 4 }', '6:22: expected at most 3 clients, found 4'],
     ['topology: { shards: 2 }', '6:13: programs have no shards'],
-    ['swarm: { vary: { gateways: [1, 2] } }', '6:28: programs have no gateways'],
     ['heal: { mode: core }', '6:15: programs have no shards, so there is no core to heal'],
     ['settings: { page: 5 }', '6:13: unknown setting "page"'],
     ['mutant: forgets', '6:9: unknown mutant "forgets"'],

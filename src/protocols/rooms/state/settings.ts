@@ -4,18 +4,26 @@ import { ByteWriter, digest } from '../../../bytes/index.ts';
 import { LayoutError, type RoomId, type Setting, type Topology } from '../../../contract/index.ts';
 
 export const settingDefinitions = {
-  heartbeatUs: { summary: 'Gap between two heartbeats of a leader.', default: 100_000, min: 1_000, max: 10_000_000 },
+  heartbeatUs: {
+    summary: 'Gap between two heartbeats of a leader.',
+    default: 100_000,
+    min: 1_000,
+    max: 10_000_000,
+    chaos: { min: 40_000, max: 100_000 },
+  },
   electionUs: {
     summary: 'Shortest election timeout of a replica; the longest is twice that.',
     default: 300_000,
     min: 10_000,
     max: 60_000_000,
+    chaos: { min: 250_000, max: 600_000 },
   },
   batchUs: {
     summary: 'Gap between two batches of a leader, unless one fills a packet.',
     default: 40_000,
     min: 0,
     max: 1_000_000,
+    chaos: { min: 0, max: 100_000 },
   },
   append: { summary: 'Most entries in one packet between servers.', default: 64, min: 1, max: 10_000 },
   pipeline: { summary: 'Most packets with entries on their way to one follower.', default: 8, min: 1, max: 1_000 },
@@ -30,6 +38,7 @@ export const settingDefinitions = {
     default: 1_024,
     min: 1,
     max: 1 << 20,
+    chaos: { min: 5, max: 1 << 20 },
   },
   cache: {
     summary: 'Committed entries, and messages of each room, that replicas and gateways keep in memory.',
@@ -68,6 +77,7 @@ export const settingDefinitions = {
     default: 0,
     min: 0,
     max: 1 << 20,
+    chaos: { min: 0, max: 6 },
   },
   storeBytes: { summary: 'Size at which such a client compacts its store.', default: 16_384, min: 64, max: 1 << 28 },
   helloUs: {
@@ -75,18 +85,21 @@ export const settingDefinitions = {
     default: 1_000_000,
     min: 10_000,
     max: 60_000_000,
+    chaos: { min: 400_000, max: 2_000_000 },
   },
   retryUs: {
     summary: 'Time after which a client repeats an unanswered request.',
     default: 150_000,
     min: 1_000,
     max: 60_000_000,
+    chaos: { min: 80_000, max: 500_000 },
   },
   spares: {
     summary: 'Replicas of each shard that do not vote until an operator adds them.',
     default: 0,
     min: 0,
     max: 9,
+    chaos: { min: 0, max: 3 },
   },
   generation: {
     summary: 'Increase it when shards are created again on the same nodes; they ignore older packets.',
@@ -100,7 +113,13 @@ export const settingDefinitions = {
     min: 1,
     max: 1 << 30,
   },
-  chunkBytes: { summary: 'Most bytes of a snapshot in one packet.', default: 1 << 15, min: 1, max: 1 << 20 },
+  chunkBytes: {
+    summary: 'Most bytes of a snapshot in one packet.',
+    default: 1 << 15,
+    min: 1,
+    max: 1 << 20,
+    chaos: { min: 128, max: 1 << 20 },
+  },
   segmentBytes: { summary: 'Size at which a log segment is full.', default: 1 << 16, min: 1, max: 1 << 30 },
 } as const satisfies Readonly<Record<string, Setting>>;
 

@@ -25,8 +25,7 @@ describe('sync points', () => {
     const last: number[] = [];
     for (const point of syncPointsOf(prepared, '1')) {
       const { faults, verdict, digest } = run({
-        ...runOptionsOf(withPowerLossAt(prepared, point)),
-        schedule: scheduleOfSeed('1'),
+        ...runOptionsOf(withPowerLossAt(prepared, point), scheduleOfSeed('1')),
       });
       expect([formatSyncPoint(point), verdict, faults.get('power-loss')]).toEqual([formatSyncPoint(point), 'held', 1]);
       last.push(Number.parseInt(digest.slice(0, 8), 16));
@@ -48,7 +47,7 @@ describe('sync points', () => {
     });
     const [first] = syncPointsOf(prepared, '1');
     if (first === undefined) throw new Error('it syncs, if late');
-    const { violations } = run({ ...runOptionsOf(withPowerLossAt(prepared, first)), schedule: scheduleOfSeed('1') });
+    const { violations } = run(runOptionsOf(withPowerLossAt(prepared, first), scheduleOfSeed('1')));
     expect(violations.map(({ property }) => property)).toContain('all-or-nothing');
   });
 });

@@ -1,0 +1,51 @@
+/**
+ * Draws the quality of links, disks and clocks. Each random fault is on in some seeds only, because faults hide each
+ * other (swarm testing: Groce et al., ISSTA 2012).
+ */
+import { type Draws, duration, type Section } from './draws.ts';
+import type { Profile } from './profile.ts';
+
+/** Latencies come before the calm run, because they set the pace of the protocol. */
+export function drawLatencies(draws: Draws): Section {
+  return {
+    network: { latency: draws.oneOf(['lan', 'zone', 'zone', metro, metro, 'wan']) },
+    disk: { latency: draws.oneOf(['ssd', 'ssd', 'hdd']) },
+  };
+}
+
+/** Between `zone` and `wan`. */
+const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
+
+export function drawNetwork(draws: Draws, profile: Profile, stated: Section): Section {
+  const { protocol, failoverUs } = profile;
+  const isEncoded = draws.chance(15) && protocol.codec !== undefined && stated.wire !== 'plain';
+  return {
+    ...(draws.chance(40) && { loss: draws.share(3_000, 100_000) }),
+    ...(draws.chance(40) && { duplicate: draws.share(3_000, 200_000) }),
+    ...(draws.chance(40) && { reorder: draws.share(3_000, 300_000) }),
+    // These copies arrive when their term, session or operation is over.
+    ...(draws.chance(40) && {
+      straggle: draws.share(5_000, 200_000),
+      straggler: `${duration(failoverUs / 20)}..${duration(draws.logUniform(failoverUs / 2, failoverUs * 20))}`,
+    }),
+    ...(isEncoded && { wire: 'encoded', corrupt: draws.share(1_000, 30_000) }),
+    ...(draws.chance(5) && { bandwidth: { rate: `${draws.logUniform(64, 1_000)}KiB/s`, buffer: '8KiB' } }),
+  };
+}
+
+/** Only the errors that every protocol must survive. */
+export function drawDisk(draws: Draws, { usesDisks }: Profile): Section {
+  if (!usesDisks) return {};
+  return {
+    ...(draws.chance(12) && { failRead: draws.share(2_000, 100_000) }),
+    ...(draws.chance(12) && { failWrite: draws.share(1_000, 50_000) }),
+    ...(draws.chance(12) && { failSync: draws.share(1_000, 50_000) }),
+    ...(draws.chance(40) && { sector: '64B', tear: '50%' }),
+  };
+}
+
+export function drawClocks(draws: Draws): Section {
+  return draws.chance(30)
+    ? { skew: duration(draws.logUniform(1_000, 60_000_000)), drift: draws.share(10, 10_000) }
+    : {};
+}

@@ -1,0 +1,152 @@
+/**
+ * Draws a fault plan: a few rules of any kind within the protocol's fault budget. All times are multiples of the
+ * protocol's failover time. Most bugs need a second fault before the protocol has recovered from the first.
+ */
+import type { Role } from '../contract/index.ts';
+import { type Draws, duration, type Section } from './draws.ts';
+import type { Profile } from './profile.ts';
+
+/** `lastsUs` is the length of the workload. */
+export function drawFaults(draws: Draws, profile: Profile, lastsUs: number): readonly Section[] {
+  const paceUs = draws.logUniform(profile.failoverUs / 4, 3 * profile.failoverUs);
+  const rules = Array.from({ length: draws.integer(2, 7) }, (_, nth) => {
+    const own = draws.part(`rule ${nth}`);
+    const rule = new RuleDraws(own, profile);
+    return own.chance(35) ? rule.afterEvent() : rule.repeated(Math.max(paceUs, lastsUs / 1_000));
+  });
+  const loss = draws.chance(8) ? [new RuleDraws(draws, profile).lossForGood(lastsUs)] : [];
+  // A drawn rule may find no target or no event.
+  return [...rules, ...loss].map((rule) => ({ ...rule, atLeast: 0 }));
+}
+
+/** The shortest time that a link keeps its state, with room for rounding. */
+const minLinkUs = 1_100;
+
+class RuleDraws {
+  readonly #draws: Draws;
+  readonly #profile: Profile;
+  /** Whether `leader` and `minority` mean anything. */
+  readonly #isReplicated: boolean;
+
+  constructor(draws: Draws, profile: Profile) {
+    this.#draws = draws;
+    this.#profile = profile;
+    this.#isReplicated = profile.scenario.programs === undefined && this.#count('replica') > 1;
+  }
+
+  repeated(paceUs: number): Section {
+    return { every: this.#draws.durations(paceUs / 2, 2 * paceUs), ...this.#act(false) };
+  }
+
+  afterEvent(): Section {
+    const draws = this.#draws;
+    const { broadcastUs, failoverUs } = this.#profile;
+    const { event, isFrequent } = this.#event();
+    return {
+      after: event,
+      ...(isFrequent && { nth: draws.logUniform(1, 100) }),
+      times: isFrequent ? draws.logUniform(1, 20) : draws.logUniform(5, 60),
+      ...(draws.chance(60) && { wait: `0s..${duration(draws.logUniform(broadcastUs / 10, failoverUs))}` }),
+      ...this.#act(draws.chance(70)),
+    };
+  }
+
+  lossForGood(lastsUs: number): Section {
+    const { protocol, nodes, scenario } = this.#profile;
+    const canLoseReplica =
+      (protocol.faultBudget?.lostNodes ?? 0) !== 0 &&
+      scenario.topology.replicas >= 3 &&
+      this.#isReplicated &&
+      !nodes.some(({ isFixedLeader }) => isFixedLeader);
+    const target = canLoseReplica ? this.#draws.oneOf(['leader', 'replica', 'client']) : 'client';
+    return { at: duration(this.#draws.integer(0, lastsUs)), wipe: target };
+  }
+
+  #event(): { readonly event: Section; readonly isFrequent: boolean } {
+    const draws = this.#draws;
+    const { protocol, packets, sometimes, usesDisks } = this.#profile;
+    const observes = protocol.observes ?? [];
+    const [kind, count = 0] = draws.oneOf([...packets]) ?? [];
+    return draws.weighted<{ event: Section; isFrequent: boolean }>([
+      [observes.includes('becameLeader') ? 6 : 0, { event: { observed: 'becameLeader' }, isFrequent: false }],
+      [usesDisks ? 3 : 0, { event: { synced: draws.oneOf(['server', 'node']) }, isFrequent: true }],
+      [sometimes.length > 0 ? 3 : 0, { event: { sometimes: draws.oneOf(sometimes) }, isFrequent: false }],
+      [count > 0 ? 5 : 0, { event: { [draws.oneOf(['sent', 'received'])]: kind }, isFrequent: count > 15 }],
+      [1, { event: { observed: draws.oneOf(['broadcast', 'outcome', 'delivered']) }, isFrequent: true }],
+    ]);
+  }
+
+  /** `isAimed`: the fault hits the node of the event. */
+  #act(isAimed: boolean): Section {
+    const draws = this.#draws;
+    const { protocol, usesDisks, failoverUs, broadcastUs } = this.#profile;
+    const server = isAimed ? 'it' : this.#server();
+    const node = isAimed || draws.chance(80) ? server : 'client';
+    const cut = this.#cut(node);
+    const short = draws.durations(failoverUs / 500, failoverUs);
+    const long = draws.durations(Math.max(minLinkUs, failoverUs / 10), 2 * failoverUs);
+    const brief = draws.durations(Math.max(minLinkUs, failoverUs / 50), failoverUs / 4);
+    const cost = draws.durations(failoverUs / 1_000, failoverUs / 100);
+    const disks = usesDisks ? 1 : 0;
+    return draws.weighted<Section>([
+      [10, { crash: node, restart: short }],
+      [14 * disks, { 'power-loss': node, restart: short }],
+      [3, { pause: node, resume: long }],
+      [1, { slow: server, cost, recover: long }],
+      [20, { partition: cut, mend: long }],
+      [4, { clog: cut, release: long }],
+      [1, { hold: cut, opens: this.#event().event, release: long }],
+      [1, { flap: cut, down: brief, up: brief, mend: long }],
+      [2, { grey: server, loss: draws.share(50_000, 600_000), delay: brief, mend: long }],
+      [1, { swizzle: draws.oneOf(['nodes', 'servers']), release: long }],
+      [1, { 'half-open': 'client', mend: long }],
+      [5 * disks, { 'disk-stall': server, lasts: long }],
+      [disks, { 'disk-full': server, lasts: long }],
+      [(protocol.faultBudget?.badCopies ?? 0) > 0 ? 5 : 0, { rot: 'replica' }],
+      [1, { 'clock-step': node, by: draws.durations(broadcastUs, 1_000 * failoverUs) }],
+      [1, { 'clock-freeze': draws.oneOf([node, 'nodes']), clock: 'wall', thaw: long }],
+      [1, { 'clock-freeze': node, clock: 'monotonic', thaw: long }],
+      [1, { 'clock-rate': node, by: '5%..40%', recover: long }],
+      [3, { disconnect: 'client', connect: long }],
+      [1, { storm: 'clients', away: short }],
+      [1, { 'stop-reading': 'client', resume: long }],
+      [1, { 'slow-reader': 'client', cost, recover: long }],
+    ]);
+  }
+
+  #server(): string {
+    const replicated = this.#isReplicated ? 1 : 0;
+    return this.#draws.weighted([
+      [8 * replicated, 'leader'],
+      [4 * replicated, 'replica'],
+      [replicated, 'minority'],
+      [replicated, 'majority'],
+      [2 * replicated, 'replicas'],
+      [this.#count('gateway') > 0 ? 1 : 0, 'gateway'],
+      [2, 'server'],
+      [1, 'servers'],
+    ]);
+  }
+
+  #cut(target: string): Section {
+    const replicated = this.#isReplicated ? 1 : 0;
+    // These cuts leave a replica its clients.
+    const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';
+    return this.#draws.weighted<Section>([
+      [4, { split: 'nodes' }],
+      [3, { isolate: target }],
+      [1, { from: target, to: 'nodes' }],
+      [1, { bridge: 'server' }],
+      [1, { between: ['client', 'servers'] }],
+      [4 * replicated, { split: 'replicas' }],
+      [4 * replicated, { between: [replica, 'replicas'] }],
+      [3 * replicated, { from: replica, to: this.#draws.oneOf(['replicas', 'replica']) }],
+      [replicated, { ring: 'replicas' }],
+      [this.#profile.scenario.network.regions.length > 0 ? 4 : 0, { zone: 'any' }],
+    ]);
+  }
+
+  #count(role: Role): number {
+    return this.#profile.nodes.filter((node) => node.role === role).length;
+  }
+}

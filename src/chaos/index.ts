@@ -1,0 +1,1 @@
+export { type ChaosSubject, drawScenario } from './scenario.ts';

@@ -1,0 +1,106 @@
+/**
+ * Learns the pace of a protocol from a short calm run: a few broadcasts, and one crash of a server. The generator
+ * scales all times by it, so that it needs to know no protocol.
+ */
+import type { Message, NodeSpec, Protocol } from '../contract/index.ts';
+import { scheduleOfSeed } from '../random/index.ts';
+import { execute, type RunOptions } from '../run/execution.ts';
+import type { FaultRule, Scenario } from '../scenario/index.ts';
+import type { Simulator, TraceEntry } from '../simulator/index.ts';
+
+/** All that the generator knows of a protocol in one cluster. */
+export interface Profile {
+  readonly protocol: Protocol;
+  /** The cluster, without drawn faults. */
+  readonly scenario: Scenario;
+  readonly nodes: readonly Pick<NodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
+  /** From a broadcast to its first delivery. */
+  readonly broadcastUs: number;
+  /** From the crash of a server to the first delivery of a later message. At least three times `broadcastUs`. */
+  readonly failoverUs: number;
+  /** False if no message was delivered after the crash. Then `failoverUs` is a guess. */
+  readonly hasRecovered: boolean;
+  /** Mean time between two events. */
+  readonly eventGapUs: number;
+  readonly usesDisks: boolean;
+  /** How many packets of each kind arrived. */
+  readonly packets: ReadonlyMap<string, number>;
+  /** The names that the protocol declares or reported. */
+  readonly sometimes: readonly string[];
+}
+
+const gapUs = 250_000;
+
+/** Just before the fifth broadcast. */
+const crashAtUs = 5 * gapUs - 1_000;
+
+/** Faults of links last a millisecond or more, so shorter scales make no sense. */
+const minFailoverUs = 20_000;
+
+/** @throws SetupError if the protocol rejects the cluster. */
+export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
+  const { protocol, scenario } = options;
+  const calm = new CalmRun();
+  let running: Simulator | undefined;
+  const record = (entry: TraceEntry) => {
+    calm.record(entry);
+    if (calm.failoverUs !== undefined) running?.stop();
+  };
+  const { simulator } = execute(
+    { ...options, scenario: calmScenarioOf(scenario), schedule: scheduleOfSeed('calm'), keepGoing: true },
+    { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
+  );
+  const { broadcastUs = gapUs, failoverUs = gapUs, usesDisks, packets } = calm;
+  return {
+    ...{ protocol, scenario, broadcastUs, usesDisks, packets },
+    nodes: simulator.nodes.flatMap((node) => node?.spec ?? []),
+    failoverUs: Math.max(failoverUs, 3 * broadcastUs, minFailoverUs),
+    hasRecovered: calm.failoverUs !== undefined,
+    eventGapUs: Math.ceil(simulator.nowUs / Math.max(1, simulator.events)),
+    sometimes: [...new Set([...(protocol.sometimes ?? []), ...calm.sometimes])],
+  };
+}
+
+function calmScenarioOf(scenario: Scenario): Scenario {
+  const { workload, limits, topology } = scenario;
+  const crash = (shard: number): FaultRule => ({
+    ...{ verb: 'crash', target: { kind: 'leader', shard }, lastsUs: { min: 2_000, max: 2_000 } },
+    ...{ timing: { kind: 'at', atUs: crashAtUs }, atLeast: undefined },
+  });
+  const shards = Array.from({ length: topology.shards }, (_, nth) => nth + 1);
+  const others = { reads: 0, membership: 0, typing: 0, presence: 0 };
+  return {
+    ...scenario,
+    chaos: undefined,
+    workload: { ...workload, ...others, broadcasts: topology.clients > 0 ? 8 : 0, everyUs: { min: gapUs, max: gapUs } },
+    operations: [],
+    faults: shards.map(crash),
+    limits: { ...limits, events: 20_000 + 100 * topology.clients },
+  };
+}
+
+class CalmRun {
+  broadcastUs: number | undefined;
+  failoverUs: number | undefined;
+  usesDisks = false;
+  readonly packets = new Map<string, number>();
+  readonly sometimes = new Set<string>();
+  /** By token. */
+  readonly #sentAtUs = new Map<unknown, number>();
+
+  record({ what, name, detail, atUs }: TraceEntry): void {
+    if (what === 'disk') this.usesDisks = true;
+    if (what === 'receive') {
+      const { kind } = detail as { readonly kind: string };
+      this.packets.set(kind, (this.packets.get(kind) ?? 0) + 1);
+    }
+    if (what !== 'observe') return;
+    const [first, token, message] = detail as readonly unknown[];
+    if (name === 'sometimes') this.sometimes.add(String(first));
+    if (name === 'broadcast') this.#sentAtUs.set(token, atUs);
+    const sentAtUs = name === 'delivered' ? this.#sentAtUs.get((message as Message).token) : undefined;
+    if (sentAtUs === undefined) return;
+    this.broadcastUs = Math.min(this.broadcastUs ?? Number.POSITIVE_INFINITY, atUs - sentAtUs);
+    if (sentAtUs > crashAtUs) this.failoverUs ??= atUs - crashAtUs;
+  }
+}

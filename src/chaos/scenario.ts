@@ -1,0 +1,125 @@
+/**
+ * `chaos: everything`: a seed becomes an ordinary scenario. The generator draws a cluster, measures it in a calm run,
+ * and draws workload and faults to fit. Every value that the scenario states is kept.
+ */
+import { randomFaultShares } from '../faults/index.ts';
+import { layOut, type RunOptions, SetupError, topologyOf } from '../run/index.ts';
+import { checkNodeNames, nodesByRegionOf } from '../run/layout.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { drawSettings, drawTopology } from './cluster.ts';
+import { Draws, duration, type Section } from './draws.ts';
+import { drawClocks, drawDisk, drawLatencies, drawNetwork } from './environment.ts';
+import { drawFaults } from './faults.ts';
+import { measureProfile, type Profile } from './profile.ts';
+import { drawOperations, drawWorkload } from './workload.ts';
+
+export interface ChaosSubject extends Pick<RunOptions, 'scenario' | 'protocol' | 'reload' | 'breaches'> {
+  /** The scenario file as data. */
+  readonly data: Section;
+  /** Undefined if the data is no valid scenario. */
+  parse(data: Section): Scenario | undefined;
+}
+
+/**
+ * The data of a scenario file without `chaos`. It depends only on the subject and the seed.
+ *
+ * @throws SetupError if the stated scenario does not fit the protocol.
+ */
+export function drawScenario(subject: ChaosSubject, seed: string): Section {
+  const draws = Draws.ofSeed(seed);
+  const { data, profile } = drawCluster(draws, subject);
+  const { scenario, failoverUs } = profile;
+  const { workload, lastsUs } = drawWorkload(draws.part('workload'), profile, (data.workload ?? {}) as Section);
+  const network = drawNetwork(draws.part('network'), profile, (data.network ?? {}) as Section);
+  const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
+  const within = duration(deadlineUs);
+  const canHealCore = subject.protocol.faultBudget?.lostNodes === 'minority';
+  const isCore = canHealCore && draws.part('heal').chance(10);
+  // A drawn fault need not happen.
+  const optional = [...randomFaultShares(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
+  return withDrawn(data, {
+    ...{ network, disk: drawDisk(draws.part('disk'), profile), clocks: drawClocks(draws.part('clocks')) },
+    order: 'drawn',
+    workload,
+    operations: drawOperations(draws.part('operations'), profile, lastsUs),
+    faults: drawFaults(draws.part('faults'), profile, lastsUs),
+    ...{ answered: { within }, prompt: { within }, heal: { within, ...(isCore && { mode: 'core' }) } },
+    limits:
+      lastsUs + 10 * deadlineUs > scenario.limits.virtualUs ? { virtual: duration(lastsUs + 10 * deadlineUs) } : {},
+    atLeast: Object.fromEntries([...optional, ...(isCore ? ['retire'] : [])].map((name) => [name, 0])),
+  });
+}
+
+/** Deadlines allow for many unlucky elections in a row, and for retries that have backed off. */
+const deadlineFailovers = 40;
+const minDeadlineUs = 20_000_000;
+
+/** How often sizes and settings are drawn until they fit, and then settings alone. */
+const attempts = 6;
+
+interface Cluster {
+  readonly data: Section;
+  readonly profile: Profile;
+}
+
+/** The protocol may reject sizes and settings, and the scenario may name nodes that a small cluster lacks. */
+function drawCluster(draws: Draws, subject: ChaosSubject): Cluster {
+  const { chaos: _, ...stated } = subject.data;
+  const { protocol } = subject;
+  for (let attempt = 0; attempt < 2 * attempts; attempt++) {
+    const data = withDrawn(stated, {
+      topology: attempt < attempts ? drawTopology(draws.part(`topology ${attempt}`), protocol) : {},
+      settings: drawSettings(draws.part(`settings ${attempt}`), protocol),
+    });
+    const cluster = tryCluster(withDrawn(data, drawLatencies(draws.part('latencies'))), subject);
+    if (cluster === undefined) continue;
+    // The timeouts of a protocol may be too short for slow links or disks. That is no bug.
+    return cluster.profile.hasRecovered ? cluster : (tryCluster(data, subject) ?? cluster);
+  }
+  return { data: stated, profile: measureProfile(subject) };
+}
+
+/** Programs have few different clusters, and their calm run costs as much as a seed. */
+const knownClusters = new WeakMap<Section, Map<string, Cluster>>();
+const maxKnownClusters = 200;
+
+/** Undefined if the cluster does not fit the scenario or the protocol. */
+function tryCluster(data: Section, subject: ChaosSubject): Cluster | undefined {
+  const known = knownClusters.get(subject.data) ?? new Map<string, Cluster>();
+  knownClusters.set(subject.data, known);
+  const key = JSON.stringify(data);
+  if (known.has(key)) return known.get(key);
+  const scenario = subject.parse(data);
+  if (scenario === undefined || !hasNamedNodes({ ...subject, scenario })) return undefined;
+  const cluster = { data, profile: measureProfile({ ...subject, scenario }) };
+  if (known.size < maxKnownClusters) known.set(key, cluster);
+  return cluster;
+}
+
+/** Whether the protocol lays the cluster out, with every node that the scenario names. */
+function hasNamedNodes({ scenario, protocol, breaches = [] }: ChaosSubject): boolean {
+  try {
+    const layout = layOut(protocol, topologyOf(scenario, protocol), { atLoad: breaches });
+    checkNodeNames(scenario, layout);
+    nodesByRegionOf(scenario, layout);
+    return true;
+  } catch (error) {
+    // An error without a place in the scenario is a mistake in the protocol.
+    if (error instanceof SetupError && error.path.length > 0) return false;
+    throw error;
+  }
+}
+
+/** Stated keys win. Drawn entries follow those of a stated list, unless the list is empty. */
+function withDrawn(stated: Section, drawn: Section): Section {
+  const merged = { ...stated };
+  for (const key of Object.keys(drawn).sort()) {
+    const [own, value] = [stated[key], drawn[key]];
+    if (typeof value !== 'object' || value === null) merged[key] = own ?? value;
+    else if (Object.keys(value).length === 0) continue;
+    else if (!Array.isArray(value)) merged[key] = { ...value, ...(own as Section) };
+    else if (!Array.isArray(own)) merged[key] = value;
+    else if (own.length > 0) merged[key] = [...own, ...value];
+  }
+  return merged;
+}

@@ -1,0 +1,54 @@
+/** Removes the lines of a scenario that a failure does not need, so that its file shows what matters. */
+import { ruleLabels } from '../../faults/index.ts';
+import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
+import type { Shrinker } from './best.ts';
+
+/** The schedule lists all operations. Those of the scenario would only keep their nodes and rooms in the cluster. */
+export function dropScriptedOperations(shrinker: Shrinker): void {
+  const { operations, ...data } = shrinker.failing.prepared.data;
+  if (operations !== undefined) tryData(shrinker, data);
+}
+
+/** Removes fault rules that inject nothing, and returns settings, links, disks and clocks to their defaults. */
+export function dropUnusedLines(shrinker: Shrinker): void {
+  dropIdleRules(shrinker);
+  for (const name of ['atLeast', 'settings', 'network', 'disk', 'clocks']) {
+    const { [name]: section, ...rest } = shrinker.failing.prepared.data;
+    if (section === undefined || tryData(shrinker, rest)) continue;
+    // Backwards, because a key such as `straggler` needs the one before it.
+    for (const key of Object.keys(section ?? {}).reverse()) {
+      const { data } = shrinker.failing.prepared;
+      const { [key]: _, ...others } = data[name] as PreparedScenario['data'];
+      tryData(shrinker, { ...data, [name]: others });
+    }
+  }
+}
+
+/** Labels change with it: `crash-leader/2` becomes `crash-leader`. */
+function dropIdleRules(shrinker: Shrinker): void {
+  const { prepared, schedule } = shrinker.failing;
+  const { faults = [], overrides } = schedule;
+  const labels = ruleLabels(prepared.scenario.faults);
+  const isUsed = (_: unknown, rule: number) => faults.some(({ fault }) => fault.startsWith(`${labels[rule]} #`));
+  if (labels.every(isUsed)) return;
+  const oldLabels = labels.filter(isUsed);
+  const newLabels = ruleLabels(prepared.scenario.faults.filter(isUsed));
+  const relabel = (label: string) => newLabels[oldLabels.indexOf(label)] ?? 'removed';
+  tryData(
+    shrinker,
+    { ...prepared.data, faults: (prepared.data.faults as readonly unknown[]).filter(isUsed) },
+    {
+      ...schedule,
+      faults: faults.map(({ fault, when }) => ({ fault: fault.replace(/^\S+/, relabel), when })),
+      overrides: overrides.map(({ decision, value }) => ({
+        decision: decision.replace(/(?<=^fault )\S+/, relabel),
+        value,
+      })),
+    },
+  );
+}
+
+function tryData(shrinker: Shrinker, data: PreparedScenario['data'], schedule = shrinker.failing.schedule): boolean {
+  const prepared = prepareWith(shrinker.failing.prepared, data);
+  return prepared !== undefined && shrinker.tryCandidate({ prepared, schedule });
+}
