@@ -89,8 +89,10 @@ export class ClientStore {
   #writeNext(): void {
     if (this.#isBusy || this.#pending.length === 0) return;
     const { disk, storeBytes } = this.#options;
-    if (this.#size > storeBytes) {
-      this.#rewrite(writeRecords([...this.#cursors.values()]), () => this.#writeNext());
+    const compacted = this.#size > storeBytes ? writeRecords([...this.#cursors.values()]) : undefined;
+    // The cursors of many rooms may exceed the limit by themselves.
+    if (compacted !== undefined && compacted.length < this.#size) {
+      this.#rewrite(compacted, () => this.#writeNext());
       return;
     }
     this.#isBusy = true;
