@@ -228,6 +228,10 @@ export class PropertyChecker implements Observations, WorldEvents {
     for (const property of this.#properties) property.roomDeleted?.(node, room, position);
   }
 
+  roomArrived(node: NodeId, room: RoomId, moveCount: number): void {
+    for (const property of this.#properties) property.roomArrived?.(node, room, moveCount);
+  }
+
   becameLeader(node: NodeId, shard: number, epoch: number): void {
     for (const property of this.#properties) property.becameLeader?.(node, shard, epoch);
   }

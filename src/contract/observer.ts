@@ -54,6 +54,8 @@ export interface Observer {
    * is created again is another room (`general~2`). It needs no report, and has no members until they join.
    */
   roomDeleted(room: RoomId, position: number): void;
+  /** The room has moved to the shard of this node. `moveCount` numbers the moves of the room, from 1. */
+  roomArrived(room: RoomId, moveCount: number): void;
   /** This node leads its shard in this epoch, an integer from 0 on. */
   becameLeader(shard: number, epoch: number): void;
   /** Something rare and worth reaching happened. `name` is one of the protocol's `sometimes`. */
@@ -116,6 +118,7 @@ export const observations: Readonly<Record<ObservationName, Observation>> = {
   memberJoined: { role: 'replica', tag: 43, arguments: [room, client, request, positionOrZero] },
   memberLeft: { role: 'replica', tag: 44, arguments: [room, client, request, positionOrZero] },
   roomDeleted: { role: 'replica', tag: 49, arguments: [room, positionOrZero] },
+  roomArrived: { role: 'replica', tag: 51, arguments: [room, ['moveCount', 'integer']] },
   becameLeader: {
     role: 'replica',
     tag: 45,

@@ -58,6 +58,10 @@ export class ProgressWatch implements Property {
     this.#countOnce(`answered ${request}`);
   }
 
+  roomArrived(_node: NodeId, room: RoomId, moveCount: number): void {
+    this.#countOnce(`arrived ${room} ${moveCount}`);
+  }
+
   readReturned(_node: NodeId, read: number): void {
     this.#countOnce(`read ${read}`);
   }

@@ -19,6 +19,7 @@ export function silentWitness(): RunObserver {
     restored: nothing,
     memberJoined: nothing,
     memberLeft: nothing,
+    roomArrived: nothing,
     roomDeleted: nothing,
     becameLeader: nothing,
     sometimes: nothing,

@@ -154,6 +154,14 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
     ...{ ...client, room, session: number, digest, through: fc.option(number, { nil: undefined }) },
   }),
   fc.record({ ...kindOf('roomMoved'), ...move, targetShard: node }),
+  fc.record({ ...kindOf('prepareMove'), room, requestId: number, targetShard: node }),
+  fc.record({
+    ...kindOf('prepareMoveResponse'),
+    room,
+    requestId: number,
+    epoch: fc.option(number, { nil: undefined }),
+  }),
+  fc.record({ ...kindOf('moveRoomResponse'), ...move }),
   fc.record({ ...kindOf('moveRoom'), ...move, targetShard: node }),
   fc.record({ ...kindOf('migrationStatus'), ...move }),
   fc.record({

@@ -244,6 +244,13 @@ export const pins: Readonly<Record<string, Pin>> = {
     set: ['operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }]'],
     ...{ seed: 1, by: 'sound' },
   },
+  'rooms drops-second-command': {
+    in: 'steady',
+    set: [
+      'operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }, { at: 320ms, node: s1r1, command: voters, arguments: { replicas: 1 3 } }]',
+    ],
+    ...{ seed: 1, by: 'obeyed' },
+  },
   'rooms old-voters-after-change': { in: 'grow-shrink', seed: 1, by: 'persisted' },
 };
 

@@ -302,6 +302,11 @@ const table: Readonly<Record<string, MutantEntry>> = {
     breaks: ['sound'],
     rules: { continuesChange: () => true },
   },
+  'drops-second-command': {
+    summary: 'A replica drops a change of voters while its previous one is under way.',
+    breaks: ['obeyed'],
+    rules: { queuedChange: () => [] },
+  },
   'old-voters-after-change': {
     summary: 'The first voters commit entries, even after the voters have changed.',
     rules: { votersAt: (configurations) => configurations.at(0).sets },

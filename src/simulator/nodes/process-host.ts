@@ -203,6 +203,12 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.roomDeleted(this.id, room, position);
   }
 
+  roomArrived(room: RoomId, moveCount: number): void {
+    if (!this.#accepts('roomArrived', room, moveCount)) return;
+    this.#addToDigest('roomArrived', moveCount, hashString(room));
+    this.#observer.roomArrived(this.id, room, moveCount);
+  }
+
   becameLeader(shard: number, epoch: number): void {
     if (!this.#accepts('becameLeader', shard, epoch)) return;
     this.#addToDigest('becameLeader', epoch, shard);

@@ -10,6 +10,7 @@ import type { DeliveryRules } from '../state/rules.ts';
 import type { Settings } from '../state/settings.ts';
 import type { ClientMembership, Packet, PacketOf, SignalPacket } from '../wire/packets.ts';
 import { type Connection, GatewayClients } from './clients.ts';
+import { OperatorRequests } from './operator-requests.ts';
 import { GatewayRoom } from './room.ts';
 import { GatewayShard, RoutingTable, type ShardOptions } from './shard.ts';
 
@@ -56,7 +57,8 @@ export class Gateway implements Process<Packet> {
     const { name, arguments: args } = operation;
     if (name === 'drain') this.#clients.drain();
     else if (name === 'serve') this.#clients.serve();
-    else if (name === 'move') this.#operatorRequests.moveRoom(`${args.room}`, Number(args.to));
+    else if (name === 'move' && this.#shards[Number(args.to) - 1] !== undefined)
+      this.#operatorRequests.moveRoom(`${args.room}`, Number(args.to));
     else if (name === 'delete' || name === 'create')
       this.#operatorRequests.ensureRoom(`${args.room}`, name === 'create');
   }
@@ -76,8 +78,13 @@ export class Gateway implements Process<Packet> {
         this.#rooms.get(packet.room)?.addFetched(packet);
         break;
       case 'roomMoved':
-        this.#operatorRequests.onRoomMoved(packet);
         this.#reroute(packet.room, this.#shards[packet.targetShard - 1], packet.epoch);
+        break;
+      case 'prepareMoveResponse':
+        this.#operatorRequests.onMovePrepared(packet);
+        break;
+      case 'moveRoomResponse':
+        this.#operatorRequests.onMoveEnded(packet);
         break;
       case 'ensureRoomResponse':
         this.#operatorRequests.onRoomEnsured(packet);
@@ -278,75 +285,6 @@ export class Gateway implements Process<Packet> {
     const room = this.#rooms.get(name);
     room?.removeMember(client, interval);
     if (room?.isIdle) this.#rooms.delete(name);
-  }
-}
-
-/** A request is repeated after this many heartbeats. */
-const retryHeartbeats = 4;
-
-type OperatorRequest = PacketOf<'moveRoom' | 'ensureRoom'>;
-
-/**
- * Operators' requests to move, delete and create rooms. The gateway repeats each to the leader of the room's
- * shard until it is done. If several ask for the next move of a room, the first wins.
- */
-export class OperatorRequests {
-  readonly #host: Host<Packet>;
-  readonly #settings: Settings;
-  readonly #routes: RoutingTable;
-  #requests: readonly OperatorRequest[] = [];
-
-  constructor(host: Host<Packet>, settings: Settings, routes: RoutingTable) {
-    this.#host = host;
-    this.#settings = settings;
-    this.#routes = routes;
-  }
-
-  moveRoom(room: RoomId, targetShard: number): void {
-    if (!Number.isInteger(targetShard) || targetShard < 1) return;
-    this.#add({ kind: 'moveRoom', room, targetShard, epoch: this.#routes.epochOf(room) });
-  }
-
-  ensureRoom(room: RoomId, exists: boolean): void {
-    this.#add({ kind: 'ensureRoom', room, exists });
-  }
-
-  /** A replica reported where the room is. That completes requests to move it there. */
-  onRoomMoved({ room, targetShard, epoch }: PacketOf<'roomMoved'>): void {
-    if (epoch < this.#routes.epochOf(room)) return;
-    const isDone = (request: OperatorRequest) =>
-      request.kind === 'moveRoom' && request.room === room && request.targetShard === targetShard;
-    this.#requests = this.#requests.filter((request) => !isDone(request));
-  }
-
-  /** The request is done, or impossible: the name of a deleted room is never used again. */
-  onRoomEnsured({ room, exists }: PacketOf<'ensureRoomResponse'>): void {
-    const isDone = (request: OperatorRequest) =>
-      request.kind === 'ensureRoom' && request.room === room && request.exists === exists;
-    this.#requests = this.#requests.filter((request) => !isDone(request));
-  }
-
-  #add(request: OperatorRequest): void {
-    this.#requests = [...this.#requests, request];
-    this.#sendAll();
-  }
-
-  #sendAll(): void {
-    this.#requests = this.#requests.flatMap((request) => this.#remainder(request));
-    const isNext = ({ kind, room }: OperatorRequest, nth: number) =>
-      kind === 'moveRoom' ||
-      this.#requests.findIndex((request) => request.kind === kind && request.room === room) === nth;
-    for (const request of this.#requests.filter(isNext)) this.#routes.to(request.room).send(request);
-    if (this.#requests.length === 0) return;
-    this.#host.setTimer('operatorRequests', retryHeartbeats * this.#settings.heartbeatUs, () => this.#sendAll());
-  }
-
-  /** Drops the request if the room has moved since. */
-  #remainder(request: OperatorRequest): readonly OperatorRequest[] {
-    const epoch = this.#routes.epochOf(request.room);
-    if (request.kind !== 'moveRoom' || request.epoch === epoch) return [request];
-    // The gateway has just learned how often the room had moved before the request.
-    return request.epoch === 0 ? [{ ...request, epoch }] : [];
   }
 }
 

@@ -40,6 +40,8 @@ export class Admission {
       host.send(gateway, { kind: 'ensureRoomResponse', room, exists });
       return;
     }
+    // The target shard deletes a room that is moving.
+    if (state.rooms.get(room)?.targetShard !== undefined) return;
     const kind = exists ? 'create' : 'delete';
     const isSame = (body: EntryBody) => body.kind === kind && body.room === room;
     if (this.#newestUnapplied(isSame) === undefined) this.#propose({ kind, room });

@@ -112,6 +112,9 @@ export class Leader implements Role {
       case 'leaderHint':
         this.#migrations.learnLeader(from, packet.leader);
         break;
+      case 'prepareMove':
+        this.#reads.readIndex(() => this.#migrations.prepareMove(from, packet));
+        break;
       case 'moveRoom':
         this.#propose(() => this.#migrations.startMigration(from, packet));
         break;

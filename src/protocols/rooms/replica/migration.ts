@@ -33,12 +33,22 @@ export class RoomMigrator {
     }
   }
 
-  /** Seals a room that an operator wants in shard `to`. */
-  startMigration(gateway: NodeId, { room, epoch, targetShard }: PacketOf<'moveRoom'>): void {
+  /** Runs after a confirmed read. A room that is moving gets no answer, and the gateway asks again. */
+  prepareMove(gateway: NodeId, { room, requestId, targetShard }: PacketOf<'prepareMove'>): void {
     const { queries, host, options, state } = this.#replica;
-    if (queries.redirect(gateway, room) || state.rooms.get(room)?.epoch !== epoch) return;
-    if (targetShard === options.shard) host.send(gateway, { kind: 'roomMoved', room, targetShard, epoch });
-    else if (options.shards[targetShard - 1] !== undefined)
+    const hostedRoom = state.rooms.get(room);
+    if (queries.redirect(gateway, room) || hostedRoom?.targetShard !== undefined) return;
+    const epoch = targetShard === options.shard ? undefined : hostedRoom?.epoch;
+    host.send(gateway, { kind: 'prepareMoveResponse', room, requestId, epoch });
+  }
+
+  /** Seals a room that an operator wants in another shard. */
+  startMigration(gateway: NodeId, { room, epoch, targetShard }: PacketOf<'moveRoom'>): void {
+    const { queries, host, state } = this.#replica;
+    const hostedRoom = state.rooms.get(room);
+    queries.redirect(gateway, room);
+    if (state.migrations.epochOf(room) > epoch) host.send(gateway, { kind: 'moveRoomResponse', room, epoch });
+    else if (hostedRoom?.epoch === epoch && hostedRoom.targetShard === undefined)
       this.#propose({ kind: 'startMigration', room, epoch: epoch + 1, targetShard });
   }
 

@@ -4,6 +4,7 @@
  * disk error the replica stops until it is restarted.
  */
 import type { Host, NodeId, Operation, Process } from '../../../contract/index.ts';
+import { replicasNumbered } from '../state/configuration.ts';
 import type { TermAndVote } from '../state/rules.ts';
 import { recover } from '../storage/recovery.ts';
 import type { Packet, PacketOf, RaftPacket } from '../wire/packets.ts';
@@ -15,6 +16,8 @@ import { type ReplicaOptions, ReplicaState, type Role } from './replica-state.ts
 export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Process<Packet> {
   let replica: Replica | undefined;
   let isStopped = false;
+  /** Operations that came during recovery. */
+  const early: Operation[] = [];
   const onFailure = (): void => {
     isStopped = true;
     replica?.stop();
@@ -25,10 +28,14 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
     if (recovered.log.isDamaged) host.observe.sometimes('damage-found');
     if (recovered.wasTorn) host.observe.sometimes('torn-tail-cut');
     replica = new Replica(new ReplicaState(host, options, recovered, disk));
+    for (const operation of early.splice(0)) replica?.perform(operation);
   });
   return {
     receive: (from, packet) => replica?.receive(from, packet),
-    perform: (operation) => replica?.perform(operation),
+    perform: (operation) => {
+      if (replica !== undefined) replica.perform(operation);
+      else if (!isStopped) early.push(operation);
+    },
   };
 }
 
@@ -205,12 +212,15 @@ interface ReconfigureRequest {
 /**
  * Operators' commands to a shard, at any of its replicas: `voters` sets who votes (`replicas: 1 2 4`), `lead`
  * makes this replica the leader, `drain` makes another one lead. The replica repeats its request to the leader
- * until it is done. Of concurrent changes of voters, the last in the log wins. Invalid commands do nothing.
+ * until it is done. Its own changes of voters follow each other; of concurrent ones at several replicas, any may
+ * win. Invalid commands do nothing.
  */
 class OperatorCommands {
   readonly #replica: ReplicaState;
   readonly #leader: () => NodeId;
   #pending: ReconfigureRequest | undefined;
+  /** The voters to ask for after the pending change; empty for none. */
+  #queued: readonly NodeId[] = [];
 
   constructor(replica: ReplicaState, leader: () => NodeId) {
     this.#replica = replica;
@@ -225,7 +235,7 @@ class OperatorCommands {
 
   perform({ name, arguments: args }: Command): void {
     const { host } = this.#replica;
-    if (name === 'voters') this.#reconfigure(this.#replicasNumbered(`${args.replicas}`));
+    if (name === 'voters') this.#reconfigure(replicasNumbered(this.#replicas, `${args.replicas}`));
     else if (name === 'lead') this.#requestTransfer(host.id, maxTransferRequests);
     else if (name === 'drain') this.#requestTransfer(0, maxTransferRequests);
   }
@@ -239,6 +249,8 @@ class OperatorCommands {
     } else if (changeCount >= pending.changeNumber) {
       this.#pending = undefined;
       this.#replica.host.clearTimer('reconfigure');
+      this.#reconfigure(this.#queued);
+      this.#queued = [];
     }
   }
 
@@ -249,6 +261,11 @@ class OperatorCommands {
 
   #reconfigure(voters: readonly NodeId[]): void {
     if (voters.length === 0) return;
+    // A numbered request may be in the log already. A new one would get the same number, and be taken for done.
+    if (this.#pending !== undefined && this.#pending.changeNumber > 0) {
+      this.#queued = this.#replica.options.rules.queuedChange(voters);
+      return;
+    }
     this.#pending = {
       requestId: Math.floor(this.#replica.host.random('reconfigure') * 2 ** 31),
       voters,
@@ -276,11 +293,5 @@ class OperatorCommands {
     host.setTimer('requestTransfer', retryHeartbeats * options.settings.heartbeatUs, () =>
       this.#requestTransfer(transferee, tries - 1),
     );
-  }
-
-  /** Replica numbers as in node names, from 1. Empty if one does not exist. */
-  #replicasNumbered(numbers: string): readonly NodeId[] {
-    const voters = numbers.split(/[\s,]+/).map((number) => this.#replicas[Number(number) - 1] ?? 0);
-    return voters.includes(0) ? [] : [...new Set(voters)];
   }
 }

@@ -128,6 +128,8 @@ export interface Rules extends DeliveryRules {
    * committed (Ongaro on raft-dev, 2015).
    */
   mayChangeVoters(isSettled: boolean, commitTerm: number, term: number): boolean;
+  /** The voters that a replica asks for after its change that is under way: those of the latest command. */
+  queuedChange(voters: readonly NodeId[]): readonly NodeId[];
   /** Whether a change of voters goes on: not once exactly the wanted replicas vote. */
   continuesChange(isReached: boolean): boolean;
   /**
@@ -189,6 +191,7 @@ export const soundRules: Rules = {
   knowsCommitIndex: (commitTerm, term) => commitTerm === term,
   transitionalVoters: (voters, wanted) => [voters, wanted],
   mayChangeVoters: (isSettled, commitTerm, term) => isSettled && commitTerm === term,
+  queuedChange: (voters) => voters,
   continuesChange: (isReached) => !isReached,
   mayAnswerRead: (needed, confirmed) => confirmed >= needed,
   continuesAfter: (error) => error === undefined,

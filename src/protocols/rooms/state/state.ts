@@ -327,6 +327,7 @@ class RoomMigrations {
     this.movedAway.delete(name);
     this.#rooms.set(name, room);
     if (head > 0) observe.restored(name, head);
+    observe.roomArrived(name, room.epoch);
     return { index, room: name, sender: undefined, change: { kind: 'movedIn', epoch: room.epoch } };
   }
 }

@@ -254,8 +254,14 @@ const directPackets = {
   // Rooms that are created, deleted or moved to another shard. Senders repeat these packets until they have an effect.
   /** Replica to gateway: the room is in shard `targetShard`, after `epoch` moves. */
   roomMoved: { room: text, epoch: u53, targetShard: u32 },
+  /** Gateway to leader: asks how often the room has moved, before a move to `targetShard`. */
+  prepareMove: { room: text, requestId: u53, targetShard: u32 },
+  /** The answer. Without `epoch` there is nothing to do: the room is in that shard, or does not exist. */
+  prepareMoveResponse: { room: text, requestId: u53, epoch: optional(u53) },
   /** Gateway to leader: moves the room, which has moved `epoch` times, to shard `targetShard`. */
   moveRoom: { room: text, epoch: u53, targetShard: u32 },
+  /** The answer: the room has moved more than `epoch` times, or is deleted. */
+  moveRoomResponse: { room: text, epoch: u53 },
   /** Gateway to leader: creates the room, or deletes it. */
   ensureRoom: { room: text, exists: flag },
   /** The answer: done, or impossible for ever. */
@@ -303,6 +309,7 @@ const leaderKinds: ReadonlySet<Packet['kind']> = new Set([
   'submit',
   'read',
   'sessionStatus',
+  'prepareMove',
   'moveRoom',
   'ensureRoom',
   'migrationStatus',

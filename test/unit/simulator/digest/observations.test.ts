@@ -37,6 +37,7 @@ function reportOf(name: string, act: Act): { digest: string; events: number } {
     'memberJoined',
     'memberLeft',
     'roomDeleted',
+    'roomArrived',
     'becameLeader',
     'sometimes',
     'printed',
@@ -126,6 +127,11 @@ const reports: Readonly<Record<ObservationName, readonly Act[]>> = {
     ({ observe }) => observe.roomDeleted('a', 1),
     ({ observe }) => observe.roomDeleted('b', 1),
     ({ observe }) => observe.roomDeleted('a', 2),
+  ],
+  roomArrived: [
+    ({ observe }) => observe.roomArrived('a', 1),
+    ({ observe }) => observe.roomArrived('b', 1),
+    ({ observe }) => observe.roomArrived('a', 2),
   ],
   becameLeader: [
     ({ observe }) => observe.becameLeader(1, 2),

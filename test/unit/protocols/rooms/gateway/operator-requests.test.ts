@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { OperatorRequests } from '../../../../../src/protocols/rooms/gateway/gateway.ts';
+import { OperatorRequests } from '../../../../../src/protocols/rooms/gateway/operator-requests.ts';
 import { GatewayShard, RoutingTable } from '../../../../../src/protocols/rooms/gateway/shard.ts';
 import type { Packet } from '../../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
@@ -16,17 +16,18 @@ function scene() {
   /** The packets of its next attempt. */
   const next = () => {
     host.sent.splice(0);
-    if (host.timers.has('operatorRequests')) host.fire('operatorRequests');
+    if (host.timers.has('operator general')) host.fire('operator general');
     return host.sent.flatMap(({ to: replica, packet }) => {
       if (packet.kind === 'ensureRoom') return [`${replica}: ${packet.exists ? 'make' : 'delete'} it`];
       return packet.kind === 'moveRoom' ? [`${replica}: ${packet.epoch} moves later, to ${packet.targetShard}`] : [];
     });
   };
-  const moved = (targetShard: number, epoch: number) => {
-    errands.onRoomMoved({ kind: 'roomMoved', room, targetShard, epoch });
-    routes.update(room, shards[targetShard - 1]!, epoch);
+  const prepared = (epoch: number | undefined, idOffset = 0) => {
+    const request = host.sent.at(-1)?.packet;
+    if (request?.kind !== 'prepareMove') expect.fail('no move is being prepared');
+    errands.onMovePrepared({ kind: 'prepareMoveResponse', room, requestId: request.requestId + idOffset, epoch });
   };
-  return { errands, next, moved };
+  return { errands, next, prepared };
 }
 
 describe("operators' requests at a gateway", () => {
@@ -39,22 +40,24 @@ describe("operators' requests at a gateway", () => {
     expect(next()).toEqual(['2: delete it']);
   });
 
-  it('follow a room that had moved before the gateway booted', () => {
-    const { errands, next, moved } = scene();
+  it('move a room from where a fresh answer finds it, one move after the other', () => {
+    const { errands, next, prepared } = scene();
+    errands.moveRoom(room, 1);
     errands.moveRoom(room, 2);
-    moved(1, 3);
-    expect(next()).toEqual(['1: 3 moves later, to 2']);
+    prepared(2, 1);
+    prepared(3);
+    errands.onMoveEnded({ kind: 'moveRoomResponse', room, epoch: 2 });
+    expect(next()).toEqual(['2: 3 moves later, to 1']);
+    errands.onMoveEnded({ kind: 'moveRoomResponse', room, epoch: 3 });
+    prepared(4);
+    expect(next()).toEqual(['2: 4 moves later, to 2']);
   });
 
-  it('are complete if the room is there already, and void after another move', () => {
-    const { errands, next, moved } = scene();
+  it('go on if there is nothing to move', () => {
+    const { errands, next, prepared } = scene();
     errands.moveRoom(room, 2);
-    moved(2, 3);
-    expect(next()).toEqual([]);
-    errands.moveRoom(room, 1);
-    moved(1, 4);
-    errands.moveRoom(room, 2);
-    moved(1, 6);
-    expect(next()).toEqual([]);
+    errands.ensureRoom(room, false);
+    prepared(undefined);
+    expect(next()).toEqual(['2: delete it']);
   });
 });

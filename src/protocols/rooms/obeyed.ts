@@ -1,0 +1,230 @@
+/**
+ * **obeyed**: operators get what they asked for last: who votes, where a room lives, what is deleted.
+ *
+ * A command lives in the memory of the process that got it. It is *binding* while that process runs,
+ * however long it is cut off, and once its effect was seen. Otherwise it may take effect or not. A
+ * binding command *supersedes* earlier ones to the same process, and all whose effect was seen before
+ * it was given. Other commands race. In the end the state is that of a command that is not superseded.
+ */
+import type {
+  Finding,
+  NodeId,
+  NodeInfo,
+  Operation,
+  Property,
+  PropertyContext,
+  PropertyFactory,
+  RoomId,
+  Slot,
+} from '../../contract/index.ts';
+import { getOrCreate } from '../../contract/maps.ts';
+import { replicasNumbered } from './state/configuration.ts';
+import { shardOf } from './state/settings.ts';
+
+const clauses = {
+  voters: 'after heal a shard has the voters that an operator asked for last',
+  placement: 'after heal a room is in the shard that an operator asked for last',
+  undeleted: 'after heal a room is deleted if an operator asked for that',
+  'deleted-unasked': 'only the command delete deletes a room',
+};
+
+interface Command {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly value: string;
+  /** The earlier commands that it supersedes if it is binding. */
+  readonly earlier: readonly Command[];
+  isDone: boolean;
+  /** Whether a running process has to carry it out. */
+  isHeld: boolean;
+}
+
+/** One thing that commands set, with its value in words. */
+class Register {
+  value: string;
+  readonly commands: Command[] = [];
+
+  constructor(value: string) {
+    this.value = value;
+  }
+
+  add(node: NodeId, incarnation: number, value: string): Command {
+    const earlier = this.commands.filter(
+      (each) => each.isDone || (each.node === node && each.incarnation === incarnation),
+    );
+    const command = { node, incarnation, value, earlier, isDone: false, isHeld: true };
+    this.commands.push(command);
+    return command;
+  }
+
+  /** If several commands can explain a change, each of them may still be under way. */
+  observe(value: string): void {
+    if (value === this.value) return;
+    this.value = value;
+    const [cause, other] = this.commands.filter((each) => !each.isDone && each.value === value);
+    if (cause !== undefined && other === undefined) cause.isDone = true;
+  }
+
+  /** The commands of which one must determine the value, if none of them does. */
+  unmet(): readonly Command[] {
+    const binding = this.commands.filter(({ isDone, isHeld }) => isDone || isHeld);
+    const superseded = new Set(binding.flatMap(({ earlier }) => earlier));
+    const last = this.commands.filter((each) => !superseded.has(each));
+    return binding.length === 0 || last.some(({ value }) => value === this.value) ? [] : last;
+  }
+}
+
+class Obeyed implements Property {
+  readonly #context: PropertyContext;
+  /** By shard. */
+  readonly #replicas = new Map<number, NodeInfo[]>();
+  readonly #voters = new Map<number, Register>();
+  readonly #agreedSlots = new Map<number, Slot>();
+  readonly #placements = new Map<RoomId, Register>();
+  readonly #moveCounts = new Map<RoomId, number>();
+  readonly #deletions = new Map<RoomId, Register>();
+  readonly #retired = new Set<NodeId>();
+  /** By node, the commands of its running process. */
+  readonly #commands = new Map<NodeId, Command[]>();
+  readonly #wantedVoters = new Map<Command, readonly NodeId[]>();
+
+  constructor(context: PropertyContext) {
+    this.#context = context;
+    for (const node of context.nodes) {
+      if (node?.shard !== undefined) getOrCreate(this.#replicas, node.shard, () => []).push(node);
+    }
+  }
+
+  requested(node: NodeId, operation: Operation): void {
+    if (operation.kind !== 'command') return;
+    const { nodes, rooms, history } = this.#context;
+    const { name, arguments: args } = operation;
+    const { role, shard } = nodes[node] ?? {};
+    if (name === 'voters' && shard !== undefined) this.#requestVoters(node, shard, `${args.replicas}`);
+    if (role !== 'gateway') return;
+    const room = `${args.room}`;
+    // A command for a room that is not created yet may do nothing.
+    const exists = history.lengthOf(room) > 0 || rooms.some((each) => each.name === room);
+    if (name === 'move' && this.#replicas.has(Number(args.to))) {
+      this.#add(this.#placementOf(room), node, `in shard ${Number(args.to)}`, exists);
+    } else if (name === 'delete') {
+      const deletion = getOrCreate(this.#deletions, room, () => new Register('still there'));
+      this.#add(deletion, node, 'deleted', exists);
+    }
+  }
+
+  roomArrived(node: NodeId, room: RoomId, moveCount: number): void {
+    if (moveCount <= (this.#moveCounts.get(room) ?? 0)) return;
+    this.#moveCounts.set(room, moveCount);
+    this.#placementOf(room).observe(`in shard ${this.#context.nodes[node]?.shard}`);
+  }
+
+  roomDeleted(node: NodeId, room: RoomId): void {
+    const deletion = this.#deletions.get(room);
+    deletion?.observe('deleted');
+    if (deletion !== undefined) return;
+    const sentence = `${this.#namesOf([node])} deleted ${room}, but no operator asked for that`;
+    this.#context.reportViolation('deleted-unasked', { sentence, nodes: [node], room });
+  }
+
+  crashed(node: NodeId): void {
+    for (const command of this.#commands.get(node) ?? []) command.isHeld = false;
+    this.#commands.delete(node);
+  }
+
+  retired(node: NodeId): void {
+    this.#retired.add(node);
+    this.crashed(node);
+  }
+
+  pending(): string | undefined {
+    for (const [, { sentence }] of this.#unmet()) return sentence;
+    return undefined;
+  }
+
+  onDeadline(): void {
+    for (const [clause, finding] of this.#unmet()) this.#context.reportViolation(clause, finding);
+  }
+
+  *#unmet(): Iterable<readonly [keyof typeof clauses, Finding]> {
+    for (const shard of this.#voters.keys()) {
+      const voters = this.#votersOf(shard);
+      const unmet = voters.unmet();
+      // A change waits for its new voters, and a retired one never comes.
+      const isImpossible = unmet.some((each) => this.#wantedVoters.get(each)?.some((id) => this.#retired.has(id)));
+      if (unmet.length > 0 && !isImpossible)
+        yield ['voters', this.#finding(`the voters of shard ${shard} are`, voters)];
+    }
+    for (const [room, placement] of this.#placements) {
+      if (this.#deletions.get(room)?.value === 'deleted' || placement.unmet().length === 0) continue;
+      yield ['placement', { ...this.#finding(`${room} is`, placement), room }];
+    }
+    for (const [room, deletion] of this.#deletions) {
+      if (deletion.unmet().length > 0) yield ['undeleted', { ...this.#finding(`${room} is`, deletion), room }];
+    }
+  }
+
+  #finding(subject: string, register: Register): Finding {
+    const unmet = register.unmet();
+    const wanted = unmet.map(({ node, value }) => `${value} (the last command to ${this.#namesOf([node])})`);
+    return {
+      sentence: `${subject} ${register.value}, not ${wanted.join(' or ')}`,
+      nodes: unmet.map(({ node }) => node),
+    };
+  }
+
+  #add(register: Register, node: NodeId, value: string, canBind = true): Command {
+    const command = register.add(node, this.#context.history.incarnationOf(node), value);
+    command.isHeld = canBind && !this.#retired.has(node);
+    getOrCreate(this.#commands, node, () => []).push(command);
+    return command;
+  }
+
+  #requestVoters(node: NodeId, shard: number, numbers: string): void {
+    const wanted = replicasNumbered(
+      this.#replicas.get(shard)!.map(({ id }) => id),
+      numbers,
+    );
+    if (wanted.length > 0)
+      this.#wantedVoters.set(this.#add(this.#votersOf(shard), node, this.#namesOf(wanted)), wanted);
+  }
+
+  #placementOf(room: RoomId): Register {
+    return getOrCreate(this.#placements, room, () => new Register(`in shard ${shardOf(room, this.#replicas.size)}`));
+  }
+
+  /** Reads the disks first: the voters are those at the newest end of a log that a majority of them holds. */
+  #votersOf(shard: number): Register {
+    const replicas = this.#replicas.get(shard)!;
+    const describe = (sets: readonly (readonly NodeId[])[] = []) =>
+      sets.map((set) => this.#namesOf(set)).join(' jointly with ');
+    const initial = () => new Register(describe(replicas[0]?.disk?.votersAt({ log: `s${shard}`, epoch: 0, index: 0 })));
+    const register = getOrCreate(this.#voters, shard, initial);
+    for (const { disk } of replicas) {
+      const head = disk?.head();
+      const { epoch = 0, index = 0 } = this.#agreedSlots.get(shard) ?? {};
+      if (disk === undefined || head === undefined || (head.epoch - epoch || head.index - index) <= 0) continue;
+      const sets = disk.votersAt(head);
+      const holds = (id: NodeId) => this.#context.nodes[id]?.disk?.holds(head);
+      if (!sets.every((set) => set.filter(holds).length * 2 > set.length)) continue;
+      this.#agreedSlots.set(shard, head);
+      register.observe(describe(sets));
+    }
+    return register;
+  }
+
+  #namesOf(nodes: readonly NodeId[]): string {
+    return nodes
+      .toSorted((a, b) => a - b)
+      .map((id) => this.#context.nodes[id]?.name)
+      .join('+');
+  }
+}
+
+export const obeyed: PropertyFactory = {
+  name: 'obeyed',
+  summary: 'operators get what they asked for last: who votes, where a room lives, what is deleted',
+  clauses,
+  livenessClauses: ['voters', 'placement', 'undeleted'],
+  create: (context) => new Obeyed(context),
+};

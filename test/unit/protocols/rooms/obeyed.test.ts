@@ -1,0 +1,77 @@
+import { describe, expect, it } from 'vitest';
+import type { NodeSpec, Operation, Protocol } from '../../../../src/contract/index.ts';
+import { run, scheduleOfSeed } from '../../../../src/index.ts';
+import { inlineScenario } from '../../../reference/inline-scenario.ts';
+
+type Command = Extract<Operation, { kind: 'command' }>;
+
+const command = (ms: number, node: string, name: string, args: string) =>
+  `{ at: ${ms}ms, node: ${node}, command: ${name}, arguments: { ${args} } }`;
+const voters = (ms: number, node: string, replicas: string) => command(ms, node, 'voters', `replicas: ${replicas}`);
+/** The room starts in shard 2. */
+const move = (ms: number, node: string, to: number) => command(ms, node, 'move', `room: general, to: ${to}`);
+const remove = (ms: number, node: string) => command(ms, node, 'delete', 'room: general');
+const cutOff = (node: string) => `{ at: 90ms, partition: { isolate: ${node} }, mend: 1500ms }`;
+
+/** The violated clauses. `gw2` and `s1r2` take each command for one with the name `mistakenFor`, if that is given. */
+function clausesOf(operations: readonly string[], faults = '', mistakenFor?: Command['name']): readonly string[] {
+  const { scenario, protocol } = inlineScenario(`protocol: rooms, heal: { within: 3s },
+    topology: { shards: 2, gateways: 2, clients: 2, rooms: 1 }, workload: { broadcasts: 5, every: 10ms },
+    operations: [${operations.join(', ')}], faults: [${faults}]`);
+  const mistaken = (spec: NodeSpec): NodeSpec => ({
+    ...spec,
+    boot(host) {
+      const inner = spec.boot(host);
+      return {
+        receive: (from, packet) => inner.receive(from, packet),
+        perform: (given) =>
+          inner.perform?.(given.kind === 'command' ? { ...given, name: mistakenFor ?? given.name } : given),
+      };
+    },
+  });
+  const layout: Protocol['layout'] = (topology) =>
+    protocol.layout(topology).map((spec) => (['gw2', 's1r2'].includes(spec.name) ? mistaken(spec) : spec));
+  const { violations, reason } = run({ scenario, protocol: { ...protocol, layout }, schedule: scheduleOfSeed('1') });
+  return reason === null ? violations.map(({ property, clause }) => `${property}/${clause}`) : [reason];
+}
+
+describe('obeyed', () => {
+  it.each([
+    ['voters', [voters(100, 's1r2', '1 2')]],
+    ['voters', [voters(100, 's1r1', '1 2'), voters(1000, 's1r2', '1 2 3')]],
+    ['placement', [move(100, 'gw1', 1), move(1000, 'gw2', 2)]],
+    ['undeleted', [remove(100, 'gw2')]],
+  ])('reports %s if the last command is ignored: %j', (clause, operations) => {
+    expect(clausesOf(operations, '', 'nothing')).toEqual([`obeyed/${clause}`]);
+    expect(clausesOf(operations)).toEqual([]);
+  });
+
+  it('reports a move that deletes', () => {
+    expect(clausesOf([move(100, 'gw2', 1)], '', 'delete')).toEqual(['obeyed/deleted-unasked']);
+  });
+
+  it('lets a command be lost in a crash or a race, but not in a cut', () => {
+    expect(clausesOf([move(100, 'gw2', 1)], '{ at: 101ms, crash: gw2, restart: 10ms }', 'nothing')).toEqual([]);
+    expect(clausesOf([move(100, 'gw1', 1), move(101, 'gw2', 2)], '', 'nothing')).toEqual([]);
+    expect(clausesOf([move(100, 'gw2', 1)], cutOff('gw2'), 'nothing')).toEqual(['obeyed/placement']);
+  });
+});
+
+it.each([
+  ['two moves in a row', [move(100, 'gw1', 1), move(101, 'gw1', 2)], ''],
+  [
+    'two changes of voters in a row',
+    [voters(300, 's1r1', '1 2'), voters(305, 's1r1', '1 3')],
+    '{ at: 290ms, disk-stall: replicas, lasts: 50ms }',
+  ],
+  ['a command during recovery', [voters(320, 's1r2', '1 2')], '{ at: 300ms, crash: s1r2, restart: 19990us }'],
+  ['a move of a deleted room', [remove(100, 'gw1'), move(500, 'gw2', 1)], ''],
+  ['a command to a node that is cut off', [voters(100, 's1r2', '1 2')], cutOff('s1r2')],
+  [
+    'a change to a voter that is gone',
+    [voters(100, 's1r1', '1 2'), voters(900, 's1r1', '1 3')],
+    '{ at: 800ms, wipe: s1r3 }',
+  ],
+])('rooms holds after %s', (_, operations, faults) => {
+  expect(clausesOf(operations, faults)).toEqual([]);
+});
