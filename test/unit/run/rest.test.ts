@@ -54,3 +54,11 @@ it('packets that answer each other for ever are restless, unless the protocol ne
   expect(violationsWith(echo)).toMatch(/^restless: worker still sends worker ping, although no timer fires/);
   expect(violationsWith(echo, { neverRests: true })).toBe('');
 });
+
+it('a client of rooms stops asking for the messages of a deleted room', () => {
+  const { scenario, protocol } =
+    inlineScenario(`protocol: rooms, topology: { clients: 2, rooms: 1 }, settings: { page: 1, window: 1 },
+    network: { latency: wan }, workload: { broadcasts: 60, every: 5ms, refused: 100% },
+    operations: [{ at: 2s, node: gw1, command: delete, arguments: { room: general } }]`);
+  expect(run({ scenario, protocol, schedule: scheduleOfSeed('1') }).violations).toEqual([]);
+});

@@ -21,6 +21,8 @@ interface RoomCursor {
   head: number;
   /** The value of `received` at the last check for missing messages. */
   receivedAtCheck: number;
+  /** Requests for missing messages since the last page. */
+  requestCount: number;
   /** Pages after a gap. The shared `noPages` if there never were any. */
   earlyPages: Page[];
   /**
@@ -40,6 +42,9 @@ export interface ClientRoomsOptions {
     acknowledge(cursor: Cursor, again: boolean): void;
   };
 }
+
+/** After so many requests without a page the room may be deleted. If it is not, hellos bring the missing messages. */
+const maxRequests = 4;
 
 /** Shared by all cursors, because most never need a list of their own. */
 const noPages: Page[] = [];
@@ -109,6 +114,7 @@ export class ClientRooms {
     }
     this.#latestRoom = room;
     room.hasPage = true;
+    room.requestCount = 0;
     if (head > room.head) room.head = head;
     if (room.joinNumber !== joinNumber) return false;
     if (oldest > room.received + 1) this.#skip(room, oldest - 1);
@@ -117,21 +123,26 @@ export class ClientRooms {
     return room.received < room.head;
   }
 
-  /** Whether messages are missing in any room. */
+  /** Whether messages are missing in any room, and worth a request. */
   get isBehind(): boolean {
-    return [...this.#rooms.values()].some(({ room, received, head }) => received < head && !this.#leftRooms?.has(room));
+    return [...this.#rooms.values()].some((room) => this.#shouldRequest(room));
   }
 
   /** Requests missing messages in rooms without progress since the last call. */
   requestMissing(): void {
     for (const room of this.#rooms.values()) {
-      if (room.received >= room.head || this.#leftRooms?.has(room.room)) continue;
+      if (!this.#shouldRequest(room)) continue;
       if (room.receivedAtCheck === room.received) this.#requestFrom(room);
       else room.receivedAtCheck = room.received;
     }
   }
 
+  #shouldRequest({ room, received, head, requestCount }: RoomCursor): boolean {
+    return received < head && requestCount < maxRequests && !this.#leftRooms?.has(room);
+  }
+
   #requestFrom(room: RoomCursor): void {
+    room.requestCount++;
     room.receivedAtCheck = room.received;
     this.#connection.acknowledge(this.#reportedCursor(room), true);
   }
@@ -218,6 +229,7 @@ function newCursor(room: RoomId, joinNumber: number, cursor: number, head = 0): 
     reported: cursor,
     head,
     receivedAtCheck: -1,
+    requestCount: 0,
     earlyPages: noPages,
     hasPage: false,
   };
