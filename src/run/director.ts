@@ -9,7 +9,7 @@ import type { Nemesis } from '../faults/index.ts';
 import { type TimedOperation, uniformBelow } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { Simulator } from '../simulator/index.ts';
-import { nextPage, type PostHealOptions, probes, readBacks } from '../workload/index.ts';
+import { nextPage, type PostHealOptions, probes, readBacks, repeatedProbe } from '../workload/index.ts';
 import type { Checker } from './checker.ts';
 import { describeStuckReason } from './describe.ts';
 import type { Budget } from './fault-budget.ts';
@@ -74,6 +74,9 @@ export class Director implements Property {
   /** With the operations whose node did not run. */
   readonly #requested: TimedOperation[] = [];
   readonly #pendingProbes = new Map<Token, RoomId>();
+  /** The sender of each pending probe that was refused. */
+  readonly #refusedProbes = new Map<Token, NodeId>();
+  readonly #repeatedWhen = new Set<string>();
   readonly #workingRooms = new Set<RoomId>();
   readonly #pendingReads = new Map<number, ReadOperation>();
   #nextRead = firstReadBackNumber;
@@ -102,7 +105,8 @@ export class Director implements Property {
     simulator.schedule(Math.max(chaosEndUs, lastUs), () => this.#heal());
   }
 
-  outcome(_node: NodeId, _room: RoomId, token: Token, outcome: Outcome): void {
+  outcome(node: NodeId, _room: RoomId, token: Token, outcome: Outcome): void {
+    if (outcome === 'refused' && this.#pendingProbes.has(token)) this.#refusedProbes.set(token, node);
     const room = outcome === 'accepted' ? this.#pendingProbes.get(token) : undefined;
     if (room === undefined) return;
     this.#pendingProbes.delete(token);
@@ -189,10 +193,33 @@ export class Director implements Property {
   #poll(): void {
     const { simulator } = this.#options;
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
+      this.#repeatRefusedProbes();
       if (!this.#isPending()) this.#nextPhase();
       else if (this.#stalledUs() >= this.#options.heal.withinUs) this.#onDeadline();
       else this.#poll();
     });
+  }
+
+  /**
+   * A system with a backlog may refuse a probe. The client tries again when nothing else is due, and a
+   * last time when nothing has come for half of the time limit.
+   */
+  #repeatRefusedProbes(): void {
+    if (this.#refusedProbes.size === 0) return;
+    const { checker, heal } = this.#options;
+    const isStalled = this.#stalledUs() * 2 >= heal.withinUs;
+    const when = isStalled ? 'stalled' : 'nothing due';
+    if (this.#repeatedWhen.has(when) || (!isStalled && checker.pending() !== undefined)) return;
+    this.#repeatedWhen.add(when);
+    for (const [token, node] of [...this.#refusedProbes]) {
+      const room = this.#pendingProbes.get(token);
+      this.#refusedProbes.delete(token);
+      if (room === undefined) continue;
+      const operation = repeatedProbe(room, token);
+      this.#pendingProbes.delete(token);
+      this.#pendingProbes.set(operation.message.token, room);
+      this.#perform(node, operation);
+    }
   }
 
   /** For how long nothing due has come. After a violation reports prove nothing: they may repeat without end. */

@@ -5,7 +5,7 @@
  * an answer.
  */
 
-import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../contract/index.ts';
+import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec, type Token } from '../contract/index.ts';
 import { type Decisions, type TimedOperation, uniformBelow } from '../random/index.ts';
 import { Membership, wrap } from './choices.ts';
 
@@ -54,6 +54,11 @@ export function probes(options: PostHealOptions): readonly PostHealOperation<Bro
     }
   }
   return all;
+}
+
+/** The probe that replaces a refused one. A refusal is final, so it has a new token. */
+export function repeatedProbe(room: RoomId, refused: Token): BroadcastOperation {
+  return { kind: 'broadcast', room, message: makeMessage(`${refused}+`, 'still there?') };
 }
 
 /** The first read of each room, from position 1. Reads are numbered from `firstRead`. */

@@ -52,6 +52,7 @@ class Answered extends CommonProperty<Clause> {
   readonly #broadcasts = new Set<BroadcastRecord>();
   /** Probes that are not accepted yet, whatever their outcome so far. */
   readonly #unacceptedProbes = new Set<BroadcastRecord>();
+  readonly #refusedProbes = new Set<BroadcastRecord>();
   readonly #acceptedProbes = new Set<BroadcastRecord>();
   readonly #requests = new Map<Token, PendingRequest>();
   readonly #reads = new Map<number, PendingRequest>();
@@ -70,7 +71,7 @@ class Answered extends CommonProperty<Clause> {
         const broadcast = history.broadcasts.latestRequested;
         if (broadcast === undefined) break;
         this.#broadcasts.add(broadcast);
-        if (isProbe(broadcast.token)) this.#unacceptedProbes.add(broadcast);
+        if (isProbe(broadcast.token)) this.#addProbe(broadcast);
         break;
       }
       case 'join':
@@ -102,6 +103,7 @@ class Answered extends CommonProperty<Clause> {
       const sentence = `${this.nameOf(client)} does not know the outcome of ${token}, although nothing failed since its request`;
       this.context.reportViolation('unknown', { sentence, nodes: [client], room, token });
     }
+    if (isProbing && outcome === 'refused') this.#refusedProbes.add(broadcast);
     if (!isProbing || outcome !== 'accepted') return;
     this.#unacceptedProbes.delete(broadcast);
     this.#acceptedProbes.add(broadcast);
@@ -223,6 +225,16 @@ class Answered extends CommonProperty<Clause> {
     if (latest !== undefined) return latest === 'join';
     const { members, length } = this.context.history.room(name);
     return members.isMember(client, length + 1);
+  }
+
+  /** A probe replaces a refused one of its client in its room. */
+  #addProbe(probe: BroadcastRecord): void {
+    for (const earlier of this.#refusedProbes) {
+      if (earlier.request?.sender !== probe.request?.sender || earlier.request?.room !== probe.request?.room) continue;
+      this.#refusedProbes.delete(earlier);
+      this.#unacceptedProbes.delete(earlier);
+    }
+    this.#unacceptedProbes.add(probe);
   }
 
   #resolveRequest(kind: 'join' | 'leave', room: RoomId, client: NodeId, request: Token): void {
