@@ -3,6 +3,7 @@
  * of the run. `needsEvents` says whether a plan does.
  */
 import type { NodeId } from '../contract/index.ts';
+import { getOrCreate } from '../contract/maps.ts';
 import type { EventPattern, FaultRule, Target } from '../scenario/types.ts';
 import { isCompletedSync, type TraceEntry } from '../simulator/index.ts';
 
@@ -11,10 +12,22 @@ export type OnTrigger = (rule: number, nth: number, it: NodeId) => void;
 
 /** Whether any rule waits for events. */
 export function needsEvents(rules: readonly FaultRule[]): boolean {
-  return rules.some(({ verb, timing }) => {
-    if (verb === 'hold') return true;
-    return timing.kind === 'after' || (timing.kind === 'every' && timing.between !== undefined);
-  });
+  return rules.some(({ verb, timing }) => verb === 'hold' || patternsOf(timing).length > 0);
+}
+
+function patternsOf(timing: FaultRule['timing']): readonly EventPattern[] {
+  if (timing.kind === 'after') return [timing.event];
+  return timing.kind === 'every' ? (timing.between ?? []) : [];
+}
+
+/** Invariant: an entry that matches a pattern has the topic of the pattern. */
+function topicOfEntry({ what, name }: TraceEntry): string | undefined {
+  return what === 'observe' || what === 'disk' ? name : what;
+}
+
+function topicOfPattern(pattern: EventPattern): string {
+  if (pattern.kind === 'observed') return pattern.name;
+  return { sometimes: 'sometimes', synced: 'sync', sent: 'send', received: 'receive' }[pattern.kind];
 }
 
 export class Triggers {
@@ -24,11 +37,18 @@ export class Triggers {
   readonly #matchCounts: number[];
   /** Rules whose `between` window is open. */
   readonly #openWindows = new Set<number>();
+  /** The rules that wait for an event, in order, by its topic. Asking every rule about every event took 6% of a run. */
+  readonly #rulesByTopic = new Map<string | undefined, Set<number>>();
 
   constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget) {
     this.#rules = rules;
     this.#matchesTarget = matchesTarget;
     this.#matchCounts = rules.map(() => 0);
+    for (const [rule, { timing }] of rules.entries()) {
+      for (const pattern of patternsOf(timing)) {
+        getOrCreate(this.#rulesByTopic, topicOfPattern(pattern), () => new Set()).add(rule);
+      }
+    }
   }
 
   /** Whether the rule may act now. */
@@ -38,7 +58,10 @@ export class Triggers {
   }
 
   onEvent(entry: TraceEntry, onTrigger: OnTrigger): void {
-    for (const [rule, { timing }] of this.#rules.entries()) {
+    const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
+    if (waiting === undefined) return;
+    for (const rule of waiting) {
+      const { timing } = this.#rules[rule] as FaultRule;
       if (timing.kind === 'every' && timing.between !== undefined) {
         const [since, until] = timing.between;
         if (matchesEvent(since, entry, this.#matchesTarget)) this.#openWindows.add(rule);
@@ -46,6 +69,7 @@ export class Triggers {
       } else if (timing.kind === 'after' && matchesEvent(timing.event, entry, this.#matchesTarget)) {
         this.#matchCounts[rule] = (this.#matchCounts[rule] as number) + 1;
         const nth = (this.#matchCounts[rule] as number) - timing.nth + 1;
+        if (nth >= timing.times) waiting.delete(rule);
         if (nth >= 1 && nth <= timing.times) onTrigger(rule, nth, entry.node);
       }
     }

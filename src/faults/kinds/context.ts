@@ -64,6 +64,7 @@ export class FaultContext {
   }
 
   onEvent(entry: TraceEntry): void {
+    if (this.#waiting.size === 0) return;
     for (const awaited of this.#waiting) {
       if (!matchesEvent(awaited.pattern, entry, (target, node) => this.targets.matchesTarget(target, node))) continue;
       this.#waiting.delete(awaited);
