@@ -1,6 +1,6 @@
 /** Binary formats, made of smaller ones. One description of a value's fields both writes and reads it. */
 import type { AnyPacket, Codec } from '../contract/index.ts';
-import { readFrame, writeFrame } from './frame.ts';
+import { endOfFrame, frameOverheadBytes, writeFrame } from './frame.ts';
 import { ByteReader } from './reader.ts';
 import { ByteWriter } from './writer.ts';
 
@@ -99,19 +99,18 @@ export type ValueOf<Described> = Described extends Format<infer Value> ? Value :
 
 export type FieldFormats<Value> = { readonly [Name in keyof Value]-?: Format<Value[Name]> };
 
-/** The fields of an object, in this order. */
+/**
+ * The fields of an object, in this order. Each record gets code of its own, as if written by hand:
+ * `read: (reader) => ({ term: format0.read(reader), … })`. With one loop for all records the engine looks up
+ * every field by its name, and reading takes almost twice as long.
+ */
 export function record<Value extends object>(fields: FieldFormats<Value>): Format<Value> {
-  const entries = Object.entries(fields) as [keyof Value, Format<Value[keyof Value]>][];
-  return {
-    write(writer, value) {
-      for (const [name, format] of entries) format.write(writer, value[name]);
-    },
-    read(reader) {
-      const value: Partial<Value> = {};
-      for (const [name, format] of entries) value[name] = format.read(reader);
-      return value as Value;
-    },
-  };
+  const entries = Object.entries(fields);
+  const names = entries.map(([name]) => JSON.stringify(name));
+  const writes = names.map((name, nth) => `format${nth}.write(writer, value[${name}]);`);
+  const reads = names.map((name, nth) => `${name}: format${nth}.read(reader)`);
+  const source = `return { write(writer, value) { ${writes.join(' ')} }, read: (reader) => ({ ${reads.join(', ')} }) };`;
+  return new Function(...names.map((_, nth) => `format${nth}`), source)(...entries.map(([, format]) => format));
 }
 
 /** A member of a union: the number of its kind as a u8, then its fields. Kinds are numbered in this order, from 0. */
@@ -155,9 +154,8 @@ export function framed<Packet extends AnyPacket>(format: Format<Packet>): Pick<C
       return writeFrame(writer.view);
     },
     decode(bytes) {
-      const frame = readFrame(bytes, 0);
-      if (frame === undefined || frame.next !== bytes.length) return undefined;
-      const reader = new ByteReader(frame.payload);
+      if (endOfFrame(bytes, 0) !== bytes.length) return undefined;
+      const reader = new ByteReader(bytes, frameOverheadBytes);
       const packet = format.read(reader);
       return reader.atEnd ? packet : undefined;
     },

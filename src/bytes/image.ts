@@ -1,9 +1,11 @@
+import { newBytes } from './slab.ts';
+
 /**
  * The bytes of one file, for a disk reader that is given its changes. The buffer grows by doubling, so that
  * an append costs only the appended bytes.
  */
 export class FileImage {
-  #buffer = new Uint8Array(0);
+  #buffer = newBytes(0);
   #length = 0;
 
   /** A view, which later changes overwrite. */
@@ -19,7 +21,7 @@ export class FileImage {
     const end = from + bytes.length;
     const length = end < to ? end : Math.max(this.#length, end);
     if (length > this.#buffer.length) {
-      const buffer = new Uint8Array(Math.max(length, 2 * this.#buffer.length));
+      const buffer = newBytes(Math.max(length, 2 * this.#buffer.length));
       buffer.set(this.bytes);
       this.#buffer = buffer;
     }

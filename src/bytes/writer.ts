@@ -3,6 +3,17 @@ import { copyOf, newBytes } from './slab.ts';
 
 const encoder = new TextEncoder();
 
+/** Writes a short ASCII text without the cost of calling `TextEncoder`. Returns false for any other text. */
+function putShortAscii(bytes: Uint8Array, at: number, text: string): boolean {
+  if (text.length > 48) return false;
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i);
+    if (code >= 0x80) return false;
+    bytes[at + i] = code;
+  }
+  return true;
+}
+
 /**
  * A growing byte string. Every method but `finish` appends and returns the writer itself.
  *
@@ -43,6 +54,7 @@ export class ByteWriter {
 
   /** An integer in [0, 2^53): the lower 32 bits, then the upper ones as a u32. */
   u53(value: number): this {
+    if (value >>> 0 === value) return this.u32(value).u32(0);
     if (!(Number.isSafeInteger(value) && value >= 0)) {
       throw new RangeError(`expected an integer in [0, ${Number.MAX_SAFE_INTEGER}], not ${value}`);
     }
@@ -53,8 +65,10 @@ export class ByteWriter {
   text(value: string): this {
     // No UTF-16 unit takes more than three bytes.
     this.#reserve(4 + 3 * value.length);
-    const at = this.#length;
-    const { written } = encoder.encodeInto(value, this.#bytes.subarray(at + 4));
+    const at = this.#length + 4;
+    const written = putShortAscii(this.#bytes, at, value)
+      ? value.length
+      : encoder.encodeInto(value, this.#bytes.subarray(at)).written;
     this.u32(written);
     this.#length += written;
     return this;
