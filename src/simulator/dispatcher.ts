@@ -110,7 +110,7 @@ export class EventDispatcher {
     const kind = encoded.isCorrupt ? eventKinds.corrupt : eventKinds.receive;
     log.recordEvent(kind, node.id, from, content, cause, encoded.packet);
     if (node.process === undefined) return;
-    const packet = this.#transport.wire?.decode(node, encoded);
+    const packet = this.#transport.wire?.decode(node, encoded, content);
     if (packet !== undefined) this.#runner.receive(node, from, packet);
     else if (encoded.isCorrupt) log.counters.count('corrupt');
   }

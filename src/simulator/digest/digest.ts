@@ -44,7 +44,8 @@ export class RunDigest {
   #nextCheckpoint: number;
   readonly #after: number;
   readonly #until: number;
-  #checkpoints: Checkpoint[] = [];
+  /** `a` and `b` of each checkpoint in turn. As objects they took 1% of an exploration. */
+  readonly #words: number[] = [];
 
   /**
    * The default is a checkpoint every 4,096 events. Past 4,096 checkpoints every second one is dropped, and
@@ -90,7 +91,12 @@ export class RunDigest {
 
   checkpoints(): Checkpoints {
     if (this.events === this.#nextCheckpoint) this.#keepCheckpoint();
-    return { every: this.#every, items: [...this.#checkpoints] };
+    const [words, every] = [this.#words, this.#every];
+    const items: Checkpoint[] = [];
+    for (let at = 0; at < words.length; at += 2) {
+      items.push({ event: this.#after + (items.length + 1) * every, a: words[at]!, b: words[at + 1]! });
+    }
+    return { every, items };
   }
 
   #mix(low: number, high: number, kind: number, node: number, other: number, content: number): void {
@@ -114,13 +120,17 @@ export class RunDigest {
   }
 
   #keepCheckpoint(): void {
-    this.#checkpoints.push({ event: this.events, a: this.#a, b: this.#b });
-    if (this.#checkpoints.length > MAX_CHECKPOINTS) {
+    const words = this.#words;
+    words.push(this.#a, this.#b);
+    if (words.length > 2 * MAX_CHECKPOINTS) {
       this.#every *= 2;
-      this.#checkpoints = this.#checkpoints.filter(({ event }) => (event - this.#after) % this.#every === 0);
+      for (let at = 0; at < MAX_CHECKPOINTS; at += 2) {
+        words[at] = words[2 * at + 2]!;
+        words[at + 1] = words[2 * at + 3]!;
+      }
+      words.length = MAX_CHECKPOINTS;
     }
-    const last = this.#checkpoints.at(-1)?.event ?? this.#after;
-    const next = last + this.#every;
+    const next = this.#after + ((words.length >> 1) + 1) * this.#every;
     this.#nextCheckpoint = next <= this.#until ? next : Number.POSITIVE_INFINITY;
   }
 }

@@ -28,18 +28,29 @@ export interface Sealable {
   readonly kind: string;
 }
 
-/** A cache for one property name. It makes sealing fast and changes no result. */
+/**
+ * A cache for one property at one place in one kind of packet. It changes no result. Packets of a kind have the
+ * same names in the same order, and mostly the same strings, so almost nothing is looked up or hashed twice.
+ */
 interface PropertyName {
   readonly text: string;
   readonly content: number;
   /** The name that followed the last time. */
   next: PropertyName | undefined;
+  /** All names that have followed. */
+  readonly followers: Map<string, PropertyName>;
+  /** Stands before the first name of the records in this property. */
+  inner: PropertyName | undefined;
   /** The last string with this name, and its hash. */
   lastText: string;
   lastContent: number;
 }
 
 const MOST_NAMES = 4096;
+let nameCount = 0;
+/** Its followers are the kinds of packets. Shared by all runs. */
+let kinds = propertyNameOf('');
+
 const RECENT = 4;
 const NO_PACKET: Sealable = { kind: '' };
 
@@ -55,8 +66,6 @@ const NO_PACKET: Sealable = { kind: '' };
  * Bytes cannot be frozen. `audit` finds bytes that were changed after sealing.
  */
 export class Sealer {
-  readonly #names = new Map<string, PropertyName>();
-  readonly #first: PropertyName = propertyNameOf('');
   /** The last sealed packets and their hashes, as a ring. */
   readonly #recent: Sealable[] = new Array(RECENT).fill(NO_PACKET);
   readonly #recentContents = new Int32Array(RECENT);
@@ -90,8 +99,9 @@ export class Sealer {
   #sealNew(packet: Sealable): number {
     let content: number;
     try {
-      if (typeof packet.kind !== 'string') throw new SealError(NOT_PLAIN_DATA);
-      content = this.#record(packet as unknown as Record<string, unknown>, 1);
+      const { kind } = packet;
+      if (typeof kind !== 'string') throw new SealError(NOT_PLAIN_DATA);
+      content = this.#record(packet as unknown as Record<string, unknown>, 1, nameAfter(kinds, kind));
     } catch (thrown) {
       const refusal = findNonPlain(packet);
       throw refusal === undefined ? thrown : new SealError(refusal);
@@ -102,18 +112,16 @@ export class Sealer {
     return content;
   }
 
-  #record(record: Record<string, unknown>, depth: number): number {
+  #record(record: Record<string, unknown>, depth: number, start: PropertyName): number {
     // Reading `constructor` is twice as fast as reading the prototype, and almost as reliable.
     if (record.constructor !== Object && !isRecord(record)) throw new SealError(NOT_PLAIN_DATA);
     if (depth > MAX_DEPTH) throw new SealError(NOT_PLAIN_DATA);
     let sum = 0;
     let properties = 0;
-    let name = this.#first;
+    let name = start;
     for (const key in record) {
       const value = record[key];
-      let next = name.next;
-      if (next === undefined || next.text !== key) next = this.#nameAfter(name, key);
-      name = next;
+      name = nameAfter(name, key);
       let content: number;
       if (typeof value === 'number') content = hashNumber(value);
       else if (typeof value === 'string') {
@@ -132,9 +140,10 @@ export class Sealer {
           record[key] = copy;
           content = sealBytes(copy);
         } else {
+          name.inner ??= propertyNameOf('');
           content = Array.isArray(value)
-            ? this.#list(value, depth + 1)
-            : this.#record(value as Record<string, unknown>, depth + 1);
+            ? this.#list(value, depth + 1, name.inner)
+            : this.#record(value as Record<string, unknown>, depth + 1, name.inner);
         }
       }
       sum = addPropertyHash(sum, name.content, content);
@@ -146,7 +155,7 @@ export class Sealer {
     return content;
   }
 
-  #list(list: unknown[], depth: number): number {
+  #list(list: unknown[], depth: number, start: PropertyName): number {
     if (list.constructor !== Array || depth > MAX_DEPTH) throw new SealError(NOT_PLAIN_DATA);
     let content = beginListHash(list.length);
     for (let i = 0; i < list.length; i++) {
@@ -162,8 +171,8 @@ export class Sealer {
           item = sealBytes(copy);
         } else {
           item = Array.isArray(value)
-            ? this.#list(value, depth + 1)
-            : this.#record(value as Record<string, unknown>, depth + 1);
+            ? this.#list(value, depth + 1, start)
+            : this.#record(value as Record<string, unknown>, depth + 1, start);
         }
       }
       content = hashAppend(content, item);
@@ -172,24 +181,35 @@ export class Sealer {
     Object.freeze(list);
     return content;
   }
+}
 
-  #nameAfter(name: PropertyName, key: string): PropertyName {
-    let next = this.#names.get(key);
-    if (next === undefined) {
-      if (this.#names.size === MOST_NAMES) this.#names.clear();
-      next = propertyNameOf(key);
-      this.#names.set(key, next);
-    }
-    name.next = next;
-    return next;
-  }
+function nameAfter(name: PropertyName, text: string): PropertyName {
+  const { next } = name;
+  if (next !== undefined && next.text === text) return next;
+  name.next = name.followers.get(text) ?? addFollower(name, text);
+  return name.next;
+}
+
+function addFollower(name: PropertyName, text: string): PropertyName {
+  if (++nameCount % MOST_NAMES === 0) kinds = propertyNameOf('');
+  const follower = propertyNameOf(text);
+  name.followers.set(text, follower);
+  return follower;
 }
 
 /** Used by the fast checks. `findNonPlain` then finds the place and the reason. */
 const NOT_PLAIN_DATA = 'not plain data';
 
 function propertyNameOf(text: string): PropertyName {
-  return { text, content: hashKey(text), next: undefined, lastText: '', lastContent: hashString('') };
+  return {
+    text,
+    content: hashKey(text),
+    next: undefined,
+    followers: new Map(),
+    inner: undefined,
+    lastText: '',
+    lastContent: hashString(''),
+  };
 }
 
 function privateCopyOf(view: ArrayBufferView): Uint8Array {

@@ -314,12 +314,15 @@ class Wire {
     return new EncodedPacket(packet, bytes);
   }
 
-  /** The packet as the receiver decodes it; undefined when its codec rejects the bytes, or its process ends. */
-  decode(node: SimNode, { kind, packet, bytes, isCorrupt }: EncodedPacket): AnyPacket | undefined {
+  /**
+   * The packet as the receiver decodes it; undefined when its codec rejects the bytes, or its process ends.
+   * `content` is the hash of the packet that was sent.
+   */
+  decode(node: SimNode, { kind, bytes, isCorrupt }: EncodedPacket, content: number): AnyPacket | undefined {
     let read: AnyPacket | undefined;
     this.#runner.run(node, 'the encoded packet', kind, () => {
       const decoded = this.#codec.decode(bytes);
-      const isRight = decoded === undefined ? isCorrupt : this.#sealer.seal(decoded) === this.#sealer.seal(packet);
+      const isRight = decoded === undefined ? isCorrupt : this.#sealer.seal(decoded) === content;
       if (!isRight)
         this.#runner.recordMisread(
           isCorrupt ? `takes a garbled ${kind} for a whole one` : `cannot read the ${kind} that its codec wrote`,
