@@ -61,7 +61,9 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
   schedule(node: NodeId, delayUs: number, completion: DiskCompletion, operationId?: string): void {
     const deferrals = operationId === undefined ? 0 : this.#queue.decideDeferrals(operationId);
     this.#log.digest.addDetail(DigestTag.disk, node, 0, completion.requestHash);
-    const slot = this.add({ ...completion, cause: this.#log.event });
+    // In Node 20 each `{ ...completion, cause }` gets a hidden class of its own, which took 3% of a run.
+    const { incarnation, requestHash, complete } = completion;
+    const slot = this.add({ incarnation, requestHash, complete, cause: this.#log.event });
     this.#queue.enqueue(this.#queue.nowUs + delayUs, encodeEvent(QueuedEvent.disk, node), slot, deferrals);
   }
 }

@@ -6,7 +6,7 @@
  * which looks like a sector that a power loss kept.
  */
 
-import { newBytes } from '../../bytes/index.ts';
+import { copyOf, newBytes } from '../../bytes/index.ts';
 import { hashAppend, hashBytes } from '../digest/value-hash.ts';
 import type { PowerLoss } from './context.ts';
 
@@ -344,7 +344,7 @@ export class DiskContent {
   #size: number;
 
   constructor(initial: Uint8Array) {
-    this.#bytes = new Uint8Array(initial);
+    this.#bytes = copyOf(initial);
     this.#size = initial.length;
   }
 
@@ -379,7 +379,7 @@ export class DiskContent {
   resize(size: number): void {
     if (size < this.#size) this.#bytes.fill(0, size, this.#size);
     else if (size > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(size, 2 * this.#bytes.length));
+      const grown = newBytes(Math.max(size, 2 * this.#bytes.length));
       grown.set(this.#bytes);
       this.#bytes = grown;
     }

@@ -241,6 +241,7 @@ export class DiskFaultInjector {
     const kind = faultClasses[operation];
     const { failReadPpm, failWritePpm, failSyncPpm } = this.#faults;
     const ppm = kind === 'read' ? failReadPpm : kind === 'write' ? failWritePpm : failSyncPpm;
+    if (ppm === 0) return 0;
     const way = this.#drawWay(`${operationId} failure`, ppm);
     if (way !== 0) this.#context.counters.count(`failed-${kind}`);
     return way;

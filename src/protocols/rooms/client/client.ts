@@ -205,7 +205,11 @@ export class Client implements Process<Packet>, ConnectionOwner {
     if (!this.#options.rooms.includes(room.replace(/~\d+$/, ''))) return undefined;
     const { rules, settings } = this.#options;
     const outbox = new Outbox({
-      ...{ host: this.#host, rules, nonce: this.#nonce, room, maxPerPacket: settings.flight },
+      host: this.#host,
+      rules,
+      nonce: this.#nonce,
+      room,
+      maxPerPacket: settings.flight,
       send: (packet) => this.#send(packet),
       onOutcome: (request, outcome, reason) => this.#reportOutcome(request, outcome, reason),
     });

@@ -91,7 +91,16 @@ export class Outbox {
     else {
       const requests = this.#nextBatch().map(({ request }) => request);
       this.#highestSent = Math.max(this.#highestSent, this.#first + requests.length - 1);
-      send({ kind: 'submit', ...asker, session, first: this.#first, digest: this.#digest, requests });
+      send({
+        kind: 'submit',
+        client: host.id,
+        nonce,
+        room,
+        session,
+        first: this.#first,
+        digest: this.#digest,
+        requests,
+      });
     }
   }
 

@@ -95,7 +95,7 @@ export class ClientStore {
     }
     this.#isBusy = true;
     const batch = this.#pending.splice(0);
-    const bytes = writeRecords(batch.flatMap(({ kept }) => kept));
+    const bytes = writeRecords(batch.length === 1 ? batch[0]!.kept : batch.flatMap(({ kept }) => kept));
     const synced = ifSuccessful(() => {
       this.#isBusy = false;
       this.#size += bytes.length;
@@ -134,10 +134,10 @@ export class ClientStore {
 function writeRecords(kept: readonly StoredRecord[]): Uint8Array {
   const writer = new ByteWriter(256);
   for (const { room, joinNumber, position, bytes } of kept) {
-    const fields = new ByteWriter(128).text(room).u53(joinNumber).u53(position);
-    writer.raw(writeFrame((bytes === undefined ? fields : fields.bytes(bytes)).finish()));
+    const fields = new ByteWriter(64 + (bytes?.length ?? 0)).text(room).u53(joinNumber).u53(position);
+    writer.raw(writeFrame((bytes === undefined ? fields : fields.bytes(bytes)).view));
   }
-  return writer.finish();
+  return writer.view;
 }
 
 /** The valid records from `offset` on, and the end of the last one. Messages share memory with `bytes`. */
@@ -151,8 +151,10 @@ function readRecords(
     const frame = readFrame(bytes, end);
     if (frame === undefined) return { kept, end };
     const reader = new ByteReader(frame.payload);
-    const cursor = { room: reader.text(), joinNumber: reader.u53(), position: reader.u53() };
-    kept.push(reader.atEnd ? cursor : { ...cursor, bytes: reader.view() });
+    const room = reader.text();
+    const joinNumber = reader.u53();
+    const position = reader.u53();
+    kept.push(reader.atEnd ? { room, joinNumber, position } : { room, joinNumber, position, bytes: reader.view() });
     if (!reader.atEnd) return { kept: kept.slice(0, -1), end };
     end = frame.next;
   }

@@ -268,7 +268,7 @@ export class Gateway implements Process<Packet> {
     if (room === undefined) {
       const requestPage = (packet: PacketOf<'fetch'>) => this.#routes.to(name).send(packet);
       const shared = { host: this.#host, settings: this.#settings, rules: this.#rules, gatewayEpoch: this.#clients };
-      room = new GatewayRoom({ ...shared, room: name, requestPage });
+      room = new GatewayRoom({ room: name, requestPage, ...shared });
       this.#rooms.set(name, room);
     }
     return room;

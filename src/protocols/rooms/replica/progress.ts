@@ -143,7 +143,7 @@ export class ProgressTracker {
     if (progress === undefined) {
       const { host, log } = this.#replica;
       const fresh = { match: 0, sent: log.last, isProbing: true, isReadingDisk: false };
-      progress = { ...fresh, round: 0, heardUs: host.monotonicUs() };
+      progress = { round: 0, heardUs: host.monotonicUs(), ...fresh };
       this.#progress.set(node, progress);
     }
     return progress;

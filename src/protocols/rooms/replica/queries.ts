@@ -36,7 +36,11 @@ export class RoomQueries {
   /** Tells a gateway the memberships and sessions of clients, as of the last applied entry. */
   lookUpMemberships(gateway: NodeId, { clients }: PacketOf<'memberships'>): void {
     const { commitIndex: index, host } = this.#replica;
-    const guests = clients.map((visit) => ({ ...visit, memberships: this.#membershipsOf(visit) }));
+    const guests = clients.map((visit) => ({
+      client: visit.client,
+      nonce: visit.nonce,
+      memberships: this.#membershipsOf(visit),
+    }));
     host.send(gateway, { kind: 'membershipsResponse', index, clients: guests });
   }
 
@@ -72,8 +76,9 @@ export class RoomQueries {
     if (packet.kind === 'sessionStatus') this.#reportSession(gateway, packet);
     else {
       const { client, nonce, readId, room, from, limit } = packet;
-      const response = { kind: 'readResponse', client, nonce, readId } as const;
-      this.#readPage(room, from, limit, (page) => this.#replica.host.send(gateway, { ...response, ...page }));
+      this.#readPage(room, from, limit, (page) =>
+        this.#replica.host.send(gateway, { kind: 'readResponse', client, nonce, readId, ...page }),
+      );
     }
   }
 
@@ -89,7 +94,7 @@ export class RoomQueries {
     const isExact = known !== undefined;
     const isComplete = isExact || (room !== undefined && room.oldest <= floor + 1);
     const status = { isOpen, isExact, isComplete, joinRequest: room?.members.get(client)?.request };
-    const answer = { kind: 'sessionStatusResponse', client, nonce, room: name, session, ...status } as const;
+    const answer = { client, nonce, room: name, session, ...status };
     const places = known === undefined ? (room?.messageIndexesFrom(floor + 1, Number.POSITIVE_INFINITY) ?? []) : [];
     let { last: through, digest } = known ?? { last: 0, digest: 0 };
     this.readEntries(places, (entries) => {
@@ -97,7 +102,7 @@ export class RoomQueries {
         const sender = messageOfEntry(body)?.sender;
         if (sender?.session === session) ({ number: through, digest } = sender);
       }
-      host.send(gateway, { ...answer, through, digest });
+      host.send(gateway, { kind: 'sessionStatusResponse', ...answer, through, digest });
     });
   }
 
@@ -123,7 +128,7 @@ export class RoomQueries {
     const from = Math.max(requestedFrom, oldest);
     const places = state.rooms.get(name)?.messageIndexesFrom(from, Math.min(limit, options.settings.page)) ?? [];
     this.readEntries(places, (entries) => {
-      const items = entries.flatMap(({ body }) => messageOfEntry(body)?.bytes ?? []);
+      const items = entries.map(({ body }) => messageOfEntry(body)?.bytes).filter((bytes) => bytes !== undefined);
       then({ from, items, head, oldest });
     });
   }

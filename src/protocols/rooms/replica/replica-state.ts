@@ -71,7 +71,8 @@ export class ReplicaState {
     this.recentEffects = new RecentEffects(options.settings.cache, this.state.applied);
     this.queries = new RoomQueries(this);
     const onTaken = () => host.observe.sometimes('snapshot-taken');
-    this.snapshots = new SnapshotTaker({ ...options.settings, ...disk, log, onTaken });
+    const { snapshotBytes, append } = options.settings;
+    this.snapshots = new SnapshotTaker({ log, onTaken, snapshotBytes, append, ...disk });
     this.snapshotReceiver = new SnapshotReceiver(this, disk);
   }
 

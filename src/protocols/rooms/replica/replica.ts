@@ -21,7 +21,7 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
     replica = undefined;
   };
   const disk = { disk: host.disk, rules: options.rules, onFailure, isStopped: () => isStopped };
-  recover({ ...options.settings, ...disk, voters: options.voters }, (recovered) => {
+  recover({ voters: options.voters, ...options.settings, ...disk }, (recovered) => {
     if (recovered.log.isDamaged) host.observe.sometimes('damage-found');
     if (recovered.wasTorn) host.observe.sometimes('torn-tail-cut');
     replica = new Replica(new ReplicaState(host, options, recovered, disk));

@@ -190,7 +190,7 @@ function sessionsData(sessions: Sessions): ValueOf<typeof sessionsFormat> {
 
 function roomData({ epoch, head, joinCount, members, messageIndexes, oldest, sessions, targetShard }: Room) {
   const data = { epoch, head, joinCount, messageIndexes, oldest, targetShard };
-  return { ...data, members: [...members], sessions: sessionsData(sessions) };
+  return { members: [...members], sessions: sessionsData(sessions), ...data };
 }
 
 /** `kept` gives the last request of a session that the snapshot remembers. */

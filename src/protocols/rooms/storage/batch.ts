@@ -52,7 +52,8 @@ export const batchOverheadBytes = frameOverheadBytes + headerBytes;
 
 export function writeBatch(head: BatchHeader, entries: readonly Entry[]): Uint8Array {
   const { segment, from, previousChecksum, previousTerm, damagedThrough } = head;
-  const writer = new ByteWriter(256).u53(segment).u53(from).u32(previousChecksum).u53(previousTerm);
+  const sizeBytes = entries.reduce((sum, { frame }) => sum + frame.length, headerBytes);
+  const writer = new ByteWriter(sizeBytes).u53(segment).u53(from).u32(previousChecksum).u53(previousTerm);
   writer.u53(damagedThrough.term).u53(damagedThrough.index).u53(entries.length);
   for (const { frame } of entries) writer.raw(frame);
   return writeFrame(writer.view);

@@ -111,7 +111,7 @@ export class LogReader<Item extends { readonly term: number }> {
     }
     const { base, add } = this.#options;
     this.#damagedThrough = damagedThrough;
-    if (damagedThrough.index === 0) this.detachedTerms.clear();
+    if (damagedThrough.index === 0 && this.detachedTerms.size > 0) this.detachedTerms.clear();
     const keptItems = Math.max(0, entries[0]!.index - base.index - 1);
     while (this.items.length > keptItems) this.#removeLast(damagedThrough.index > 0);
     let from = batch.to;

@@ -352,10 +352,10 @@ class Segments {
     onDurable: () => void,
   ): readonly FileRange[] {
     const { disk, rules, segmentBytes } = this.#options;
-    const { checksum, ...last } = this.#tail;
+    const last = this.#tail;
     const isNew = last.end >= segmentBytes;
     const { segment, end: from } = isNew ? { segment: last.segment + 1, end: 0 } : last;
-    const bytes = writeBatch({ segment, from, previousChecksum: checksum, previousTerm, damagedThrough }, entries);
+    const bytes = writeBatch({ segment, from, previousChecksum: last.checksum, previousTerm, damagedThrough }, entries);
     this.#tail = { segment, end: from + bytes.length, checksum: storedChecksum(bytes, 0) };
     this.#highestIndexes.set(segment, Math.max(this.#highestIndexes.get(segment) ?? 0, entries.at(-1)!.index));
 

@@ -159,7 +159,7 @@ class Recovery {
     const { items: entries, segment, last, damagedThrough, highestIndexes, isTorn: wasTorn } = logReader;
     const end = this.#options.rules.nextBatchOffset(logReader.end, sizeBytes);
     const tail = { segment, end, checksum: last?.checksum ?? initialChecksum };
-    const log = new Log({ ...this.#options, coverage, entries, damagedThrough, tail, highestIndexes });
+    const log = new Log({ coverage, entries, damagedThrough, tail, highestIndexes, ...this.#options });
     const hardState = new HardState(this.#options, vote);
     hardState.whenDurable(() => this.#onRecovered({ hardState, log, image: this.#snapshot?.image, wasTorn }));
   }

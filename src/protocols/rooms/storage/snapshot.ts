@@ -105,21 +105,21 @@ export interface SnapshotCoverage extends SnapshotHeader {
 
 /** Without a snapshot. */
 export const noCoverage: SnapshotCoverage = {
+  sizeBytes: 0,
+  kept: new Map(),
   base: logStart,
   terms: [],
   configurations: [],
-  sizeBytes: 0,
-  kept: new Map(),
 };
 
-export function coverageOf({ entries, ...head }: Snapshot): SnapshotCoverage {
-  const file = snapshotFile(head.base.index);
+export function coverageOf({ entries, base, terms, configurations, sizeBytes }: Snapshot): SnapshotCoverage {
+  const file = snapshotFile(base.index);
   const kept = new Map<number, StoredEntry>();
   for (const { entry, from } of entries) {
     const range = { file, from, sizeBytes: entry.frame.length };
     kept.set(entry.index, { term: entry.term, entry: undefined, range });
   }
-  return { ...head, kept };
+  return { sizeBytes, kept, base, terms, configurations };
 }
 
 /** A snapshot that is being written or received. It gets its final name when it is complete and durable. */

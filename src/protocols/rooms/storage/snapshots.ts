@@ -50,18 +50,18 @@ export class SnapshotTaker {
     const file = snapshotFile(head.base.index);
     let chain = 0;
     const write = (frames: readonly Uint8Array[], then: () => void): void => {
-      const writer = new ByteWriter(4_096);
+      const writer = new ByteWriter(frames.reduce((sum, { length }) => sum + length, 0));
       for (const frame of frames) {
         chain = appendToChain(chain, frame);
         writer.raw(frame);
       }
-      partial.write(writer.finish(), then);
+      partial.write(writer.view, then);
     };
     const copy = (nth: number): void => {
       const some = indexes.slice(nth, nth + append);
       if (some.length === 0) {
         write([trailerFrame(chain)], () =>
-          partial.finish(head.base.index, () => this.#finish({ ...head, sizeBytes: partial.sizeBytes, kept })),
+          partial.finish(head.base.index, () => this.#finish({ sizeBytes: partial.sizeBytes, kept, ...head })),
         );
         return;
       }
