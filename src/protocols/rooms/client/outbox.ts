@@ -139,10 +139,11 @@ export class Outbox {
   /** The room does not exist, so no session can be opened. Joins wait until it is created. */
   onRoomNotFound(): void {
     if (this.#session !== 0) return;
-    const membership = this.#pending.findIndex(({ request }) => request.kind !== 'message');
-    // These requests were never sent, so they cannot be committed later.
-    this.#settle(membership < 0 ? this.#pending.length : membership, 'refused', 'there is no such room');
-    this.#first = 1;
+    for (const pending of this.#pending.splice(0)) {
+      if (pending.request.kind !== 'message') this.#pending.push(pending);
+      // The message was never sent, so it cannot be committed later.
+      else this.#options.onOutcome(pending.request, 'refused', 'there is no such room');
+    }
   }
 
   /** A leader does not know the session. */

@@ -65,6 +65,15 @@ it.each([
     '{ at: 290ms, disk-stall: replicas, lasts: 50ms }',
   ],
   ['a command during recovery', [voters(320, 's1r2', '1 2')], '{ at: 300ms, crash: s1r2, restart: 19990us }'],
+  [
+    'a join and a broadcast in a room that is never created',
+    [
+      command(95, 'gw2', 'create', 'room: general~2'),
+      '{ at: 100ms, client: c1, join: general~2 }',
+      '{ at: 200ms, client: c1, broadcast: general~2 }',
+    ],
+    '{ at: 90ms, crash: gw2, restart: 10ms }',
+  ],
   ['a move of a deleted room', [remove(100, 'gw1'), move(500, 'gw2', 1)], ''],
   ['a command to a node that is cut off', [voters(100, 's1r2', '1 2')], cutOff('s1r2')],
   [
