@@ -12,7 +12,7 @@ export function drawTopology(draws: Draws, { topologyOptions, observes = [] }: P
   return {
     ...(uses('shards') && { shards: draws.chance(15) ? 2 : 1 }),
     ...(uses('replicas') && { replicas: draws.oneOf([1, 3, 3, 3, 3, 3, 3, 5]) }),
-    ...(uses('gateways') && { gateways: draws.oneOf([1, 1, 2, 2, 3]) }),
+    ...(uses('gateways') && { gateways: draws.oneOf([1, 1, 1, 2, 2, 3]) }),
     clients: draws.logUniform(2, 6),
     rooms: draws.oneOf([1, 1, 1, 2, 3]),
     ...(canTruncate && draws.chance(30) && { retention: draws.logUniform(1, 30) }),
@@ -40,8 +40,8 @@ function drawValue(draws: Draws, setting: Setting): number {
   const upTo = (top: number) => Math.max(min, Math.min(max, offset + draws.logUniform(min - offset, top - offset)));
   if (setting.default <= min) return upTo(max);
   return draws.weighted([
-    [4, min],
-    [4, upTo(setting.default)],
+    [3, min],
+    [5, upTo(setting.default)],
     [1, upTo(max)],
   ]);
 }

@@ -8,13 +8,19 @@ import type { Profile } from './profile.ts';
 /** Latencies come before the calm run, because they set the pace of the protocol. */
 export function drawLatencies(draws: Draws): Section {
   return {
-    network: { latency: draws.oneOf(['lan', 'zone', 'zone', metro, metro, 'wan']) },
-    disk: { latency: draws.oneOf(['ssd', 'ssd', 'hdd']) },
+    network: { latency: draws.oneOf(['lan', 'zone', 'zone', 'zone', 'zone', metro, metro, metro, metro, 'wan']) },
+    disk: { latency: draws.oneOf(['ssd', 'ssd', 'ssd', networkDisk, networkDisk, overloadedDisk, 'hdd']) },
   };
 }
 
 /** Between `zone` and `wan`. */
 const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
+
+/** Between `ssd` and `hdd`, with a long tail. */
+const networkDisk = { p50: '300us', p90: '2ms', p99: '20ms', max: '100ms' };
+
+/** Most syncs are fast, and some take a second. */
+const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 
 export function drawNetwork(draws: Draws, profile: Profile, stated: Section): Section {
   const { protocol, failoverUs } = profile;
@@ -37,9 +43,9 @@ export function drawNetwork(draws: Draws, profile: Profile, stated: Section): Se
 export function drawDisk(draws: Draws, { usesDisks }: Profile): Section {
   if (!usesDisks) return {};
   return {
-    ...(draws.chance(12) && { failRead: draws.share(2_000, 100_000) }),
-    ...(draws.chance(12) && { failWrite: draws.share(1_000, 50_000) }),
-    ...(draws.chance(12) && { failSync: draws.share(1_000, 50_000) }),
+    ...(draws.chance(7) && { failRead: draws.share(2_000, 100_000) }),
+    ...(draws.chance(7) && { failWrite: draws.share(1_000, 50_000) }),
+    ...(draws.chance(7) && { failSync: draws.share(1_000, 50_000) }),
     ...(draws.chance(40) && { sector: '64B', tear: '50%' }),
   };
 }

@@ -8,12 +8,17 @@ import type { Profile } from './profile.ts';
 
 /** `lastsUs` is the length of the workload. */
 export function drawFaults(draws: Draws, profile: Profile, lastsUs: number): readonly Section[] {
-  const paceUs = draws.logUniform(profile.failoverUs / 4, 3 * profile.failoverUs);
-  const rules = Array.from({ length: draws.integer(2, 7) }, (_, nth) => {
+  const count = draws.integer(1, 4);
+  // More rules make longer gaps: a cluster that never recovers accepts no message, and so it can lose none.
+  const paceUs = draws.logUniform(profile.failoverUs / 4, (count + 1) * profile.failoverUs);
+  const rules = Array.from({ length: count }, (_, nth) => {
     const own = draws.part(`rule ${nth}`);
     const rule = new RuleDraws(own, profile);
-    return own.chance(35) ? rule.afterEvent() : rule.repeated(Math.max(paceUs, lastsUs / 1_000));
+    return own.chance(45) ? rule.afterEvent() : rule.repeated(Math.max(paceUs, lastsUs / 1_000));
   });
+  if (draws.chance(75)) rules.push(...new RuleDraws(draws.part('failovers'), profile).failovers());
+  const canRot = (profile.protocol.faultBudget?.badCopies ?? 0) > 0;
+  if (draws.chance(20) && canRot) rules.push(...new RuleDraws(draws.part('rot'), profile).rot());
   const loss = draws.chance(8) ? [new RuleDraws(draws, profile).lossForGood(lastsUs)] : [];
   // A drawn rule may find no target or no event.
   return [...rules, ...loss].map((rule) => ({ ...rule, atLeast: 0 }));
@@ -21,6 +26,10 @@ export function drawFaults(draws: Draws, profile: Profile, lastsUs: number): rea
 
 /** The shortest time that a link keeps its state, with room for rounding. */
 const minLinkUs = 1_100;
+
+function around(us: number): string {
+  return `${duration(us / 2)}..${duration((3 * us) / 2)}`;
+}
 
 class RuleDraws {
   readonly #draws: Draws;
@@ -35,7 +44,46 @@ class RuleDraws {
   }
 
   repeated(paceUs: number): Section {
-    return { every: this.#draws.durations(paceUs / 2, 2 * paceUs), ...this.#act(false) };
+    const gapUs = this.#draws.logUniform(paceUs / 2, 2 * paceUs);
+    return { every: around(gapUs), ...this.#act(false, gapUs / 3) };
+  }
+
+  /** Damage shows only when a file is read again, so rot comes with restarts. */
+  rot(): readonly Section[] {
+    const { failoverUs } = this.#profile;
+    const gapUs = this.#draws.logUniform(failoverUs / 2, 3 * failoverUs);
+    const crash = this.#draws.oneOf(['replica', 'majority', 'replicas']);
+    return [
+      { every: around(gapUs / 3), rot: 'replica' },
+      { every: around(crash === 'replica' ? gapUs : 2 * gapUs), crash, restart: around(failoverUs / 30) },
+    ];
+  }
+
+  /**
+   * Forces one failover after another, with just enough time between them for some messages. Often a second fault keeps
+   * the same beat, so that the two always overlap.
+   */
+  failovers(): readonly Section[] {
+    const draws = this.#draws;
+    const { failoverUs, usesDisks } = this.#profile;
+    const gapUs = draws.logUniform(failoverUs, 4 * failoverUs);
+    const lasts = around(draws.logUniform(failoverUs, gapUs));
+    const replicated = this.#isReplicated ? 1 : 0;
+    const stop = { [usesDisks ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server' };
+    const act = draws.weighted<Section>([
+      [2, { ...stop, restart: draws.durations(failoverUs / 100, gapUs / 3) }],
+      [3 * replicated, { partition: { between: ['leader', 'replicas'] }, mend: lasts }],
+      [replicated, { partition: { from: 'leader', to: 'replicas' }, mend: lasts }],
+      [3 * replicated, { partition: { split: draws.oneOf(['replicas', 'replicas', 'nodes']) }, mend: lasts }],
+    ]);
+    if (draws.chance(50)) return [{ every: around(gapUs), ...act }];
+    const stall = { 'disk-stall': this.#server(), lasts: around(1.2 * gapUs) };
+    const second = usesDisks && draws.chance(40) ? stall : this.#act(false, gapUs / 2);
+    const every = duration(1.5 * gapUs);
+    return [
+      { every, from: duration(draws.integer(0, failoverUs / 2)), ...act },
+      { every, from: duration(draws.integer(0, failoverUs / 2)), ...second },
+    ];
   }
 
   afterEvent(): Section {
@@ -47,7 +95,7 @@ class RuleDraws {
       ...(isFrequent && { nth: draws.logUniform(1, 100) }),
       times: isFrequent ? draws.logUniform(1, 20) : draws.logUniform(5, 60),
       ...(draws.chance(60) && { wait: `0s..${duration(draws.logUniform(broadcastUs / 10, failoverUs))}` }),
-      ...this.#act(draws.chance(70)),
+      ...this.#act(draws.chance(70), failoverUs),
     };
   }
 
@@ -76,15 +124,15 @@ class RuleDraws {
     ]);
   }
 
-  /** `isAimed`: the fault hits the node of the event. */
-  #act(isAimed: boolean): Section {
+  /** `isAimed`: the fault hits the node of the event. It lasts up to four times `scaleUs`. */
+  #act(isAimed: boolean, scaleUs: number): Section {
     const draws = this.#draws;
-    const { protocol, usesDisks, failoverUs, broadcastUs } = this.#profile;
+    const { usesDisks, failoverUs, broadcastUs } = this.#profile;
     const server = isAimed ? 'it' : this.#server();
     const node = isAimed || draws.chance(80) ? server : 'client';
     const cut = this.#cut(node);
-    const short = draws.durations(failoverUs / 500, failoverUs);
-    const long = draws.durations(Math.max(minLinkUs, failoverUs / 10), 2 * failoverUs);
+    const short = draws.durations(scaleUs / 300, scaleUs);
+    const long = draws.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
     const brief = draws.durations(Math.max(minLinkUs, failoverUs / 50), failoverUs / 4);
     const cost = draws.durations(failoverUs / 1_000, failoverUs / 100);
     const disks = usesDisks ? 1 : 0;
@@ -93,7 +141,7 @@ class RuleDraws {
       [14 * disks, { 'power-loss': node, restart: short }],
       [3, { pause: node, resume: long }],
       [1, { slow: server, cost, recover: long }],
-      [20, { partition: cut, mend: long }],
+      [14, { partition: cut, mend: long }],
       [4, { clog: cut, release: long }],
       [1, { hold: cut, opens: this.#event().event, release: long }],
       [1, { flap: cut, down: brief, up: brief, mend: long }],
@@ -102,7 +150,6 @@ class RuleDraws {
       [1, { 'half-open': 'client', mend: long }],
       [5 * disks, { 'disk-stall': server, lasts: long }],
       [disks, { 'disk-full': server, lasts: long }],
-      [(protocol.faultBudget?.badCopies ?? 0) > 0 ? 5 : 0, { rot: 'replica' }],
       [1, { 'clock-step': node, by: draws.durations(broadcastUs, 1_000 * failoverUs) }],
       [1, { 'clock-freeze': draws.oneOf([node, 'nodes']), clock: 'wall', thaw: long }],
       [1, { 'clock-freeze': node, clock: 'monotonic', thaw: long }],

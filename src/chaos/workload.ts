@@ -6,15 +6,15 @@ import type { Profile } from './profile.ts';
 /** A protocol with many heartbeats gets a shorter run. */
 const maxCalmEvents = 6_000;
 
-/** The workload lasts 5 to 30 failovers, unless the scenario states its pace. */
+/** The workload lasts 8 to 40 failovers, unless the scenario states its pace. */
 export function drawWorkload(
   draws: Draws,
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
   stated: Section,
 ): { readonly workload: Section; readonly lastsUs: number } {
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
-  const wantedUs = Math.min(draws.logUniform(5, 30) * failoverUs, Math.max(3 * failoverUs, maxCalmEvents * eventGapUs));
-  const drawnBroadcasts = draws.logUniform(15, 150);
+  const wantedUs = Math.min(draws.logUniform(8, 40) * failoverUs, Math.max(3 * failoverUs, maxCalmEvents * eventGapUs));
+  const drawnBroadcasts = draws.logUniform(30, 150);
   const broadcasts = 'broadcasts' in stated ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
   const gapUs = 'every' in stated ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);
