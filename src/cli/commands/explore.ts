@@ -3,6 +3,7 @@ import { InputError } from '../../explore/api/inputs.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import type { Subject } from '../../explore/findings.ts';
 import { caughtFileName, summarize } from '../../explore/summary.ts';
+import { setEngineOptions } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundLine, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { duration, type QuantityKind, readQuantity, share } from '../../scenario/units.ts';
@@ -90,6 +91,7 @@ export async function exploreScenarios(
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   // Fails now rather than after hours of exploring.
   if (request.out !== undefined) output.requireWritable();
+  setEngineOptions();
   const abortController = new AbortController();
   const interrupts = watchInterrupts(endingSignals, () => abortController.abort());
   const subjects: Subject[] = [];

@@ -1,0 +1,25 @@
+/**
+ * Options of V8 for many short runs. They change no result. They apply to the whole process, so only commands
+ * set them, never the library.
+ */
+import { setFlagsFromString } from 'node:v8';
+
+/** Measured with `rooms` in Node 20: together they save about a fifth of the processor time of 100 seeds. */
+const flags = [
+  // A run spreads its time over a thousand functions. With the default of 920, compiling takes a quarter of the time.
+  '--max-inlined-bytecode-size-cumulative=200',
+  // Packets that a clog holds live long. V8 then allocates all packets in the old generation, in later runs too.
+  '--no-allocation-site-pretenuring',
+  // Each full collection drops the compiled code of closures. The limit of the heap still holds.
+  '--heap-growing-percent=500',
+  // The workers already use every core.
+  '--no-parallel-scavenge',
+];
+
+/** V8 prints an error for a flag that it does not know, so newer versions keep their defaults. */
+const newestTestedNode = 26;
+
+export function setEngineOptions(): void {
+  if (Number.parseInt(process.versions.node, 10) > newestTestedNode) return;
+  for (const flag of flags) setFlagsFromString(flag);
+}
