@@ -1,6 +1,6 @@
 /**
  * Tells the checker which messages a replica has durably: its synced bytes, read as recovery would
- * read them. Appends are read incrementally; any other change makes it read everything again.
+ * read them. Appends are read incrementally; any other change makes it read the log again.
  */
 import { digest, FileImage, tokenOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, NodeId, RoomId, Slot, Token } from '../../contract/index.ts';
@@ -29,6 +29,8 @@ export class RoomsDiskReader implements DiskReader {
   #logReader = this.#newLogReader();
   #configurations: ConfigurationHistory;
   #isStale = false;
+  /** How many of `#messages` come from the snapshot; undefined if the snapshot must be read again. */
+  #snapshotMessages: number | undefined = 0;
   /** In log order. */
   #messages: DurableMessage[] = [];
   /** By room and token. If the log has a message twice, the first counts. */
@@ -46,7 +48,7 @@ export class RoomsDiskReader implements DiskReader {
       const index = snapshotIndex(file);
       if (index === undefined) return;
       getOrCreate(this.#snapshots, index, () => new FileImage()).change(from, to, bytes);
-      this.#isStale = true;
+      this.#forgetSnapshot();
       return;
     }
     if (file !== this.#lastSegment.file) this.#lastSegment = { file, number };
@@ -61,7 +63,8 @@ export class RoomsDiskReader implements DiskReader {
     const number = segmentNumber(file);
     if (number !== undefined && this.#segments.delete(number)) this.#isStale = true;
     const index = snapshotIndex(file);
-    if (index !== undefined && this.#snapshots.delete(index)) this.#isStale = true;
+    if (index === undefined || !this.#snapshots.delete(index)) return;
+    if (index === this.#snapshotHeader.base.index) this.#forgetSnapshot();
   }
 
   head(): Slot | undefined {
@@ -100,16 +103,28 @@ export class RoomsDiskReader implements DiskReader {
   #currentLog(): LogReader<DurableEntry> {
     if (!this.#isStale) return this.#logReader;
     this.#isStale = false;
-    this.#messages = [];
-    this.#rooms = new Map();
-    const snapshot = this.#newestSnapshot();
-    this.#snapshotHeader = snapshot ?? noCoverage;
+    this.#snapshotMessages ??= this.#readSnapshot();
+    while (this.#messages.length > this.#snapshotMessages) this.#removeLastMessage();
     this.#configurations = new ConfigurationHistory(this.#voters, this.#snapshotHeader.configurations);
-    for (const { entry } of snapshot?.entries ?? []) this.#addMessage(entry);
     this.#logReader = this.#newLogReader();
     const numbers = [...this.#segments.keys()].sort((a, b) => a - b);
     for (const number of numbers) this.#logReader.read(number, this.#segments.get(number)!.bytes);
     return this.#logReader;
+  }
+
+  #forgetSnapshot(): void {
+    this.#snapshotMessages = undefined;
+    this.#isStale = true;
+  }
+
+  /** Begins again with the messages of the newest snapshot, and returns their number. */
+  #readSnapshot(): number {
+    this.#messages = [];
+    this.#rooms = new Map();
+    const snapshot = this.#newestSnapshot();
+    this.#snapshotHeader = snapshot ?? noCoverage;
+    for (const { entry } of snapshot?.entries ?? []) this.#addMessage(entry);
+    return this.#messages.length;
   }
 
   #newLogReader(): LogReader<DurableEntry> {
@@ -145,8 +160,11 @@ export class RoomsDiskReader implements DiskReader {
 
   #remove({ index, message }: DurableEntry): void {
     this.#configurations.truncateFrom(index);
-    if (message === undefined) return;
-    this.#messages.pop();
+    if (message !== undefined) this.#removeLastMessage();
+  }
+
+  #removeLastMessage(): void {
+    const message = this.#messages.pop()!;
     const messages = this.#rooms.get(message.room);
     if (messages?.get(message.token) === message) messages.delete(message.token);
   }
