@@ -38,7 +38,7 @@ export function diskOf({ disk }: Scenario): SimulatorOptions['disk'] {
 }
 
 function linkOf({ latency, ...link }: LinkPlan): LinkModel {
-  return { ...link, latency: latencyDistribution(latency) };
+  return { latency: latencyDistribution(latency), ...link };
 }
 
 function regionsOf(

@@ -4,7 +4,6 @@
  * before the handler runs.
  */
 import type { AnyPacket, NodeId } from '../contract/index.ts';
-import { hashText } from '../random/index.ts';
 import type { DiskAnswer, DiskCompletions } from './disk/context.ts';
 import type { EventLog } from './engine/event-log.ts';
 import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
@@ -117,7 +116,7 @@ export class EventDispatcher {
 
   #fireTimer(node: SimNode, timer: Timer): void {
     if (this.#timers.takeIfDue(timer)) {
-      this.#log.recordEvent(eventKinds.fire, node.id, 0, hashText(timer.name), timer.cause, undefined, timer.name);
+      this.#log.recordEvent(eventKinds.fire, node.id, 0, timer.nameHash, timer.cause, undefined, timer.name);
       this.#runner.run(node, 'timer', timer.name, timer.fire);
     }
     if (node.timers === undefined) this.#timers.release(timer);

@@ -118,7 +118,8 @@ export class DiskDirectory {
   }
 
   #makeDurable(changes: readonly NameChange[]): DurableNames {
-    const before = new Map(changes.flatMap(changedNames).map((name) => [name, this.#durable.get(name)]));
+    const before = new Map<string, DiskFile | undefined>();
+    for (const change of changes) for (const name of changedNames(change)) before.set(name, this.#durable.get(name));
     for (const change of changes) applyNameChange(change, this.#durable);
     const removed: string[] = [];
     const added = new Map<string, DiskFile>();

@@ -23,6 +23,7 @@ export interface DiskOwner {
 interface Series {
   /** `write s2 log-#`. */
   readonly name: string;
+  readonly kindHash: number;
   count: number;
   readonly defaultUs: number;
   /** The duration for an unsigned 32-bit word. */
@@ -98,7 +99,7 @@ export class DiskOperations {
     const delayUs = this.#context.decisions.decide(`${operationId} latency`, series.defaultUs, series.drawUs);
     const inFlight = { operationId, operation };
     this.#inFlight.add(inFlight);
-    const requestHash = hashAppend(hashString(kind), hashDiskValue(operation.inputs));
+    const requestHash = hashAppend(series.kindHash, hashDiskValue(operation.inputs));
     const complete = () => {
       if (this.#stalled !== undefined) {
         this.#stalled.push(completion);
@@ -171,6 +172,7 @@ export class DiskOperations {
       const scale = (us: number) => Math.trunc((us * latencyHalves[kind]) / 2);
       series = {
         name: `${kind} ${this.#node.name} ${subject}`,
+        kindHash: hashString(kind),
         count: 0,
         defaultUs: scale(latency.medianUs),
         drawUs: (word) => scale(latency.draw(word)),

@@ -36,8 +36,13 @@ export const latencyPresetNames: readonly string[] = [...presets.keys()];
 export function latencyDistribution(plan: string | Quantiles): LatencyDistribution {
   const quantiles = typeof plan === 'string' ? presets.get(plan) : plan;
   if (quantiles === undefined) throw new Error(`a latency is one of ${latencyPresetNames.join(', ')}, not ${plan}`);
-  return new LatencyTable(quantiles);
+  const table = tables.get(quantiles) ?? new LatencyTable(quantiles);
+  tables.set(quantiles, table);
+  return table;
 }
+
+/** Links with the same latency share a table, which then stays in the processor's cache. */
+const tables = new WeakMap<Quantiles, LatencyTable>();
 
 /** One entry per 1/1000 of probability, so that each quantile has an entry of its own. */
 const CELLS = 1000;

@@ -12,6 +12,7 @@ import {
   type NodeId,
   type ObservationName,
   type Outcome,
+  observationNames,
   observations,
   type Role,
 } from '../../contract/index.ts';
@@ -68,6 +69,10 @@ const checks: Readonly<Record<ArgumentKind, ArgumentCheck>> = {
   },
 };
 
+const checksByName = new Map(
+  observationNames.map((name) => [name, observations[name].arguments.map(([, kind]) => checks[kind])]),
+);
+
 export class ObservationValidator {
   readonly #declared: DeclaredObservations;
 
@@ -101,9 +106,7 @@ export class ObservationValidator {
 
   /** The index of the first invalid argument; -1 when all are valid. */
   #findInvalid(node: NodeId, name: ObservationName, values: readonly unknown[]): number {
-    return observations[name].arguments.findIndex(
-      ([, kind], index) => !checks[kind].isValid(values[index], this, node),
-    );
+    return checksByName.get(name)!.findIndex((check, index) => !check.isValid(values[index], this, node));
   }
 
   /** Undefined for a value that is no node's id. */

@@ -4,30 +4,41 @@
  * deadline needs a new event.
  */
 import type { NodeId } from '../../contract/index.ts';
+import { hashText } from '../../random/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue.ts';
 import type { NodeClock } from './clock.ts';
 
 /** One named timer of one process. */
-export interface Timer {
+export class Timer {
   readonly node: NodeId;
   readonly name: string;
+  readonly nameHash: number;
   readonly slot: number;
-  fire: () => void;
-  isArmed: boolean;
+  fire: () => void = doNothing;
+  isArmed = false;
   /** Its deadline on the node's monotonic clock. */
-  dueClockUs: number;
+  dueClockUs = 0;
   /** Its deadline in virtual time, at the clock's present rate; `Infinity` while the clock is frozen. */
-  fireAtUs: number;
+  fireAtUs = 0;
   /** Number of the event that armed it. */
-  cause: number;
+  cause = 0;
   /** Time of its live event in the queue; -1 without one. */
-  queuedUs: number;
+  queuedUs = -1;
   /** Events in the queue that refer to it, stale ones included. */
-  queuedEntries: number;
+  queuedEntries = 0;
   /** How often it is still deferred when due, where the order is drawn; -1 before that is decided. */
-  deferrals: number;
+  deferrals = -1;
+
+  constructor(node: NodeId, name: string, slot: number) {
+    this.node = node;
+    this.name = name;
+    this.nameHash = hashText(name);
+    this.slot = slot;
+  }
 }
+
+function doNothing(): void {}
 
 /** The timers of all nodes, by slot. */
 export class Timers {
@@ -47,20 +58,7 @@ export class Timers {
 
   create(node: NodeId, name: string): Timer {
     const slot = this.#free.pop() ?? this.#timers.length;
-    const fire = () => undefined;
-    const timer = {
-      node,
-      name,
-      slot,
-      fire,
-      isArmed: false,
-      dueClockUs: 0,
-      fireAtUs: 0,
-      cause: 0,
-      queuedUs: -1,
-      queuedEntries: 0,
-      deferrals: -1,
-    };
+    const timer = new Timer(node, name, slot);
     this.#timers[slot] = timer;
     return timer;
   }

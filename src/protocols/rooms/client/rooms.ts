@@ -77,7 +77,7 @@ export class ClientRooms {
   }
 
   cursors(): readonly Cursor[] {
-    return Array.from(this.#rooms.values(), (room) => this.#reportedCursor(room));
+    return [...this.#rooms.values()].map((room) => this.#reportedCursor(room));
   }
 
   /** A position that the room has reached. */

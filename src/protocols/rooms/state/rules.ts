@@ -156,6 +156,12 @@ export interface Rules extends DeliveryRules {
   keepsSuffix(own: number, term: number): boolean;
 }
 
+function isMajority(voters: readonly NodeId[], agrees: (voter: NodeId) => boolean): boolean {
+  let count = 0;
+  for (const voter of voters) if (agrees(voter)) count++;
+  return count * 2 > voters.length;
+}
+
 export const soundRules: Rules = {
   ...soundDeliveryRules,
   mayVote: (given, term, candidate) => term === given.term && (given.vote === 0 || given.vote === candidate),
@@ -165,7 +171,7 @@ export const soundRules: Rules = {
   hardStateToWrite: (current) => current,
   candidateLogEnd: (last) => last,
   voterLogEnd: (last) => last,
-  isQuorum: (sets, agrees) => sets.every((voters) => voters.filter(agrees).length * 2 > voters.length),
+  isQuorum: (sets, agrees) => sets.every((voters) => isMajority(voters, agrees)),
   votersAt: (configurations, index) => configurations.at(index).sets,
   isInEveryQuorum: (configurations, nodes) => {
     const isNeeded = (voters: readonly NodeId[]) =>
