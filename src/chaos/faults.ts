@@ -65,8 +65,8 @@ class RuleDraws {
    */
   failovers(): readonly Section[] {
     const draws = this.#draws;
-    const { failoverUs, usesDisks } = this.#profile;
-    const gapUs = draws.logUniform(failoverUs, 4 * failoverUs);
+    const { protocol, failoverUs, usesDisks } = this.#profile;
+    const gapUs = draws.logUniform(failoverUs, 3 * failoverUs);
     const lasts = around(draws.logUniform(failoverUs, gapUs));
     const replicated = this.#isReplicated ? 1 : 0;
     const stop = { [usesDisks ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server' };
@@ -76,14 +76,16 @@ class RuleDraws {
       [replicated, { partition: { from: 'leader', to: 'replicas' }, mend: lasts }],
       [3 * replicated, { partition: { split: draws.oneOf(['replicas', 'replicas', 'nodes']) }, mend: lasts }],
     ]);
-    if (draws.chance(50)) return [{ every: around(gapUs), ...act }];
-    const stall = { 'disk-stall': this.#server(), lasts: around(1.2 * gapUs) };
+    const stall = { 'disk-stall': this.#server(), lasts: around(2 * gapUs) };
     const second = usesDisks && draws.chance(40) ? stall : this.#act(false, gapUs / 2);
+    const acts = draws.chance(50) ? [act] : [act, second];
+    if (draws.chance(45) && protocol.observes?.includes('becameLeader')) {
+      const wait = `0s..${duration(draws.logUniform(failoverUs / 20, 2 * failoverUs))}`;
+      return acts.map((one) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...one }));
+    }
+    if (acts.length === 1) return [{ every: around(gapUs), ...act }];
     const every = duration(1.5 * gapUs);
-    return [
-      { every, from: duration(draws.integer(0, failoverUs / 2)), ...act },
-      { every, from: duration(draws.integer(0, failoverUs / 2)), ...second },
-    ];
+    return acts.map((one) => ({ every, from: duration(draws.integer(0, failoverUs / 2)), ...one }));
   }
 
   afterEvent(): Section {

@@ -8,6 +8,7 @@
 import { parseArgs } from 'node:util';
 import { prepareScenario } from '../../src/explore/api/inputs.ts';
 import { type PreparedScenario, runOptionsOf } from '../../src/explore/loader/prepare.ts';
+import { setEngineOptions } from '../../src/explore/workers/engine-options.ts';
 import { scheduleOfSeed } from '../../src/index.ts';
 import { runWithDetails, signatureOf } from '../../src/run/index.ts';
 import { mutants } from '../reference/mutants.ts';
@@ -59,6 +60,7 @@ function median(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Infinity;
 }
 
+setEngineOptions();
 const medians = mutants
   .filter(({ name }) => new RegExp(values.only).test(name))
   .map(({ protocol, name }) => {
