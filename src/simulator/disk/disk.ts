@@ -21,7 +21,7 @@ import {
   DurableChangeFeed,
   noFaults,
 } from './operations.ts';
-import { type DiskParts, ProcessDisk } from './process-disk.ts';
+import { type DiskParts, namedBatch, ProcessDisk } from './process-disk.ts';
 
 export interface DiskModel {
   /** Of one write. A read takes half as long, a sync ten times as long, everything else as long as a write. */
@@ -267,7 +267,7 @@ export class SimDisk {
   /** The sectors of a file that the last sync in its class of files made durable. */
   #lastBatch(name: string): ReadonlySet<number> {
     const { names, directory, lastBatches } = this.#parts();
-    const last = lastBatches.get(names.classOf(name));
+    const last = namedBatch(lastBatches.get(names.classOf(name)));
     return new Set(last !== undefined && last.file === directory.durable().get(name) ? last.sectors : []);
   }
 

@@ -25,7 +25,14 @@ export interface DiskParts {
   isFull: boolean;
 }
 
+/** The last batch that survives a power loss. A file without a durable name may vanish with its batch. */
+export function namedBatch(last: LastBatch | undefined): LastBatch | undefined {
+  return last?.file.durableName === undefined ? last?.previous : last;
+}
+
 export interface LastBatch {
+  /** The last batch before it in a file with a durable name, if its own file had none. */
+  readonly previous?: LastBatch | undefined;
   readonly file: DiskFile;
   readonly sectors: readonly number[];
 }
@@ -131,7 +138,14 @@ export class ProcessDisk implements Disk {
       if (found === undefined || snapshot === undefined) return fileMissing(file, undefined);
       if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
       feed.changed(found, found.makeDurable(snapshot));
-      if (snapshot.sectors.length > 0) lastBatches.set(subject, { file: found, sectors: snapshot.sectors });
+      if (snapshot.sectors.length > 0) {
+        const previous = found.durableName === undefined ? namedBatch(lastBatches.get(subject)) : undefined;
+        lastBatches.set(subject, {
+          file: found,
+          sectors: snapshot.sectors,
+          previous: previous && { file: previous.file, sectors: previous.sectors },
+        });
+      }
       return succeeded(undefined);
     };
     const fail = (way: 1 | 2) => {

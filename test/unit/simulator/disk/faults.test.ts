@@ -184,6 +184,17 @@ describe('rot', () => {
     expect(world.files()).toEqual({ 'log-1': 'aaaabbbb', 'log-2': 'cccceddd' });
   });
 
+  it('spares the sync before, until the file of the last one has a durable name', () => {
+    const world = new FakeDiskContext();
+    world.establish('log-1', 'aaaa');
+    world.write('log-2', 0, 'bbbb');
+    world.sync('log-2');
+    const older = { file: 'log-1', excludesLastBatch: true };
+    expect(world.disk.rottableBytes(older)).toBe(0);
+    world.syncDirectory();
+    expect(world.disk.rottableBytes(older)).toBe(4);
+  });
+
   it('may befall a file that took its place by a rename', () => {
     const world = new FakeDiskContext();
     world.establish('snapshot.draft', 'aaaa');
