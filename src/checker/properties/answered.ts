@@ -56,6 +56,8 @@ class Answered extends CommonProperty<Clause> {
   readonly #acceptedProbes = new Set<BroadcastRecord>();
   readonly #requests = new Map<Token, PendingRequest>();
   readonly #reads = new Map<number, PendingRequest>();
+  /** All reads without an answer, also those that need none. */
+  readonly #unreturned = new Map<number, { readonly client: NodeId; readonly room: RoomId }>();
   /** Answers that pending broadcasts may have waited for. Invariant: both times ascend. */
   readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
   #isSettled = false;
@@ -63,6 +65,7 @@ class Answered extends CommonProperty<Clause> {
   requested(client: NodeId, operation: Operation): void {
     const { observes, nodes, history } = this.context;
     if (nodes[client]?.role !== 'client' || this.#isSettled) return;
+    if (operation.kind === 'read') this.#unreturned.set(operation.read, { client, room: operation.room });
     // In a deleted room, joins, leaves and reads need no answer. A broadcast must be refused.
     if (operation.kind !== 'broadcast' && 'room' in operation && history.room(operation.room).end !== undefined) return;
     const atUs = this.context.nowUs();
@@ -124,6 +127,7 @@ class Answered extends CommonProperty<Clause> {
   }
 
   readReturned(client: NodeId, read: number): void {
+    this.#unreturned.delete(read);
     if (this.#reads.get(read)?.client === client) this.#reads.delete(read);
   }
 
@@ -134,6 +138,7 @@ class Answered extends CommonProperty<Clause> {
       for (const broadcast of broadcasts) if (broadcast.request?.sender === node) broadcasts.delete(broadcast);
     }
     for (const [token, { client }] of this.#requests) if (client === node) this.#requests.delete(token);
+    for (const [read, { client }] of this.#unreturned) if (client === node) this.#unreturned.delete(read);
     for (const [read, { client }] of this.#reads) if (client === node) this.#reads.delete(read);
   }
 
@@ -184,22 +189,17 @@ class Answered extends CommonProperty<Clause> {
       const sentence = `${asked.room.name} does not ${isAccepted ? 'deliver' : 'accept'} ${token}`;
       yield { clause, sentence, client: asked.sender, room: asked.room.name, token };
     }
-    const readers = new Set<NodeId>();
     for (const { client, operation } of [...this.#requests.values(), ...this.#reads.values()]) {
       const { kind, room } = operation;
       // The room may never have been created: no property says what commands do.
       if (!this.context.history.room(room).exists) continue;
       const whose = `${this.nameOf(client)}'s ${kind}`;
       if (kind === 'read') {
-        // A client may read one at a time. Its oldest read then explains the others.
-        if (readers.has(client)) continue;
-        readers.add(client);
-        yield {
-          clause: 'read-unreturned',
-          sentence: `${whose} ${operation.read} of ${room} returned nothing`,
-          client,
-          room,
-        };
+        // A client may read one at a time. The finding is then about the room that it waits for.
+        const awaited = [...this.#unreturned.values()].find((each) => each.client === client)?.room ?? room;
+        const behind = awaited === room ? '' : `, nor did its earlier read of ${awaited}`;
+        const sentence = `${whose} ${operation.read} of ${room} returned nothing${behind}`;
+        yield { clause: 'read-unreturned', sentence, client, room: awaited };
       } else {
         const { request: token } = operation;
         yield {

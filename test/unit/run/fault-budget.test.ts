@@ -177,6 +177,13 @@ describe('a run of rooms', () => {
     expect(judged(`${voters('100ms', '1 2')}, ${rot}`)).toEqual(['held']);
   });
 
+  it('excuses reads that wait behind a read of a deleted room in a lost shard', () => {
+    const keys = `topology: { shards: 2, clients: 2, rooms: 3 }, faults: [{ at: 3s, wipe: [s2r1, s2r2] }],
+      operations: [{ at: 2s, node: gw1, command: delete, arguments: { room: general } },
+        { at: 4s, client: c1, read: general }, { at: 5s, client: c1, read: random }]`;
+    expect(judged(keys)).toEqual(['held', 'wipe']);
+  });
+
   it('is stuck if one shard stands still while another is beyond the budget', () => {
     const wiped = 'topology: { shards: 2, clients: 2, rooms: 3 }, faults: [{ at: 600ms, wipe: [s1r1, s1r2] }';
     expect(judged(`${wiped}]`)).toEqual(['held', 'wipe']);
