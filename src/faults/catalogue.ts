@@ -536,23 +536,3 @@ export function randomFaultShares({ network, disk }: Scenario): readonly (readon
     ['queued', links.some(({ bandwidth }) => bandwidth !== undefined) ? allPpm : 0],
   ];
 }
-
-/** The faults that a scenario can cause, directly or as a consequence, in catalogue order. */
-export function plannedFaults(scenario: Scenario): readonly string[] {
-  const { network, clocks, faults, order, heal } = scenario;
-  const names = new Set<string>(['latency', 'disk-latency']);
-  for (const [name, ppm] of randomFaultShares(scenario)) if (ppm > 0) names.add(name);
-  if (order === 'drawn') names.add('order');
-  if (network.regions.length > 0) names.add('region');
-  if (clocks.skewUs > 0) names.add('clock-skew');
-  if (clocks.driftPpm > 0) names.add('clock-drift');
-  if (heal.mode === 'core') names.add('retire');
-  for (const rule of faults) {
-    names.add(rule.verb);
-    if ('forGood' in rule && rule.forGood) names.add('retire');
-    if (rule.verb === 'rot' && rule.spares === 'nothing') names.add('rot-of-last-batch');
-  }
-  return catalogue
-    .filter(({ name, causes = [] }) => names.has(name) || causes.some((cause) => names.has(cause)))
-    .map(({ name }) => name);
-}

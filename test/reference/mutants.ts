@@ -41,7 +41,7 @@ const longFile = ['settings.segmentBytes=65536', 'settings.snapshotBytes=65536']
 
 /** Two of the old voters are on their own while others are to take over. */
 const parted = {
-  in: 'voters',
+  in: 'test/fixtures/scenarios/voters.yaml',
   set: [
     'faults=[{ every: 100ms..400ms, partition: { between: [[s1r2, s1r3], [s1r1, s1r4, s1r5, s1r6]] }, mend: 200ms..500ms }]',
   ],
@@ -72,7 +72,7 @@ export const pins: Readonly<Record<string, Pin>> = {
   'rooms ack-before-sync': { in: 'power-loss', seed: 1, by: 'persisted' },
   'rooms rename-without-directory-sync': { in: 'small-log', seed: 1, by: 'persisted' },
   'rooms term-and-vote-apart': {
-    in: 'votes',
+    in: 'test/fixtures/scenarios/votes.yaml',
     set: [
       'topology={ shards: 1, replicas: 3, gateways: 1, clients: 2, rooms: 1 }',
       'settings={ electionUs: 400000, heartbeatUs: 100000 }',
@@ -87,7 +87,12 @@ export const pins: Readonly<Record<string, Pin>> = {
     seed: 18,
     by: 'one-leader',
   },
-  'rooms vote-before-sync': { in: 'votes', seed: 1, by: 'one-leader', ...withoutActs('power-loss') },
+  'rooms vote-before-sync': {
+    in: 'test/fixtures/scenarios/votes.yaml',
+    seed: 1,
+    by: 'one-leader',
+    ...withoutActs('power-loss'),
+  },
   'rooms bad-frame-is-end': {
     in: 'rot',
     set: [
@@ -128,7 +133,7 @@ export const pins: Readonly<Record<string, Pin>> = {
     by: 'all-or-nothing',
   },
   'rooms fresh-by-empty-log': {
-    in: 'compacted',
+    in: 'test/fixtures/scenarios/compacted.yaml',
     set: [
       'topology={ shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 1, retention: 1 }',
       'network.loss=0%',
@@ -141,7 +146,7 @@ export const pins: Readonly<Record<string, Pin>> = {
     by: 'ordered',
   },
   'rooms log-under-snapshot': {
-    in: 'compacted',
+    in: 'test/fixtures/scenarios/compacted.yaml',
     set: [
       'network.loss=0%',
       // Clients still reach it, and it writes what the others will have under a snapshot.
@@ -153,7 +158,7 @@ export const pins: Readonly<Record<string, Pin>> = {
   'rooms config-before-own-term': { ...parted, seed: 2, by: 'persisted' },
   'rooms failover-forgets': { in: 'leader-crash', seed: 1, by: 'persisted' },
   'rooms change-without-joint': { ...parted, seed: 2, by: 'one-leader' },
-  'rooms one-majority-while-joint': { in: 'voters', seed: 1, by: 'all-or-nothing' },
+  'rooms one-majority-while-joint': { in: 'test/fixtures/scenarios/voters.yaml', seed: 1, by: 'all-or-nothing' },
   'rooms change-upon-change': { ...parted, seed: 2, by: 'one-leader' },
   'rooms read-without-no-op': { in: 'power-loss', seed: 1, by: 'fresh' },
   'rooms staged-id-acknowledges': { in: 'leader-isolated', seed: 1, by: 'persisted' },
@@ -162,8 +167,8 @@ export const pins: Readonly<Record<string, Pin>> = {
   'rooms new-id-on-resend': { in: 'drain', seed: 1, by: 'exactly-once' },
   'rooms numbers-used-again': { in: 'drain', seed: 1, by: 'persisted' },
   'rooms fetch-before-subscribe': { in: 'membership', seed: 55, by: 'all-or-nothing' },
-  'rooms resume-from-newest': { in: 'pages', seed: 15, by: 'all-or-nothing' },
-  'rooms short-page-is-end': { in: 'pages', seed: 1, by: 'all-or-nothing' },
+  'rooms resume-from-newest': { in: 'test/fixtures/scenarios/pages.yaml', seed: 15, by: 'all-or-nothing' },
+  'rooms short-page-is-end': { in: 'test/fixtures/scenarios/pages.yaml', seed: 1, by: 'all-or-nothing' },
   'rooms old-link-delivers': { in: 'slow-readers', seed: 1, by: 'exactly-once' },
   'rooms two-links-share': { in: 'half-open', seed: 2, by: 'all-or-nothing' },
   'rooms drop-when-full': { in: 'slow-readers', seed: 4, by: 'all-or-nothing' },
@@ -218,7 +223,7 @@ export const pins: Readonly<Record<string, Pin>> = {
     ...{ in: 'stragglers', seed: 12, by: 'all-or-nothing' },
     ...withoutActs('crash'),
   },
-  'rooms late-page-follows': { in: 'pages', seed: 1, by: 'ordered' },
+  'rooms late-page-follows': { in: 'test/fixtures/scenarios/pages.yaml', seed: 1, by: 'ordered' },
   'rooms waits-for-everyone': { in: 'server-replaced', seed: 1, by: 'answered', ...withoutActs('wipe') },
   'rooms waits-for-lost-entries': {
     in: 'rot',

@@ -53,7 +53,7 @@ function isTime(setting: string): boolean {
   return /(Us|Ms|Seconds)$/.test(setting);
 }
 
-/** Constant latencies, and no lost, duplicated or reordered packets. */
+/** Constant latencies, and no lost, duplicated, corrupted or reordered packets. */
 export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | undefined {
   const { data, scenario } = prepared;
   const always = (latency: LatencyPlan) => {
@@ -61,9 +61,10 @@ export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | 
     return { min: latencyText, p50: latencyText, p90: latencyText, p99: latencyText, max: latencyText };
   };
   const links = linkClasses.map((link) => [link, always(scenario.network[link].latency)] as const);
-  const packets = { loss: '0%', duplicate: '0%', reorder: '0%', straggle: '0%' };
+  const packets = { loss: '0%', duplicate: '0%', reorder: '0%', straggle: '0%', corrupt: '0%' };
   return prepareWith(prepared, {
     ...data,
+    order: 'entry',
     network: { ...(data.network ?? {}), ...packets, latency: Object.fromEntries(links) },
     disk: { ...(data.disk ?? {}), latency: always(scenario.disk.latency) },
   });

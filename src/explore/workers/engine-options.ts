@@ -4,7 +4,7 @@
  */
 import { setFlagsFromString } from 'node:v8';
 
-/** Measured with `rooms` in Node 20: together they save about a fifth of the processor time of 100 seeds. */
+/** Measured with `rooms` in Node 20: together they save 10 to 20% of the processor time of 100 seeds. */
 const flags = [
   // A run spreads its time over a thousand functions. With the default of 920, compiling takes a quarter of the time.
   '--max-inlined-bytecode-size-cumulative=200',
