@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 name: socketio-keeps
-summary: The same chat with an id for each message loses and repeats nothing, whatever happens to its server and its clients.
+summary: The same chat with an id for each message loses and repeats nothing, while its server loses power and its clients are cut off.
 programs:
   server: { run: ./socketio/stored.js, env: { IDS: 'yes' } }
   client: { run: ./socketio/patient-client.js, count: 3, role: client }

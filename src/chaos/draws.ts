@@ -76,7 +76,10 @@ function roundToTwoDigits(value: number): number {
   return Number(Math.round(value).toPrecision(2));
 }
 
+/** The longest duration that a scenario may have. */
+const dayUs = 86_400_000_000;
+
 /** A round duration, as scenario files write it. */
 export function duration(us: number): string {
-  return formatDuration(roundToTwoDigits(us));
+  return formatDuration(Math.min(roundToTwoDigits(us), dayUs));
 }

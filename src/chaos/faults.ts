@@ -19,7 +19,10 @@ export function drawFaults(draws: Draws, profile: Profile, lastsUs: number): rea
   if (draws.chance(75)) rules.push(...new RuleDraws(draws.part('failovers'), profile).failovers());
   const canRot = (profile.protocol.faultBudget?.badCopies ?? 0) > 0;
   if (draws.chance(20) && canRot) rules.push(...new RuleDraws(draws.part('rot'), profile).rot());
-  const loss = draws.chance(8) ? [new RuleDraws(draws, profile).lossForGood(lastsUs)] : [];
+  const loss =
+    draws.chance(8) && profile.scenario.topology.clients > 1
+      ? [new RuleDraws(draws, profile).lossForGood(lastsUs)]
+      : [];
   // A drawn rule may find no target or no event.
   return [...rules, ...loss].map((rule) => ({ ...rule, atLeast: 0 }));
 }
@@ -85,7 +88,7 @@ class RuleDraws {
     }
     if (acts.length === 1) return [{ every: around(gapUs), ...act }];
     const every = duration(1.5 * gapUs);
-    return acts.map((one) => ({ every, from: duration(draws.integer(0, failoverUs / 2)), ...one }));
+    return acts.map((one) => ({ every, from: this.#timeBefore(failoverUs / 2), ...one }));
   }
 
   afterEvent(): Section {
@@ -109,7 +112,7 @@ class RuleDraws {
       this.#isReplicated &&
       !nodes.some(({ isFixedLeader }) => isFixedLeader);
     const target = canLoseReplica ? this.#draws.oneOf(['leader', 'replica', 'client']) : 'client';
-    return { at: duration(this.#draws.integer(0, lastsUs)), wipe: target };
+    return { at: this.#timeBefore(lastsUs), wipe: target };
   }
 
   #event(): { readonly event: Section; readonly isFrequent: boolean } {
@@ -193,6 +196,10 @@ class RuleDraws {
       [replicated, { ring: 'replicas' }],
       [this.#profile.scenario.network.regions.length > 0 ? 4 : 0, { zone: 'any' }],
     ]);
+  }
+
+  #timeBefore(endUs: number): string {
+    return duration(this.#draws.integer(0, Math.min(endUs, this.#profile.scenario.limits.virtualUs / 2)));
   }
 
   #count(role: Role): number {

@@ -57,7 +57,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     failoverUs: Math.max(failoverUs, 3 * broadcastUs, minFailoverUs),
     hasRecovered: calm.failoverUs !== undefined,
     eventGapUs: Math.ceil(simulator.nowUs / Math.max(1, simulator.events)),
-    sometimes: [...new Set([...(protocol.sometimes ?? []), ...calm.sometimes])],
+    sometimes: protocol.hasUnknownSometimes ? [...calm.sometimes] : (protocol.sometimes ?? []),
   };
 }
 

@@ -33,6 +33,7 @@ export function drawScenario(subject: ChaosSubject, seed: string): Section {
   const network = drawNetwork(draws.part('network'), profile, (data.network ?? {}) as Section);
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
+  const longestUs = 2 * lastsUs + 10 * deadlineUs;
   const canHealCore = subject.protocol.faultBudget?.lostNodes === 'minority';
   const isCore = canHealCore && draws.part('heal').chance(10);
   // A drawn fault need not happen.
@@ -44,8 +45,7 @@ export function drawScenario(subject: ChaosSubject, seed: string): Section {
     operations: drawOperations(draws.part('operations'), profile, lastsUs),
     faults: drawFaults(draws.part('faults'), profile, lastsUs),
     ...{ answered: { within }, prompt: { within }, heal: { within, ...(isCore && { mode: 'core' }) } },
-    limits:
-      lastsUs + 10 * deadlineUs > scenario.limits.virtualUs ? { virtual: duration(lastsUs + 10 * deadlineUs) } : {},
+    limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     atLeast: Object.fromEntries([...optional, ...(isCore ? ['retire'] : [])].map((name) => [name, 0])),
   });
 }

@@ -13,14 +13,19 @@ export function drawWorkload(
   stated: Section,
 ): { readonly workload: Section; readonly lastsUs: number } {
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
-  const wantedUs = Math.min(draws.logUniform(8, 40) * failoverUs, Math.max(3 * failoverUs, maxCalmEvents * eventGapUs));
+  const wantedUs = Math.min(
+    draws.logUniform(8, 40) * failoverUs,
+    Math.max(3 * failoverUs, maxCalmEvents * eventGapUs),
+    scenario.limits.virtualUs / 4,
+  );
   const drawnBroadcasts = draws.logUniform(30, 150);
   const broadcasts = 'broadcasts' in stated ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
   const gapUs = 'every' in stated ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);
+  const isEmpty = scenario.topology.rooms.every(({ members }) => members.length === 0);
   const others = {
     ...(draws.chance(40) && reports('readReturned') && { reads: draws.logUniform(4, 80) }),
-    ...(draws.chance(30) && reports('memberJoined') && { membership: draws.logUniform(2, 40) }),
+    ...((draws.chance(30) || isEmpty) && reports('memberJoined') && { membership: draws.logUniform(2, 40) }),
     ...(draws.chance(10) && reports('connected') && { typing: 20, presence: 10 }),
   };
   const workload = {
@@ -31,7 +36,7 @@ export function drawWorkload(
     refused: '100%',
     ...(scenario.topology.clients > 0 && others),
   };
-  return { workload, lastsUs: Math.min(Math.floor(broadcasts * gapUs), scenario.limits.virtualUs / 2) };
+  return { workload, lastsUs: Math.floor(broadcasts * gapUs) };
 }
 
 type TimedOperation = readonly [atUs: number, operation: Section];
@@ -50,6 +55,8 @@ export function drawOperations(draws: Draws, profile: Profile, lastsUs: number):
         const own = draws.part(`${role} ${spec.name} ${left}`);
         const context = { draws: own, node: own.oneOf(nodes), profile };
         const atUs = own.integer(0, lastsUs);
+        // Other operations may follow within a few failovers.
+        if (atUs + 5 * failoverUs > profile.scenario.limits.virtualUs) continue;
         timed.push(...commandAt(atUs, spec, context));
         if (next === undefined) continue;
         timed.push(...commandAt(atUs + 1_000 + own.logUniform(failoverUs / 30, 2 * failoverUs), next, context));

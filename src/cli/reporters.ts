@@ -87,7 +87,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
         ),
       );
     }
-    if (findings.ended === 'interrupted') terminal.print('interrupted before all seeds were run');
+    if (findings.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
     for (const line of annotationLines) terminal.print(line);
     for (const error of findings.errors) terminal.log(formatError(error));
     if (findings.bug !== undefined) terminal.log(bugReport(findings.bug));

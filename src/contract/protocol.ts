@@ -80,7 +80,7 @@ export interface Setting {
   readonly default: number;
   readonly min: number;
   readonly max: number;
-  /** Narrower bounds for `chaos: everything`. The protocol must work with any combination of drawn values. */
+  /** Narrower bounds for `chaos: everything`. The protocol must work with any mix of these values and defaults. */
   readonly chaos?: { readonly min: number; readonly max: number };
 }
 

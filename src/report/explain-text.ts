@@ -51,7 +51,7 @@ function contrastLines(contrast: Contrast | undefined, { failure }: Explanation,
     const isEmpty = failure.counterexample?.elements.length === 0;
     const why = isEmpty
       ? 'the failure needs no fault and no operation'
-      : 'the run fails whichever single element is removed';
+      : 'without any one element, the run still fails in some way';
     return section('compare', [`there is no similar run that holds: ${why}`], colors.strong);
   }
   const { element, event, rows, omitted, sameEvents, unrelated } = contrast;

@@ -41,7 +41,7 @@ const longFile = ['settings.segmentBytes=65536', 'settings.snapshotBytes=65536']
 
 /** Two of the old voters are on their own while others are to take over. */
 const parted = {
-  in: 'test/fixtures/scenarios/voters.yaml',
+  in: 'voters',
   set: [
     'faults=[{ every: 100ms..400ms, partition: { between: [[s1r2, s1r3], [s1r1, s1r4, s1r5, s1r6]] }, mend: 200ms..500ms }]',
   ],
@@ -158,7 +158,7 @@ export const pins: Readonly<Record<string, Pin>> = {
   'rooms config-before-own-term': { ...parted, seed: 2, by: 'persisted' },
   'rooms failover-forgets': { in: 'leader-crash', seed: 1, by: 'persisted' },
   'rooms change-without-joint': { ...parted, seed: 2, by: 'one-leader' },
-  'rooms one-majority-while-joint': { in: 'test/fixtures/scenarios/voters.yaml', seed: 1, by: 'all-or-nothing' },
+  'rooms one-majority-while-joint': { in: 'voters', seed: 1, by: 'all-or-nothing' },
   'rooms change-upon-change': { ...parted, seed: 2, by: 'one-leader' },
   'rooms read-without-no-op': { in: 'power-loss', seed: 1, by: 'fresh' },
   'rooms staged-id-acknowledges': { in: 'leader-isolated', seed: 1, by: 'persisted' },

@@ -21,6 +21,9 @@ network:
   loss: 0%
 workload: { broadcasts: 200, every: 5ms..15ms }
 
+# Lets each seed of \`npx tutti explore\` draw faults of its own.
+# chaos: everything
+
 # What goes wrong, and when; \`tutti list faults -v\` says what may stand here.
 # faults:
 #   - { every: 400ms..900ms, crash: s1, restart: 50ms }
@@ -61,6 +64,7 @@ const server = (clients: number) => (host: Host<Packet>): Process<Packet> => {
 const echoRoom: Protocol<Packet> = {
   name: 'echo-room',
   summary: 'One server in memory numbers what is said and tells everyone once.',
+  topologyOptions: [], // it has no shards, replicas or gateways to count
   layout: ({ clients }) => [
     { name: 's1', role: 'replica', boot: server(clients) }, // node 1; clients are 2, 3, 4, …
     ...Array.from({ length: clients }, (_, nth) => ({ name: \`c\${nth + 1}\`, role: 'client' as const, boot: client })),
@@ -79,6 +83,9 @@ programs:
   client: { run: ./client.mjs, role: client, count: 3 }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
+
+# Lets each seed of \`npx tutti explore\` draw faults of its own.
+# chaos: everything
 
 # What goes wrong, and when; \`tutti list faults -v\` says what may stand here.
 faults:

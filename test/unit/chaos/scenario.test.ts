@@ -46,6 +46,12 @@ describe('drawn scenarios', () => {
     }
   });
 
+  it('fit a stated time limit, or raise the default one', () => {
+    expect(drawn(10, { limits: { virtual: '1s' } })).toHaveLength(10);
+    const [slow] = drawn(1, { workload: { broadcasts: 100, every: '30s' } });
+    expect(slow?.limits.virtualUs).toBeGreaterThan(3_000_000_000);
+  });
+
   it('have slower faults for a slower protocol', () => {
     const gapsUs = (electionUs: number) =>
       drawn(4, { topology: { replicas: 3 }, settings: { electionUs } })

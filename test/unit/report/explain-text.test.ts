@@ -90,7 +90,7 @@ describe('an explanation', () => {
       '  compare     there is no similar run that holds: the failure needs no fault and no operation',
     );
     expect(told({ contrast: undefined })).toContain(
-      '  compare     there is no similar run that holds: the run fails whichever single element is removed',
+      '  compare     there is no similar run that holds: without any one element, the run still fails in some way',
     );
   });
 });

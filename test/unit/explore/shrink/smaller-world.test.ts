@@ -12,8 +12,8 @@ const crowd = preparedOf('room-100k', { set: ['settings.window=64'] });
 
 describe('a smaller scenario', () => {
   it('has fewer broadcasts over the same time, and fewer reads in proportion', () => {
-    const { workload } = preparedOf('pages').scenario;
-    const quiet = fewerBroadcasts(preparedOf('pages'), 30)?.scenario.workload;
+    const { workload } = preparedOf('test/fixtures/scenarios/pages.yaml').scenario;
+    const quiet = fewerBroadcasts(preparedOf('test/fixtures/scenarios/pages.yaml'), 30)?.scenario.workload;
     expect(workload).toMatchObject({ broadcasts: 300, reads: 30, everyUs: { min: 2_000, max: 15_000 } });
     expect(quiet).toMatchObject({ broadcasts: 30, reads: 3, everyUs: { min: 20_000, max: 150_000 } });
   });
