@@ -24,9 +24,10 @@ import { formatError } from '../scenario/index.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
 import { batchExitCode, ExitCode, mostSevere } from './exit-codes.ts';
 import { type OutputFolder, saveFailure } from './output-folder.ts';
+import { explorationPage } from './pictures.ts';
 import type { Terminal } from './terminal.ts';
 
-const reporters = ['text', 'json', 'junit', 'github', 'blob', 'ndjson'] as const;
+const reporters = ['text', 'json', 'html', 'junit', 'github', 'blob', 'ndjson'] as const;
 
 export const reporterOption = {
   short: 'r',
@@ -92,6 +93,8 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
     for (const error of findings.errors) terminal.log(formatError(error));
     if (findings.bug !== undefined) terminal.log(bugReport(findings.bug));
   }
+  const page = reportFileName('report', 'html', findings.shard);
+  if (request.reporters.has('html') && !output.failedFiles.has(page)) terminal.log(`wrote ${output.pathOf(page)}`);
   const summary = environment.GITHUB_STEP_SUMMARY ?? '';
   if (request.reporters.has('github') && summary !== '') {
     appendSummary(summary, jobSummary(exploration, errors(), output.path), terminal);
@@ -111,6 +114,12 @@ function writeFiles(
   if (wanted.has('ndjson')) output.writeChunks(runsFileName(shard), joinLines(runLines(exploration)));
   if (wanted.has('junit'))
     output.write(reportFileName('junit', 'xml', shard), junitText(exploration, errors(), output.path));
+  if (wanted.has('html')) {
+    output.write(
+      reportFileName('report', 'html', shard),
+      explorationPage(exploration, (name) => output.pathOf(name)),
+    );
+  }
   // Last, because it lists files that could not be written.
   if (wanted.has('json')) output.writeChunks(reportFileName('report', 'json', shard), json());
 }

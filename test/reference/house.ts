@@ -53,8 +53,9 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['files', []],
   ['explore', [...beforeRun, 'run', 'chaos', 'files', 'programs']],
   ['report', ['contract', 'types of run', 'types of explore', 'types of judge', 'faults/catalogue.ts']],
+  ['picture', ['contract', 'simulator', 'run', 'report', 'types of explore']],
   ['runtime', ['contract', 'bytes']],
-  ['cli', [...beforeRun, 'run', 'judge', 'files', 'explore', 'report', 'runtime', 'index.ts']],
+  ['cli', [...beforeRun, 'run', 'judge', 'files', 'explore', 'report', 'picture', 'runtime', 'index.ts']],
 ]);
 
 /** Package → where it may be imported: folders, or single files. */
@@ -67,7 +68,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['tutti', ['explore/loader/load.ts']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],
-  ['node:', ['programs', 'files', 'explore', 'runtime', 'cli']],
+  ['node:', ['programs', 'files', 'explore', 'picture/page.ts', 'runtime', 'cli']],
   // What watches over protocol code reaches around it: never for chance, time or the outside world.
   ['node:vm', ['simulator/sandbox/time-limit.ts']],
   ['node:module', ['simulator/sandbox/guard.ts']],

@@ -1,12 +1,13 @@
 import { InputError } from '../../explore/api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../explore/failures/replay.ts';
-import { listingLines, replayText, testSnippet } from '../../report/index.ts';
+import { commandLine, listingLines, replayText, testSnippet } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/causal-path.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { openFailure, type PreparedFailure, runSyntax, withErrorsInFile } from '../inputs.ts';
+import { openFailure, type PreparedFailure, parseRunName, runSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, type OptionValues, protocolOption } from '../options.ts';
+import { failureToDraw, pictureFiles, pictureOptions, requireOtherFiles, writePictures } from '../pictures.ts';
 import { type Terminal, tool } from '../terminal.ts';
 
 const replayOptions = {
@@ -15,6 +16,7 @@ const replayOptions = {
   step: { help: 'step through the events, forwards and backwards' },
   found: { help: 'repeat the failure as it was found, before it was shrunk' },
   vitest: { help: 'print a vitest test that fails until the bug is fixed, and replay nothing' },
+  ...pictureOptions,
   protocol: protocolOption,
   json: jsonOption,
 } as const;
@@ -44,18 +46,24 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   }
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
   const openedFailure = openFailure(given, protocol, found);
-  const { file } = openedFailure;
+  const { file, failure, prepared } = openedFailure;
+  requireOtherFiles(pictureFiles(options), [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
   if (options.vitest === true) {
     terminal.print(vitestSnippet(openedFailure, options).trimEnd());
     return ExitCode.asExpected;
   }
   terminal.progress(`${file}  replaying`);
-  const result = withErrorsInFile(openedFailure, () => replay(openedFailure.failure, openedFailure.prepared));
+  const result = withErrorsInFile(openedFailure, () => replay(failure, prepared));
   const listing =
     until === undefined && follow === undefined && !step
       ? undefined
       : listEvents(openedFailure, result, listingOptions);
   const exitCode = replayExitCode(result);
+  const command = commandLine({ command: 'replay', file, options: { found, protocol } });
+  const toDraw = failureToDraw(failure, replayOptionsOf(failure, prepared), command);
+  // The elements describe the recorded failure, which this run may no longer have.
+  const isSame = result.violation?.signature === failure.violation.signature;
+  writePictures(isSame ? toDraw : { ...toDraw, counterexample: undefined }, options, terminal);
   if (json) {
     terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing }), undefined, 2));
     return exitCode;
@@ -73,8 +81,11 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
 }
 
 /** @throws InputError if other options are given that the snippet ignores. */
-function vitestSnippet({ failure, prepared }: PreparedFailure, { until, follow, step, json }: ReplayRequest): string {
-  const other = Object.entries({ until, follow, step, json }).find(([, value]) => value !== undefined)?.[0];
+function vitestSnippet({ failure, prepared }: PreparedFailure, options: ReplayRequest): string {
+  const { until, follow, step, json } = options;
+  const other = [...Object.entries({ until, follow, step, json }), ...pictureFiles(options)].find(
+    ([, value]) => value !== undefined,
+  )?.[0];
   if (other !== undefined) {
     throw InputError.of('--vitest', `cannot go with --${other}`, 'leave one of them out');
   }

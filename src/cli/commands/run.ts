@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { InputError } from '../../explore/api/inputs.ts';
 import { newFailure } from '../../explore/failures/failure.ts';
@@ -23,6 +22,7 @@ import {
   runOptionsOf,
   runPrepared,
 } from '../../explore/loader/prepare.ts';
+import { createFolder, writeWhole } from '../../files/write.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import {
   batchesSummary,
@@ -42,6 +42,7 @@ import {
   type Batch,
   type BatchUnit,
   evaluateBatch,
+  nodeNamesOf,
   type Progress,
   type RunResult,
   type SelfCheck,
@@ -50,11 +51,26 @@ import {
   signatureOf,
 } from '../../run/index.ts';
 import { formatError, type ScenarioError, seedError } from '../../scenario/index.ts';
-import { bugReport, errorJson, toError, usageError } from '../errors.ts';
+import { bugReport, errorJson, fileProblem, pickOne, toError, usageError } from '../errors.ts';
 import { batchExitCode, type ExitCode } from '../exit-codes.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
 import { type Plan, planScenarios, writeFailure } from '../inputs.ts';
-import { defineCommand, jsonOption, type OptionValues, parseCount, scenarioOptions } from '../options.ts';
+import {
+  defaultFolder,
+  defineCommand,
+  jsonOption,
+  type OptionValues,
+  parseCount,
+  scenarioOptions,
+} from '../options.ts';
+import {
+  pictureFiles,
+  pictureOptions,
+  type RunToDraw,
+  reportPage,
+  requireOtherFiles,
+  writePictures,
+} from '../pictures.ts';
 import { endingSignals, type Interrupts, type Terminal, tool, watchInterrupts } from '../terminal.ts';
 import { openTrace, type TraceFile } from './trace.ts';
 
@@ -65,6 +81,8 @@ const runOptions = {
   everySync: { help: 'make one run per disk sync, in which the node loses power just before the sync is reported' },
   atSync: { value: 'node#n', help: 'make one of these runs: r1#17 is the 17th sync of r1' },
   trace: { value: 'file', help: 'write every event of the run to a file, as JSON lines' },
+  ...pictureOptions,
+  reporter: { short: 'r', value: 'name', help: 'html: write failures/report.html, with a picture of each failure' },
   keepGoing: { short: 'k', help: 'continue after a violation, and report all of them' },
   verbose: { short: 'v', help: 'print all details, also of scenarios that hold' },
   json: jsonOption,
@@ -92,6 +110,7 @@ interface RunOutcome {
   readonly batches: Batch[];
   /** The first unexpected failure of each scenario. */
   readonly failures: KeptFailure[];
+  readonly toDraw: RunToDraw[];
   readonly errors: ScenarioError[];
   /** A bug in tutti. It ends the command. */
   bug: Error | undefined;
@@ -115,19 +134,19 @@ export async function runScenarios(
   if (rerunExitCode !== undefined) return rerunExitCode;
   const scenarios = planRuns(plan, options);
   const runs = scenarios.reduce((total, one) => total + one.runs.length, 0);
-  if (options.trace !== undefined && runs !== 1) {
-    throw InputError.of(
-      '--trace',
-      `a trace holds one run, and this command makes ${formatCount(runs)}`,
-      'give one scenario and one seed',
-    );
-  }
-  if (options.trace !== undefined) requireOtherFile(options.trace, scenarios, options.protocol);
+  checkOutputs(scenarios, runs, options);
   const trace = options.trace === undefined ? undefined : openTrace(options.trace);
   if (plan.skippedNote !== undefined && options.json !== true) terminal.log(plan.skippedNote);
   const interrupts = watchInterrupts(endingSignals);
   const startedMs = performance.now();
-  const outcome: RunOutcome = { batches: [], failures: [], errors: [], bug: undefined, reachedUs: undefined };
+  const outcome: RunOutcome = {
+    batches: [],
+    failures: [],
+    toDraw: [],
+    errors: [],
+    bug: undefined,
+    reachedUs: undefined,
+  };
   try {
     const print = options.json ? undefined : batchPrinter(scenarios, options, terminal);
     await runAll(scenarios, { options, terminal, trace, interrupts, outcome, print });
@@ -139,6 +158,7 @@ export async function runScenarios(
       if (!options.json) terminal.log(formatError(unwritten));
     }
   }
+  drawRuns(outcome, interrupts.isInterrupted, options, terminal);
   const exitCode = batchExitCode(outcome, interrupts.isInterrupted);
   const { batches, failures, errors, bug, reachedUs } = outcome;
   if (options.json) {
@@ -164,11 +184,77 @@ export async function runScenarios(
   return exitCode;
 }
 
-/** @throws InputError if the trace would overwrite an input of the run. */
-function requireOtherFile(trace: string, planned: readonly ScenarioRuns[], protocol: string | undefined): void {
-  const inputs = [...planned.map(({ prepared }) => prepared.file), ...(protocol === undefined ? [] : [protocol])];
-  if (!inputs.some((input) => resolve(input) === resolve(trace))) return;
-  throw InputError.of('--trace', `${trace} is an input of this run, and would be overwritten`, 'give another file');
+/** @throws InputError if a file for one run is wanted of several runs, or would overwrite another file. */
+function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: RunRequest): void {
+  if (options.reporter !== undefined) pickOne('--reporter', options.reporter, ['html']);
+  const outputs = [
+    ...(options.trace === undefined ? [] : [['trace', options.trace] as const]),
+    ...pictureFiles(options),
+  ];
+  const [option] = outputs[0] ?? [];
+  if (option !== undefined && runs !== 1) {
+    const message = `${option === 'trace' ? 'a trace' : 'this file'} holds one run, and this command makes ${formatCount(runs)}`;
+    throw InputError.of(
+      `--${option}`,
+      message,
+      `give one scenario and one seed${option === 'html' ? ', or use --reporter html' : ''}`,
+    );
+  }
+  requireOtherFiles(
+    outputs,
+    planned.flatMap(({ prepared }) => [prepared.file, prepared.protocolSpecifier]),
+  );
+}
+
+/** The first run of each kind of failure. If the command makes only one run, that one. */
+function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnly: boolean, request: RunRequest): RunToDraw[] {
+  const signatures = runs.map(signatureOf);
+  return runs.flatMap((result, nth) => {
+    const planned = one.runs[nth] as PlannedRun;
+    if (!isOnly && (signatures[nth] === undefined || signatures.indexOf(signatures[nth]) < nth)) return [];
+    const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
+    const options = runOptionsOf(scenarioOf(one.prepared, planned), schedule);
+    const names = nodeNamesOf(options);
+    const involved = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
+    return { options, involved, command: commandLine(rerunOf(one, result, request)) };
+  });
+}
+
+/** A file that cannot be written is an error of the command, and the results are still reported. */
+function drawRuns(
+  { toDraw, batches, errors }: RunOutcome,
+  isInterrupted: boolean,
+  options: RunRequest,
+  terminal: Terminal,
+): void {
+  try {
+    if (toDraw[0] !== undefined) writePictures(toDraw[0], options, terminal);
+    if (options.reporter === undefined) return;
+    const notes = [...errors.map(formatError), ...(isInterrupted ? ['The command was interrupted.'] : [])];
+    const file = `${defaultFolder}/report.html`;
+    createFolder(defaultFolder);
+    writeWhole(file, [reportPage(toDraw, { batches, notes })]);
+    terminal.log(`wrote ${file}`);
+  } catch (error) {
+    const problem = fileProblem(error);
+    errors.push(problem);
+    if (!options.json) terminal.log(formatError(problem));
+  }
+}
+
+function rerunOf(
+  { prepared: { file }, regression, runs }: ScenarioRuns,
+  result: RunResult,
+  options: RunRequest,
+): CommandCall {
+  if (regression !== undefined) return { command: 'replay', file };
+  const { seed, syncPoint }: PlannedRun = runs.find((run) => runLabel(run) === result.seed) ?? result;
+  const repeated = Object.entries(options).filter(([name]) => name in scenarioOptions || name === 'keepGoing');
+  return {
+    command: 'run',
+    file,
+    options: { seed, atSync: syncPoint && formatSyncPoint(syncPoint), ...Object.fromEntries(repeated) },
+  };
 }
 
 interface RunContext {
@@ -225,6 +311,9 @@ async function runAll(planned: readonly ScenarioRuns[], context: RunContext): Pr
         selfChecks: unfinished || check === undefined ? [] : [check],
       });
       outcome.batches.push(batch);
+      if (options.reporter !== undefined || pictureFiles(options).length > 0) {
+        outcome.toDraw.push(...runsToDraw(one, batch, planned.length === 1 && one.runs.length === 1, options));
+      }
       const isNew = !batch.asExpected && one.regression === undefined && !interrupts.isInterrupted;
       const failure = isNew ? keepFailure(one, batch) : undefined;
       if (failure !== undefined) outcome.failures.push(failure);
@@ -298,20 +387,15 @@ function runOne({ prepared: original, regression }: ScenarioRuns, run: PlannedRu
 
 function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, terminal: Terminal) {
   const { colors } = terminal;
-  const { seed: _, seeds, everySync, atSync: __, trace, verbose, json, ...repeated } = options;
+  const { verbose } = options;
   const widths = batchWidths(
     planned.map(({ name, prepared: { protocol, mutant = null }, runs }) => {
       return { scenario: name, protocol: protocol.name, mutant, seeds: runs.map(runLabel), unit: batchUnit(runs) };
     }),
   );
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
-  return (batch: Batch, { prepared: { file }, regression, runs }: ScenarioRuns, failureFile: string | undefined) => {
-    const rerun = (result: RunResult): CommandCall => {
-      if (regression !== undefined) return { command: 'replay', file };
-      const { seed, syncPoint }: PlannedRun = runs.find((run) => runLabel(run) === result.seed) ?? result;
-      const atSync = syncPoint && formatSyncPoint(syncPoint);
-      return { command: 'run', file, options: { seed, atSync, ...repeated } };
-    };
+  return (batch: Batch, one: ScenarioRuns, failureFile: string | undefined) => {
+    const rerun = (result: RunResult) => rerunOf(one, result, options);
     const explain = failureFile === undefined ? [] : [commandLine({ command: 'explain', file: failureFile })];
     const text = [
       batchText(batch, { colors, widths, detail, rerun }),

@@ -1,9 +1,15 @@
 /** `tutti tour`, which `npm start` runs: shows in half a minute what tutti does, with real runs. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type Run, simulate } from '../../explore/api/index.ts';
+import { type Run, shrink, simulate } from '../../explore/api/index.ts';
+import { prepareScenario } from '../../explore/api/inputs.ts';
+import { runOptionsOf } from '../../explore/loader/prepare.ts';
+import { createFolder, writeWhole } from '../../files/write.ts';
 import { formatCount, pathLines, pluralize, shortDuration } from '../../report/index.ts';
+import { formatError } from '../../scenario/index.ts';
+import { fileProblem } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { defineCommand } from '../options.ts';
+import { defaultFolder, defineCommand } from '../options.ts';
+import { runPage } from '../pictures.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** People talk. A server loses power right after it has applied the 20th message. */
@@ -59,9 +65,24 @@ async function showLostMessage(terminal: Terminal): Promise<void> {
       ...pathLines(run, colors).map((line) => (line === '' ? '' : `   ${line}`)),
       '',
       `   Found with seed ${seed}. The same seed always gives the same run.`,
+      `   ${writeReport(run)}`,
       '',
     ].join('\n'),
   );
+}
+
+/** Returns a sentence for the user. The tour goes on if the folder cannot be written. */
+function writeReport(run: Run): string {
+  const file = `${defaultFolder}/tour.html`;
+  const { scenario, schedule, counterexample } = shrink(run);
+  const options = runOptionsOf(prepareScenario(scenario, {}), schedule);
+  try {
+    createFolder(defaultFolder);
+    writeWhole(file, [runPage({ options, counterexample, involved: [] })]);
+    return `See it, reduced to the events that it needs: open ${file} in a browser.`;
+  } catch (error) {
+    return formatError(fileProblem(error));
+  }
 }
 
 async function showSameFaults(terminal: Terminal): Promise<void> {

@@ -1,0 +1,144 @@
+/** The options that draw or export one run, and the HTML report of many. */
+import { resolve } from 'node:path';
+import { isMissed } from '../explore/canary.ts';
+import type { Failure } from '../explore/failures/failure.ts';
+import { failureText, prepareFailure } from '../explore/failures/file.ts';
+import { replayOptionsOf } from '../explore/failures/replay.ts';
+import type { ExplorationSummary } from '../explore/summary.ts';
+import { writeWhole } from '../files/write.ts';
+import { perfettoChunks, shivizChunks } from '../picture/exports.ts';
+import { type Overview, type PicturedRun, pageOf } from '../picture/page.ts';
+import { recordTimeline, type TimelineLimits } from '../picture/record.ts';
+import { svgOf } from '../picture/svg.ts';
+import { commandLine } from '../report/index.ts';
+import { type RunOptions, SetupError } from '../run/index.ts';
+import { formatError, InputError } from '../scenario/errors.ts';
+import type { OptionValues } from './options.ts';
+import type { Terminal } from './terminal.ts';
+
+export const pictureOptions = {
+  html: { value: 'file', help: 'draw the run in a web page that needs no server' },
+  svg: { value: 'file', help: 'draw its main events in a small picture' },
+  perfetto: { value: 'file', help: 'export the run for ui.perfetto.dev' },
+  shiviz: { value: 'file', help: 'export the run for ShiViz' },
+} as const;
+
+type PictureRequest = OptionValues<typeof pictureOptions>;
+type Format = keyof typeof pictureOptions;
+
+/** A page of this size has about 1 MB. */
+const pageLimits: TimelineLimits = { entries: 50_000, nodes: 40 };
+
+const formats: Readonly<Record<Format, readonly [TimelineLimits, (run: PicturedRun) => Iterable<string>]>> = {
+  html: [pageLimits, (run) => [pageOf([run])]],
+  svg: [pageLimits, ({ timeline }) => [svgOf(timeline).text]],
+  perfetto: [{ entries: 500_000, nodes: 1_000 }, ({ timeline }) => perfettoChunks(timeline)],
+  shiviz: [pageLimits, ({ timeline }) => shivizChunks(timeline)],
+};
+
+export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command'> {
+  readonly options: RunOptions;
+  /** The names of the nodes of its violation. */
+  readonly involved: readonly string[];
+}
+
+/** The wanted formats with their files. */
+export function pictureFiles(request: PictureRequest): (readonly [Format, string])[] {
+  return (Object.keys(formats) as Format[]).flatMap((format) => {
+    const file = request[format];
+    return file === undefined ? [] : [[format, file] as const];
+  });
+}
+
+/** `outputs` are options with their files. @throws InputError if one would overwrite an input or another output. */
+export function requireOtherFiles(
+  outputs: readonly (readonly [string, string])[],
+  inputs: readonly (string | undefined)[],
+): void {
+  const uses = new Map(
+    inputs.flatMap((input) => (input === undefined ? [] : [[resolve(input), 'an input of this run']])),
+  );
+  for (const [option, file] of outputs) {
+    const use = uses.get(resolve(file));
+    if (use !== undefined)
+      throw InputError.of(`--${option}`, `${file} is ${use}, and would be overwritten`, 'give another file');
+    uses.set(resolve(file), `the file of --${option}`);
+  }
+}
+
+/** @throws FileError */
+export function writePictures(run: RunToDraw, request: PictureRequest, terminal: Terminal): void {
+  const recorded = new Map<TimelineLimits, PicturedRun>();
+  for (const [format, file] of pictureFiles(request)) {
+    const [limits, chunksOf] = formats[format];
+    terminal.progress(`${file}  drawing`);
+    const pictured = recorded.get(limits) ?? record(run, limits);
+    recorded.set(limits, pictured);
+    writeWhole(file, chunksOf(pictured));
+    terminal.log([`wrote ${file}`, ...pictured.timeline.omitted].join('\n  '));
+  }
+}
+
+function record({ options, involved, ...rest }: RunToDraw, limits: TimelineLimits): PicturedRun {
+  return { ...rest, ...recordTimeline(options, limits, involved) };
+}
+
+export function runPage(run: RunToDraw): string {
+  return pageOf([record(run, pageLimits)]);
+}
+
+/** Each picture costs a few runs, and up to 1 MB. */
+const maxPictures = 20;
+
+export function reportPage(runs: readonly RunToDraw[], { batches, notes }: Overview): string {
+  const missing = runs
+    .slice(maxPictures)
+    .map(({ command }) => `Not drawn, because a page has at most ${maxPictures} pictures: ${command}`);
+  const limits = {
+    ...pageLimits,
+    entries: Math.min(pageLimits.entries, Math.floor(200_000 / Math.min(maxPictures, runs.length))),
+  };
+  const pictured = runs.slice(0, maxPictures).flatMap((run) => {
+    try {
+      return record(run, limits);
+    } catch (error) {
+      if (!(error instanceof SetupError)) throw error;
+      missing.push(`Not drawn: ${run.command}: ${error.message}`);
+      return [];
+    }
+  });
+  return pageOf(pictured, { batches, notes: [...notes, ...missing] });
+}
+
+export function failureToDraw(failure: Failure, options: RunOptions, command: string): RunToDraw {
+  return { options, command, involved: failure.violation.nodes, counterexample: failure.counterexample };
+}
+
+/** `pathOf` gives the path of a failure file by its name. */
+export function explorationPage(
+  { batches, failures, findings }: ExplorationSummary,
+  pathOf: (name: string) => string,
+): string {
+  const notes = [
+    ...(findings.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
+    ...(findings.bug === undefined ? [] : [`A bug in tutti ended the exploration: ${findings.bug.message}`]),
+    ...findings.errors.map(formatError),
+    ...findings.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
+    ...findings.canaries
+      .filter(isMissed)
+      .map(({ mutant, sentence }) => `The known bug ${mutant} was not found: ${sentence}`),
+  ];
+  const runs = failures.flatMap(({ file: saved, sentence }) => {
+    if (saved === undefined) {
+      notes.push(`Not drawn, because it has no failure file: ${sentence}`);
+      return [];
+    }
+    const [file, { failure }] = [pathOf(saved.name), saved.caught];
+    const prepared = prepareFailure({ file, failure, text: failureText(failure) });
+    if (!('errors' in prepared))
+      return failureToDraw(failure, replayOptionsOf(failure, prepared), commandLine({ command: 'replay', file }));
+    notes.push(...prepared.errors.map((error) => `Not drawn: ${formatError(error)}`));
+    return [];
+  });
+  return reportPage(runs, { batches: batches.map(({ batch }) => batch), notes });
+}

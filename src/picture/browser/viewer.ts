@@ -1,0 +1,232 @@
+/**
+ * The script of a report. The browser scrolls an empty box as large as the diagram, and a canvas of the window's size
+ * shows the visible part. Text from a run reaches the page only as `textContent`, or as pixels.
+ */
+import { type Color, Diagram, font, formatTime, headerHeight, type Pen, rowHeight, selectRows } from '../diagram.ts';
+import type { Row, Timeline } from '../timeline.ts';
+
+interface Controls {
+  readonly message: HTMLSelectElement;
+  readonly node: HTMLSelectElement;
+  readonly level: HTMLSelectElement;
+  readonly search: HTMLInputElement;
+  readonly end: HTMLButtonElement;
+  readonly status: HTMLOutputElement;
+}
+
+class Viewer {
+  readonly #section: HTMLElement;
+  readonly #timeline: Timeline;
+  readonly #controls: Controls;
+  readonly #scroller: HTMLElement;
+  readonly #canvas: HTMLCanvasElement;
+  readonly #mainRows: ReadonlySet<number>;
+  #diagram: Diagram;
+  /** The index of a row. It is always shown. */
+  #selected: number;
+
+  constructor(section: HTMLElement, timeline: Timeline) {
+    const { rows, nodes } = timeline;
+    this.#section = section;
+    this.#timeline = timeline;
+    this.#controls = this.#find<HTMLFormElement>('form').elements as unknown as Controls;
+    this.#scroller = this.#find('.scroller');
+    this.#canvas = this.#find('canvas');
+    this.#diagram = new Diagram(timeline, [], 0);
+    this.#selected = rows.at(-1)?.kind === 'violation' ? rows.length - 1 : 0;
+    this.#mainRows = new Set(section.dataset.main?.split(',').map(Number));
+    this.#controls.level.value = this.#selected === 0 ? 'news' : 'main';
+    for (const token of new Set(rows.flatMap(({ tokens }) => tokens))) this.#controls.message.add(new Option(token));
+    for (const [node, name] of nodes.entries()) this.#controls.node.add(new Option(name, String(node)));
+  }
+
+  start(): void {
+    const { message, node, level, end } = this.#controls;
+    this.#section.classList.add('live');
+    for (const control of [message, node, level]) control.onchange = () => this.#layOut();
+    end.onclick = () => this.#reveal(this.#timeline.rows.length - 1);
+    this.#find('form').onsubmit = (event) => {
+      event.preventDefault();
+      this.#search(1);
+    };
+    this.#section.onkeydown = (event) => this.#onKey(event);
+    this.#scroller.onscroll = () => this.#paint();
+    this.#canvas.onmousemove = (event) => this.#describe(this.#rowUnder(event) ?? this.#selected);
+    this.#canvas.onmouseleave = () => this.#describe(this.#selected);
+    this.#canvas.onclick = (event) => {
+      if (event.offsetY >= headerHeight) this.#select(this.#rowUnder(event));
+      else this.#follow(node, this.#diagram.nodeAt(event.offsetX + this.#scroller.scrollLeft));
+    };
+    matchMedia('(prefers-color-scheme: dark)').onchange = () => this.#paint();
+    new ResizeObserver(() => requestAnimationFrame(() => this.#layOut())).observe(this.#scroller);
+    this.#layOut();
+    if (this.#section === document.body.firstElementChild) this.#scroller.focus();
+  }
+
+  #find<Found extends HTMLElement>(selector: string): Found {
+    return this.#section.querySelector(selector) as Found;
+  }
+
+  #onKey(event: KeyboardEvent): void {
+    const { message, node, level, search, end } = this.#controls;
+    const isTyping = event.target === search || event.target instanceof HTMLSelectElement;
+    if (event.ctrlKey || event.metaKey || event.altKey || (isTyping && event.key !== 'Escape')) return;
+    const row = this.#timeline.rows[this.#selected];
+    const { indices } = this.#diagram;
+    const step = (by: number) => () => this.#select(indices[indices.indexOf(this.#selected) + by]);
+    const actions: Record<string, () => void> = {
+      ...{ ArrowDown: step(1), j: step(1), ArrowUp: step(-1), k: step(-1) },
+      ArrowLeft: () => this.#reveal(row?.sentIn ?? this.#selected),
+      m: () => this.#follow(message, row?.tokens[0]),
+      f: () => this.#follow(node, row?.node === -1 ? undefined : row?.node),
+      h: () => {
+        level.selectedIndex = (level.selectedIndex + 1) % level.length;
+        this.#layOut();
+      },
+      v: () => end.click(),
+      n: () => this.#search(1),
+      N: () => this.#search(-1),
+      '/': () => search.select(),
+      Escape: () => {
+        this.#scroller.focus();
+        if (isTyping) return;
+        message.value = '';
+        this.#follow(node, undefined);
+      },
+    };
+    if (!(event.key in actions)) return;
+    event.preventDefault();
+    actions[event.key]?.();
+  }
+
+  /** Following the same thing again shows everything. */
+  #follow(select: HTMLSelectElement, value: string | number = ''): void {
+    select.value = select.value === String(value) ? '' : String(value);
+    this.#layOut();
+  }
+
+  /** Searches hidden rows too, and wraps around. */
+  #search(direction: 1 | -1): void {
+    const wanted = this.#controls.search.value.toLowerCase();
+    if (wanted === '') return;
+    const matches = this.#timeline.rows.flatMap(({ label, text }, index) =>
+      `${label} ${text}`.toLowerCase().includes(wanted) ? index : [],
+    );
+    const inOrder = direction === 1 ? matches : matches.toReversed();
+    const next = inOrder.find((index) => (index - this.#selected) * direction > 0) ?? inOrder[0];
+    if (next !== undefined) this.#reveal(next);
+    this.#controls.status.value =
+      next === undefined ? 'no match' : `match ${matches.indexOf(next) + 1} of ${matches.length}`;
+  }
+
+  #reveal(index: number): void {
+    this.#selected = index;
+    this.#layOut();
+  }
+
+  #layOut(): void {
+    const { rows } = this.#timeline;
+    const [message, node, level] = [
+      this.#controls.message.value,
+      this.#controls.node.value,
+      this.#controls.level.value,
+    ];
+    const isShown = (row: Row, index: number) => {
+      if (index === this.#selected || row.kind === 'violation') return true;
+      if (node !== '' && row.node >= 0 && ![row.node, rows[row.sentIn ?? -1]?.node].includes(Number(node)))
+        return false;
+      if (message !== '') return row.kind === 'fault' || row.tokens.includes(message);
+      return level === 'main' && node === '' ? this.#mainRows.has(index) : level === 'all' || row.rank !== 'routine';
+    };
+    this.#diagram = new Diagram(this.#timeline, selectRows(this.#timeline, isShown), this.#scroller.clientWidth);
+    const { width, height, indices } = this.#diagram;
+    Object.assign(this.#find('.scroller > div').style, {
+      width: `${width}px`,
+      height: `${height}px`,
+      minHeight: '100%',
+    });
+    this.#controls.status.value = `${indices.length} of ${rows.length} rows`;
+    this.#select(this.#selected);
+  }
+
+  #select(index = this.#selected): void {
+    this.#selected = index;
+    const { scrollTop, scrollLeft, clientHeight, clientWidth } = this.#scroller;
+    const x = this.#diagram.xOf(this.#timeline.rows[index]?.node ?? -1);
+    const y = this.#diagram.yOf(this.#diagram.indices.indexOf(index));
+    const isInView = y - rowHeight / 2 >= scrollTop + headerHeight && y + rowHeight / 2 <= scrollTop + clientHeight;
+    if (!isInView) this.#scroller.scrollTop = y - clientHeight / 2;
+    if (Math.abs(x - scrollLeft - clientWidth / 2) > clientWidth / 3) this.#scroller.scrollLeft = x - clientWidth / 2;
+    this.#describe(index);
+    this.#paint();
+  }
+
+  #rowUnder({ offsetY }: MouseEvent): number | undefined {
+    return offsetY < headerHeight
+      ? undefined
+      : this.#diagram.indices[this.#diagram.lineAt(offsetY + this.#scroller.scrollTop)];
+  }
+
+  #describe(index: number): void {
+    const row = this.#timeline.rows[index];
+    if (row === undefined) return;
+    const sent = this.#timeline.rows[row.sentIn ?? -1];
+    const origin = sent === undefined ? [] : [`sent in event ${sent.event} at ${formatTime(sent.atUs)}`];
+    this.#find('.event h2').textContent = `Event ${row.event} at ${formatTime(row.atUs)}`;
+    this.#find('.event pre').textContent = [...origin, ...row.text.split('\n')].join('\n\n');
+  }
+
+  #paint(): void {
+    const { scrollLeft: left, scrollTop: top, clientWidth: width, clientHeight: height } = this.#scroller;
+    const canvas = this.#canvas;
+    const size = { width: Math.round(width * devicePixelRatio), height: Math.round(height * devicePixelRatio) };
+    if (canvas.width !== size.width || canvas.height !== size.height) Object.assign(canvas, size);
+    Object.assign(canvas.style, { width: `${width}px`, height: `${height}px` });
+    const context = canvas.getContext('2d', { alpha: false }) as CanvasRenderingContext2D;
+    context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, -left * devicePixelRatio, -top * devicePixelRatio);
+    this.#diagram.draw(canvasPen(context), { left, top, width, height }, this.#diagram.indices.indexOf(this.#selected));
+  }
+}
+
+function canvasPen(context: CanvasRenderingContext2D): Pen {
+  const style = getComputedStyle(document.documentElement);
+  const use = (color: Color, lineWidth = 1.3, globalAlpha = 1) => {
+    const value = style.getPropertyValue(`--${color}`);
+    Object.assign(context, { fillStyle: value, strokeStyle: value, lineWidth, globalAlpha }).beginPath();
+  };
+  Object.assign(context, { font, lineJoin: 'round' });
+  return {
+    line(points, color, isDashed) {
+      use(color);
+      context.setLineDash(isDashed ? [4, 3] : []);
+      for (let at = 0; at < points.length; at += 2) context.lineTo(points[at] as number, points[at + 1] as number);
+      context.stroke();
+      context.setLineDash([]);
+    },
+    box(x, y, width, height, color, opacity) {
+      use(color, 0, opacity);
+      context.fillRect(x, y, width, height);
+    },
+    dot(x, y, color) {
+      use(color);
+      context.arc(x, y, 3, 0, 2 * Math.PI);
+      context.fill();
+    },
+    text(x, y, text, color) {
+      use('paper', 4);
+      context.strokeText(text, x, y + 4);
+      use(color);
+      context.fillText(text, x, y + 4);
+    },
+  };
+}
+
+/** The page holds each timeline as JSON, compressed with gzip, in base64. */
+function unpack(base64: string): Promise<Timeline> {
+  const bytes = Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
+  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).json();
+}
+
+for (const section of document.querySelectorAll<HTMLElement>('.run')) {
+  new Viewer(section, await unpack(section.dataset.timeline ?? '')).start();
+}

@@ -1,0 +1,183 @@
+/** Executes a run again, up to its first violation, and keeps the end of its trace as a timeline. */
+import type { NodeId, Operation } from '../contract/index.ts';
+import { formatCount, pluralize } from '../report/index.ts';
+import { causesOf, type RunOptions, type RunResult, runWithDetails } from '../run/index.ts';
+import type { Simulator, TraceEntry } from '../simulator/index.ts';
+import { rowsOf } from './rows.ts';
+import type { Row, Span, Timeline } from './timeline.ts';
+
+export interface TimelineLimits {
+  /** Entries of the trace. An event has two or three. */
+  readonly entries: number;
+  readonly nodes: number;
+}
+
+/** `involved` are the names of nodes that must be shown. @throws SetupError as `run` does. */
+export function recordTimeline(
+  run: RunOptions,
+  limits: TimelineLimits,
+  involved: readonly string[] = [],
+): { readonly timeline: Timeline; readonly result: RunResult } {
+  const options = { ...run, keepGoing: false };
+  const recorder = new Recorder(limits, involved);
+  const { result, execution } = runWithDetails(options, {
+    tracer: recorder,
+    onStart: ({ simulator }) => recorder.follow(simulator),
+  });
+  const { nodes } = execution.simulator;
+  const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the world';
+  const { columns, tokens, spans, entries } = recorder;
+  const { path } = causesOf(options, result);
+  const rows = rowsOf(entries, { columns, nameOf, tokens, path });
+  const firstEvent = entries[0]?.event ?? 1;
+  const hiddenNodes = nodes.length - 1 - columns.size;
+  const omitted = [
+    ...(recorder.isCut
+      ? [`The first ${formatCount(firstEvent - 1)} of ${formatCount(result.events)} events are left out.`]
+      : []),
+    ...(hiddenNodes > 0
+      ? [`${formatCount(hiddenNodes)} of ${formatCount(nodes.length - 1)} nodes are left out, with their events.`]
+      : []),
+  ];
+  const timeline = {
+    nodes: [...columns.keys()].map(nameOf),
+    rows: [...rows, ...violationRow(result, columns)],
+    spans: spans.filter(({ toEvent = firstEvent }) => toEvent >= firstEvent),
+    omitted,
+  };
+  return { timeline, result };
+}
+
+function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): Row[] {
+  const [violation] = result.violations;
+  if (violation === undefined && result.verdict !== 'stuck') return [];
+  const text = violation?.sentence ?? result.reason ?? '';
+  const node = columns.get(violation?.nodes[0] ?? 0) ?? -1;
+  const tokens = violation?.token === undefined ? [] : [violation.token];
+  return [
+    { event: result.events, atUs: result.virtualUs, node, kind: 'violation', label: text, text, tokens, rank: 'cause' },
+  ];
+}
+
+type OpenSpan = { -readonly [Key in keyof Span]: Span[Key] };
+
+class Recorder {
+  /** By node id, for the nodes that are shown. */
+  readonly columns = new Map<NodeId, number>();
+  readonly tokens = new Set<string>();
+  readonly spans: OpenSpan[] = [];
+  readonly #limits: TimelineLimits;
+  readonly #involved: readonly string[];
+  /** The key names the fault that has to end. */
+  #open: { readonly key: string; readonly span: OpenSpan }[] = [];
+  #entries: TraceEntry[] = [];
+  #count = 0;
+  #simulator: Simulator | undefined;
+
+  constructor(limits: TimelineLimits, involved: readonly string[]) {
+    this.#limits = limits;
+    this.#involved = involved;
+  }
+
+  get entries(): readonly TraceEntry[] {
+    return this.#entries.slice(-this.#limits.entries);
+  }
+
+  get isCut(): boolean {
+    return this.#count > this.#limits.entries;
+  }
+
+  /** Shows the involved nodes, and the first ones of each role. */
+  follow(simulator: Simulator): void {
+    this.#simulator = simulator;
+    const counts = { client: 0, gateway: 0, replica: 0 };
+    const ranked = simulator.nodes.flatMap((node) =>
+      node === undefined
+        ? []
+        : { id: node.id, rank: this.#involved.includes(node.name) ? 0 : ++counts[node.spec.role] },
+    );
+    const shown = ranked.sort((a, b) => a.rank - b.rank).slice(0, this.#limits.nodes);
+    for (const [column, { id }] of shown.sort((a, b) => a.id - b.id).entries()) this.columns.set(id, column);
+  }
+
+  record(entry: TraceEntry): void {
+    const { what, node, other } = entry;
+    const operation = what === 'perform' ? (entry.detail as Operation) : undefined;
+    if (operation?.kind === 'broadcast') this.tokens.add(operation.message.token);
+    const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
+    const isOfLinks = what === 'cut' || what === 'clog' || what === 'grey';
+    // A client's packet from a hidden server is still shown, without an arrow.
+    const isForClient = what === 'receive' && this.#simulator?.node(node).spec.role === 'client';
+    if (!isOfLinks && !(isShown(node) && (isShown(other) || isForClient))) return;
+    this.#trackSpans(entry);
+    this.#count++;
+    this.#entries.push(what === 'power-loss' ? { ...entry, name: this.#unsyncedOn(node) } : entry);
+    if (this.#entries.length >= 2 * this.#limits.entries) this.#entries = this.#entries.slice(-this.#limits.entries);
+  }
+
+  /** The event is traced before the disk loses anything. */
+  #unsyncedOn(node: NodeId): string {
+    const { files = [], inFlight = 0 } = this.#simulator?.node(node).disk.unsyncedChanges() ?? {};
+    const parts = files.map(({ file, sectors }) => `${pluralize(sectors, 'sector')} of ${file}`);
+    if (inFlight > 0) parts.push(pluralize(inFlight, 'operation'));
+    return parts.length === 0 ? 'all written data was synced' : `not synced: ${parts.join(', ')}`;
+  }
+
+  #trackSpans({ what, node, name, detail, event }: TraceEntry): void {
+    const begin = (kind: Span['kind'], key: string, ids: readonly NodeId[] = [node]) => {
+      const span = { kind, nodes: ids.flatMap((id) => this.columns.get(id) ?? []), fromEvent: event };
+      this.spans.push(span);
+      this.#open.push({ key, span });
+    };
+    const end = (isOver: (key: string, nth: number) => boolean) => {
+      for (const [nth, { key, span }] of this.#open.entries()) if (isOver(key, nth)) span.toEvent = event;
+      this.#open = this.#open.filter(({ span }) => span.toEvent === undefined);
+    };
+    switch (what) {
+      case 'crash':
+      case 'power-loss':
+      case 'wipe':
+        end((key) => key.startsWith(`process ${node} `));
+        begin('down', `process ${node} down`);
+        break;
+      case 'boot':
+        end((key) => key === `process ${node} down`);
+        break;
+      case 'pause':
+      case 'degrade':
+        begin('slow', `process ${node} ${name}`);
+        break;
+      case 'resume':
+      case 'recover':
+        end((key) => key === `process ${node} ${name}`);
+        break;
+      case 'perform':
+        if ((detail as Operation).kind === 'disconnect') begin('slow', `process ${node} offline`);
+        if ((detail as Operation).kind === 'connect') end((key) => key === `process ${node} offline`);
+        break;
+      case 'disk-fault':
+        if (name === 'stall' || name === 'full') begin('slow', `disk ${node} ${name === 'stall' ? 'go-on' : 'room'}`);
+        else end((key) => key === `disk ${node} ${name}`);
+        break;
+      case 'cut':
+      case 'clog':
+      case 'grey': {
+        const { from, to } = detail as { from: NodeId[]; to: NodeId[] };
+        begin(
+          'link',
+          JSON.stringify(detail),
+          (from.length - to.length || (from[0] ?? 0) - (to[0] ?? 0)) < 0 ? from : to,
+        );
+        break;
+      }
+      case 'mend': {
+        // The same links may have several faults at once.
+        const first = this.#open.findIndex(({ key }) => key === JSON.stringify(detail));
+        end((_, nth) => nth === first);
+        break;
+      }
+      case 'heal':
+        end((key) => !key.endsWith(' down'));
+    }
+  }
+}

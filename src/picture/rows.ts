@@ -1,0 +1,108 @@
+/** Turns entries of a trace into rows: joins each packet with its sender, finds messages, and tells routine from news. */
+import type { NodeId } from '../contract/index.ts';
+import { describeEvent, type NameOf, type PathStep } from '../run/index.ts';
+import { eventKinds, type TraceEntry } from '../simulator/engine/events.ts';
+import { shorten } from './diagram.ts';
+import type { Row } from './timeline.ts';
+
+interface RowContext {
+  readonly columns: ReadonlyMap<NodeId, number>;
+  readonly nameOf: NameOf;
+  /** Of all messages of the run. */
+  readonly tokens: ReadonlySet<string>;
+  readonly path: readonly PathStep[];
+}
+
+type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };
+
+const maxContentLength = 1_500;
+
+export function rowsOf(entries: readonly TraceEntry[], context: RowContext): readonly Row[] {
+  const { columns, nameOf, path } = context;
+  const rows: DraftRow[] = [];
+  const rowOfEvent = new Map<number, number>();
+  const causes = new Set(path.map(({ event, text }) => `${event} ${text}`));
+  /** Packets that the network has copied, and whether one of them has arrived. */
+  const copied = new Map<string, boolean>();
+  for (const entry of entries) {
+    const { what, event, cause, atUs, node, other } = entry;
+    const sentence = describeEvent(entry, nameOf);
+    const eventRow = rows[rowOfEvent.get(event) ?? -1];
+    if (what === 'send' || what === 'duplicate' || what === 'straggler') {
+      if (eventRow !== undefined) eventRow.text += `\n${sentence}`;
+      if (what !== 'send') copied.set(`${event} ${other} ${contentOf(entry)}`, false);
+      continue;
+    }
+    const content = contentOf(entry);
+    const packet = `${cause} ${node} ${content}`;
+    const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
+    if (copied.has(packet)) copied.set(packet, true);
+    const words = new Set(`${sentence} ${content}`.match(/probe-[\w~-]+|c\d+-s?\d+/g));
+    const tokens = [...words].filter((word) => context.tokens.has(word));
+    const isPacket = other !== 0;
+    const isRoutine = what === 'fire' || (isPacket && tokens.length === 0);
+    const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
+    const label = isPacket ? packetLabel(entry, kind, tokens) : withoutSubject(sentence, nameOf(node)) + unsynced;
+    if (eventKinds[what].number >= 0) rowOfEvent.set(event, rows.length);
+    rows.push({
+      event,
+      atUs,
+      kind,
+      label,
+      tokens,
+      node: eventKinds[what].fault === 'link' ? -1 : (columns.get(what === 'lost' ? other : node) ?? -1),
+      text: `${sentence}${unsynced}\n${shorten(content, maxContentLength)}`.trimEnd(),
+      sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
+      rank: causes.has(`${event} ${sentence}`) ? 'cause' : isRoutine ? 'routine' : 'normal',
+    });
+    if (what === 'observe' || what === 'disk') markAsNews(rows, rowOfEvent.get(what === 'disk' ? cause : event));
+  }
+  return rows;
+}
+
+/** An event with an effect is no routine, and neither are the packets that led to it. */
+function markAsNews(rows: DraftRow[], index = -1): void {
+  for (let row = rows[index]; row?.rank === 'routine'; row = rows[row.sentIn ?? -1]) row.rank = 'normal';
+}
+
+function kindOf({ what, name, detail }: TraceEntry): Row['kind'] {
+  if (what === 'lost' || what === 'corrupt') return what;
+  if (what === 'receive') return 'packet';
+  if (what === 'perform') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
+  if (what === 'observe') return 'report';
+  if (what === 'breach' || (what === 'disk' && detail !== undefined)) return 'fault';
+  return eventKinds[what].fault === undefined || name === 'go-on' || name === 'room' ? 'step' : 'fault';
+}
+
+const lossReasons = new Map([
+  ['cut', 'lost to a partition'],
+  ['down', 'lost, the receiver is down'],
+  ['tail-drop', 'lost, the buffer is full'],
+]);
+
+function packetLabel({ detail, name = '' }: TraceEntry, kind: Row['kind'], tokens: readonly string[]): string {
+  const packet = detail as { readonly kind: string; readonly summary?: unknown };
+  const words = [packet.kind, ...tokens.slice(0, 3), ...(tokens.length > 3 ? ['…'] : [])];
+  const label = packet.summary === undefined ? words.join(' ') : shorten(String(packet.summary), 28);
+  if (kind === 'lost') return `${lossReasons.get(name) ?? 'lost'}: ${label}`;
+  return kind === 'packet' ? label : `${kind}: ${label}`;
+}
+
+/** The column already names the node. */
+function withoutSubject(sentence: string, node: string): string {
+  const subject = [' reports ', ' is ', ': ', ' '].find((words) => sentence.startsWith(node + words));
+  return subject === undefined ? sentence : sentence.slice(node.length + subject.length);
+}
+
+/** As JSON. Bytes are shown as text, with a dot for each one that cannot be printed. */
+function contentOf({ what, other, detail }: TraceEntry): string {
+  if (other === 0 && what !== 'observe' && what !== 'perform') return '';
+  return JSON.stringify(detail, function (this: Record<string, unknown>, key, value) {
+    const original = this[key];
+    if (original instanceof Uint8Array)
+      return Buffer.from(original)
+        .toString('latin1')
+        .replace(/[^ -~]/g, '·');
+    return typeof value === 'bigint' ? String(value) : value;
+  });
+}

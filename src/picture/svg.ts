@@ -1,0 +1,78 @@
+/** A small picture of a run, 700 pixels wide: the causes of its violation, its faults, and the messages concerned. */
+import { Diagram, font, type Pen, rowHeight, selectRows } from './diagram.ts';
+import { Markup, markup } from './markup.ts';
+import { palette } from './style.ts';
+import type { Row, Timeline } from './timeline.ts';
+
+const width = 700;
+const maxRows = 32;
+const maxNodes = 14;
+
+/** Light colours are attributes, for viewers without style sheets. */
+const darkStyle = Object.values(palette)
+  .map(([light, dark]) => `[fill="${light}"]{fill:${dark}}[stroke="${light}"]{stroke:${dark}}`)
+  .join('');
+
+export function svgOf(timeline: Timeline): Markup {
+  const diagram = new Diagram(timeline, mainRows(timeline), width);
+  const height = diagram.height + rowHeight;
+  const shapes: Markup[] = [];
+  const pen: Pen = {
+    line: (points, color, isDashed) =>
+      shapes.push(
+        markup`<polyline points="${points.map((value) => [value, ' '])}" fill="none" stroke="${palette[color][0]}"${isDashed && markup` stroke-dasharray="4 3"`}/>\n`,
+      ),
+    box: (x, y, boxWidth, boxHeight, color, opacity) =>
+      shapes.push(
+        markup`<rect x="${x}" y="${y}" width="${boxWidth}" height="${boxHeight}" fill="${palette[color][0]}" opacity="${opacity}"/>\n`,
+      ),
+    dot: (x, y, color) => shapes.push(markup`<circle cx="${x}" cy="${y}" r="3" fill="${palette[color][0]}"/>\n`),
+    text: (x, y, text, color) =>
+      shapes.push(
+        markup`<text x="${x}" y="${y + 4}" fill="${palette[color][0]}" stroke="${palette.paper[0]}">${text}</text>\n`,
+      ),
+  };
+  diagram.draw(pen, { left: 0, top: 0, width: diagram.width, height });
+  const hidden = timeline.rows.length - diagram.indices.length;
+  if (hidden > 0) pen.text(96, height - 14, 'Only the main events are shown.', 'faint');
+  const style = `text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4;stroke-linejoin:round}@media screen and (prefers-color-scheme:dark){${darkStyle}}`;
+  return markup`<svg xmlns="http://www.w3.org/2000/svg" role="img" width="${diagram.width}" height="${height}" viewBox="0 0 ${diagram.width} ${height}" stroke-width="1.3">
+<title>${timeline.rows.find(({ kind }) => kind === 'violation')?.text ?? 'The end of a run'}</title>
+<style>${new Markup(style)}</style>
+${shapes}</svg>\n`;
+}
+
+/** Takes groups of rows by importance, and the latest rows of each, until the picture is full. */
+export function mainRows(timeline: Timeline): number[] {
+  const { rows } = timeline;
+  const causes = rows.filter(({ rank }) => rank === 'cause');
+  const tokens = new Set(causes.flatMap((row) => (row.kind === 'packet' ? [] : row.tokens)));
+  const nodes = new Set(causes.map(({ node }) => node));
+  const isAboutMessage = (row: Row) => row.tokens.some((token) => tokens.has(token));
+  const reports = new Set(
+    rows.flatMap((row) => (row.kind === 'report' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
+  );
+  const restarts = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'down' ? toEvent : [])));
+  const groups: readonly ((row: Row) => boolean)[] = [
+    ({ rank }) => rank === 'cause',
+    (row) => row.kind === 'lost' && isAboutMessage(row) && nodes.has(row.node),
+    ({ kind, event }) => kind === 'fault' || (kind === 'step' && restarts.has(event)),
+    ({ kind, event }) => kind === 'packet' && reports.has(event),
+    (row) => isAboutMessage(row) && nodes.has(row.node),
+    ({ rank }) => tokens.size === 0 && rank === 'normal',
+  ];
+  const chosen = new Set<number>();
+  const columns = new Set<number>();
+  for (const [nth, isInGroup] of groups.entries()) {
+    // Many faults must not push the packets out.
+    const limit = nth === 1 || nth === 2 ? Math.min(maxRows, chosen.size + 8) : maxRows;
+    for (let index = rows.length - 1; index >= 0 && chosen.size < limit; index--) {
+      const row = rows[index] as Row;
+      const ends = [row.node, rows[row.sentIn ?? index]?.node ?? -1];
+      if (!isInGroup(row) || new Set([...columns, ...ends]).size > maxNodes) continue;
+      chosen.add(index);
+      for (const node of ends) columns.add(node);
+    }
+  }
+  return selectRows(timeline, (_, index) => chosen.has(index));
+}

@@ -1,0 +1,41 @@
+/** A run as plain data, ready to be drawn or exported. Browsers load this shape, so the file imports nothing. */
+
+export interface Timeline {
+  /** Names. Rows and spans refer to nodes by their index here. */
+  readonly nodes: readonly string[];
+  /** In order of events. A violation is the last row. */
+  readonly rows: readonly Row[];
+  readonly spans: readonly Span[];
+  /** Sentences about the events and nodes that are left out. */
+  readonly omitted: readonly string[];
+}
+
+/** An event, or a report or a lost packet within an event. */
+export interface Row {
+  readonly event: number;
+  readonly atUs: number;
+  /** The receiver, for a packet. -1: no single node. */
+  readonly node: number;
+  /** `copy`: a packet that has arrived before. `step`: a timer, a disk operation, a boot, or the end of a fault. */
+  readonly kind: 'packet' | 'copy' | 'corrupt' | 'lost' | 'request' | 'report' | 'fault' | 'step' | 'violation';
+  /** A few words. */
+  readonly label: string;
+  /** A sentence, then further lines: the content, and the packets that were sent. */
+  readonly text: string;
+  /** For a packet: the index of the row in which it was sent, if the timeline has that row. */
+  readonly sentIn?: number | undefined;
+  /** The messages that it concerns. */
+  readonly tokens: readonly string[];
+  /** `cause`: it led to the violation. `routine`: a timer or a heartbeat without any further effect. */
+  readonly rank: 'cause' | 'normal' | 'routine';
+}
+
+/** A fault that lasts. */
+export interface Span {
+  readonly kind: 'down' | 'slow' | 'link';
+  /** For links: the smaller side. */
+  readonly nodes: readonly number[];
+  readonly fromEvent: number;
+  /** Undefined if it lasts until the end. */
+  readonly toEvent?: number;
+}
