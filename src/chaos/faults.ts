@@ -2,13 +2,14 @@
  * Draws a fault plan: a few rules of any kind within the protocol's fault budget. All times are multiples of the
  * protocol's failover time. Most bugs need a second fault before the protocol has recovered from the first.
  */
-import type { Role } from '../contract/index.ts';
 import { type Draws, duration, type Section } from './draws.ts';
 import type { Profile } from './profile.ts';
 
 /** `lastsUs` is the length of the workload. */
 export function drawFaults(draws: Draws, profile: Profile, lastsUs: number): readonly Section[] {
-  const count = draws.integer(1, 4);
+  const hasShortTerms =
+    draws.chance(35) && isReplicated(profile) && profile.protocol.observes?.includes('becameLeader');
+  const count = hasShortTerms ? draws.integer(0, 2) : draws.integer(1, 4);
   // More rules make longer gaps: a cluster that never recovers accepts no message, and so it can lose none.
   const paceUs = draws.logUniform(profile.failoverUs / 4, (count + 1) * profile.failoverUs);
   const rules = Array.from({ length: count }, (_, nth) => {
@@ -16,7 +17,9 @@ export function drawFaults(draws: Draws, profile: Profile, lastsUs: number): rea
     const rule = new RuleDraws(own, profile);
     return own.chance(45) ? rule.afterEvent() : rule.repeated(Math.max(paceUs, lastsUs / 1_000));
   });
-  if (draws.chance(75)) rules.push(...new RuleDraws(draws.part('failovers'), profile).failovers());
+  const failovers = new RuleDraws(draws.part('failovers'), profile);
+  if (hasShortTerms) rules.push(...failovers.shortTerms());
+  else if (draws.chance(70)) rules.push(...failovers.failovers());
   const canRot = (profile.protocol.faultBudget?.badCopies ?? 0) > 0;
   if (draws.chance(20) && canRot) rules.push(...new RuleDraws(draws.part('rot'), profile).rot());
   const loss =
@@ -30,6 +33,11 @@ export function drawFaults(draws: Draws, profile: Profile, lastsUs: number): rea
 /** The shortest time that a link keeps its state, with room for rounding. */
 const minLinkUs = 1_100;
 
+/** Whether `leader` and `minority` mean anything. */
+function isReplicated({ scenario, nodes }: Profile): boolean {
+  return scenario.programs === undefined && nodes.filter(({ role }) => role === 'replica').length > 1;
+}
+
 function around(us: number): string {
   return `${duration(us / 2)}..${duration((3 * us) / 2)}`;
 }
@@ -37,13 +45,12 @@ function around(us: number): string {
 class RuleDraws {
   readonly #draws: Draws;
   readonly #profile: Profile;
-  /** Whether `leader` and `minority` mean anything. */
   readonly #isReplicated: boolean;
 
   constructor(draws: Draws, profile: Profile) {
     this.#draws = draws;
     this.#profile = profile;
-    this.#isReplicated = profile.scenario.programs === undefined && this.#count('replica') > 1;
+    this.#isReplicated = isReplicated(profile);
   }
 
   repeated(paceUs: number): Section {
@@ -68,7 +75,7 @@ class RuleDraws {
    */
   failovers(): readonly Section[] {
     const draws = this.#draws;
-    const { protocol, failoverUs, usesDisks } = this.#profile;
+    const { failoverUs, usesDisks } = this.#profile;
     const gapUs = draws.logUniform(failoverUs, 3 * failoverUs);
     const lasts = around(draws.logUniform(failoverUs, gapUs));
     const replicated = this.#isReplicated ? 1 : 0;
@@ -82,13 +89,29 @@ class RuleDraws {
     const stall = { 'disk-stall': this.#server(), lasts: around(2 * gapUs) };
     const second = usesDisks && draws.chance(40) ? stall : this.#act(false, gapUs / 2);
     const acts = draws.chance(50) ? [act] : [act, second];
-    if (draws.chance(45) && protocol.observes?.includes('becameLeader')) {
-      const wait = `0s..${duration(draws.logUniform(failoverUs / 20, 2 * failoverUs))}`;
-      return acts.map((one) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...one }));
-    }
     if (acts.length === 1) return [{ every: around(gapUs), ...act }];
     const every = duration(1.5 * gapUs);
     return acts.map((one) => ({ every, from: this.#timeBefore(failoverUs / 2), ...one }));
+  }
+
+  /** Each new leader is cut off soon, and leaves work undone: entries that few have, and syncs in progress. */
+  shortTerms(): readonly Section[] {
+    const draws = this.#draws;
+    const { failoverUs, usesDisks } = this.#profile;
+    const wait = `0s..${duration(draws.logUniform(failoverUs / 10, failoverUs))}`;
+    const cutUs = draws.logUniform(failoverUs, 2 * failoverUs);
+    const partition = draws.weighted<Section>([
+      [3, { from: 'leader', to: 'replicas' }],
+      [1, { between: ['leader', 'replicas'] }],
+      [1, { split: 'replicas' }],
+    ]);
+    const others = draws.weighted<Section[]>([
+      [1, []],
+      [1, [this.#act(false, failoverUs)]],
+      [usesDisks ? 3 : 0, [{ 'disk-stall': 'leader', lasts: around(2 * cutUs) }]],
+    ]);
+    const acts = [{ partition, mend: around(cutUs) }, ...others];
+    return acts.map((act) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...act }));
   }
 
   afterEvent(): Section {
@@ -174,7 +197,7 @@ class RuleDraws {
       [replicated, 'minority'],
       [replicated, 'majority'],
       [2 * replicated, 'replicas'],
-      [this.#count('gateway') > 0 ? 1 : 0, 'gateway'],
+      [this.#profile.nodes.some(({ role }) => role === 'gateway') ? 1 : 0, 'gateway'],
       [2, 'server'],
       [1, 'servers'],
     ]);
@@ -200,9 +223,5 @@ class RuleDraws {
 
   #timeBefore(endUs: number): string {
     return duration(this.#draws.integer(0, Math.min(endUs, this.#profile.scenario.limits.virtualUs / 2)));
-  }
-
-  #count(role: Role): number {
-    return this.#profile.nodes.filter((node) => node.role === role).length;
   }
 }

@@ -71,7 +71,7 @@ export function drawOperations(draws: Draws, profile: Profile, lastsUs: number):
 /** A command that another must follow takes something out of service, so it is rare. Arguments allow more conflicts. */
 function drawCount(draws: Draws, spec: CommandSpec): number {
   if (spec.followedBy !== undefined) return draws.chance(10) ? draws.integer(1, 2) : 0;
-  return draws.chance(spec.arguments === undefined ? 20 : 35) ? draws.logUniform(2, 30) : 0;
+  return draws.chance(spec.arguments === undefined ? 20 : 40) ? draws.logUniform(5, 40) : 0;
 }
 
 interface CommandContext {
