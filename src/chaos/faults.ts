@@ -9,7 +9,7 @@ import type { Profile } from './profile.ts';
 export function drawFaults(draws: Draws, profile: Profile, lastsUs: number): readonly Section[] {
   const hasShortTerms =
     draws.chance(35) && isReplicated(profile) && profile.protocol.observes?.includes('becameLeader');
-  const count = hasShortTerms ? draws.integer(0, 2) : draws.integer(1, 4);
+  const count = hasShortTerms ? draws.integer(0, 1) : draws.integer(1, 4);
   // More rules make longer gaps: a cluster that never recovers accepts no message, and so it can lose none.
   const paceUs = draws.logUniform(profile.failoverUs / 4, (count + 1) * profile.failoverUs);
   const rules = Array.from({ length: count }, (_, nth) => {
@@ -76,8 +76,8 @@ class RuleDraws {
   failovers(): readonly Section[] {
     const draws = this.#draws;
     const { failoverUs, usesDisks } = this.#profile;
-    const gapUs = draws.logUniform(failoverUs, 3 * failoverUs);
-    const lasts = around(draws.logUniform(failoverUs, gapUs));
+    const gapUs = draws.logUniform(0.7 * failoverUs, 2.5 * failoverUs);
+    const lasts = around(draws.logUniform(0.7 * failoverUs, gapUs));
     const replicated = this.#isReplicated ? 1 : 0;
     const stop = { [usesDisks ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server' };
     const act = draws.weighted<Section>([
@@ -98,8 +98,8 @@ class RuleDraws {
   shortTerms(): readonly Section[] {
     const draws = this.#draws;
     const { failoverUs, usesDisks } = this.#profile;
-    const wait = `0s..${duration(draws.logUniform(failoverUs / 10, failoverUs))}`;
-    const cutUs = draws.logUniform(failoverUs, 2 * failoverUs);
+    const wait = `0s..${duration(draws.logUniform(failoverUs / 12, failoverUs / 2))}`;
+    const cutUs = draws.logUniform(0.8 * failoverUs, 1.4 * failoverUs);
     const partition = draws.weighted<Section>([
       [3, { from: 'leader', to: 'replicas' }],
       [1, { between: ['leader', 'replicas'] }],

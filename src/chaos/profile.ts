@@ -16,7 +16,10 @@ export interface Profile {
   readonly nodes: readonly Pick<NodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
   /** From a broadcast to its first delivery. */
   readonly broadcastUs: number;
-  /** From the crash of a server to the first delivery of a later message. At least three times `broadcastUs`. */
+  /**
+   * From the crash of a server, or from its restart if no other took over, to the first delivery of a later message.
+   * At least three times `broadcastUs`.
+   */
   readonly failoverUs: number;
   /** False if no message was delivered after the crash. Then `failoverUs` is a guess. */
   readonly hasRecovered: boolean;
@@ -40,6 +43,8 @@ const minFailoverUs = 20_000;
 /** @throws SetupError if the protocol rejects the cluster. */
 export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
   const { protocol, scenario } = options;
+  // A leader that is back at once may just go on. The others have to notice that it is gone.
+  const downUs = scenario.topology.replicas > 1 && protocol.observes?.includes('becameLeader') ? 10_000_000 : 2_000;
   const calm = new CalmRun();
   let running: Simulator | undefined;
   const record = (entry: TraceEntry) => {
@@ -47,24 +52,24 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     if (calm.failoverUs !== undefined) running?.stop();
   };
   const { simulator } = execute(
-    { ...options, scenario: calmScenarioOf(scenario), schedule: scheduleOfSeed('calm'), keepGoing: true },
+    { ...options, scenario: calmScenarioOf(scenario, downUs), schedule: scheduleOfSeed('calm'), keepGoing: true },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
   const { broadcastUs = gapUs, failoverUs = gapUs, usesDisks, packets } = calm;
   return {
     ...{ protocol, scenario, broadcastUs, usesDisks, packets },
     nodes: simulator.nodes.flatMap((node) => node?.spec ?? []),
-    failoverUs: Math.max(failoverUs, 3 * broadcastUs, minFailoverUs),
+    failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
     hasRecovered: calm.failoverUs !== undefined,
     eventGapUs: Math.ceil(simulator.nowUs / Math.max(1, simulator.events)),
     sometimes: protocol.hasUnknownSometimes ? [...calm.sometimes] : (protocol.sometimes ?? []),
   };
 }
 
-function calmScenarioOf(scenario: Scenario): Scenario {
+function calmScenarioOf(scenario: Scenario, downUs: number): Scenario {
   const { workload, limits, topology } = scenario;
   const crash = (shard: number): FaultRule => ({
-    ...{ verb: 'crash', target: { kind: 'leader', shard }, lastsUs: { min: 2_000, max: 2_000 } },
+    ...{ verb: 'crash', target: { kind: 'leader', shard }, lastsUs: { min: downUs, max: downUs } },
     ...{ timing: { kind: 'at', atUs: crashAtUs }, atLeast: undefined },
   });
   const shards = Array.from({ length: topology.shards }, (_, nth) => nth + 1);

@@ -34,8 +34,6 @@ export function drawScenario(subject: ChaosSubject, seed: string): Section {
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
   const longestUs = 2 * lastsUs + 10 * deadlineUs;
-  const canHealCore = subject.protocol.faultBudget?.lostNodes === 'minority';
-  const isCore = canHealCore && draws.part('heal').chance(10);
   // A drawn fault need not happen.
   const optional = [...randomFaultShares(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   return withDrawn(data, {
@@ -44,9 +42,9 @@ export function drawScenario(subject: ChaosSubject, seed: string): Section {
     workload,
     operations: drawOperations(draws.part('operations'), profile, lastsUs),
     faults: drawFaults(draws.part('faults'), profile, lastsUs),
-    ...{ answered: { within }, prompt: { within }, heal: { within, ...(isCore && { mode: 'core' }) } },
+    ...{ answered: { within }, prompt: { within }, heal: { within } },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
-    atLeast: Object.fromEntries([...optional, ...(isCore ? ['retire'] : [])].map((name) => [name, 0])),
+    atLeast: Object.fromEntries(optional.map((name) => [name, 0])),
   });
 }
 

@@ -4,9 +4,9 @@ import { type Draws, duration, type Section } from './draws.ts';
 import type { Profile } from './profile.ts';
 
 /** A protocol with many heartbeats gets a shorter run. */
-const maxCalmEvents = 6_000;
+const maxCalmEvents = 4_000;
 
-/** The workload lasts 8 to 40 failovers, unless the scenario states its pace. */
+/** The workload lasts 6 to 30 failovers, unless the scenario states its pace. */
 export function drawWorkload(
   draws: Draws,
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
@@ -14,7 +14,7 @@ export function drawWorkload(
 ): { readonly workload: Section; readonly lastsUs: number } {
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
   const wantedUs = Math.min(
-    draws.logUniform(8, 40) * failoverUs,
+    draws.logUniform(6, 30) * failoverUs,
     Math.max(3 * failoverUs, maxCalmEvents * eventGapUs),
     scenario.limits.virtualUs / 4,
   );
