@@ -110,7 +110,18 @@ export function record<Value extends object>(fields: FieldFormats<Value>): Forma
   const writes = names.map((name, nth) => `format${nth}.write(writer, value[${name}]);`);
   const reads = names.map((name, nth) => `${name}: format${nth}.read(reader)`);
   const source = `return { write(writer, value) { ${writes.join(' ')} }, read: (reader) => ({ ${reads.join(', ')} }) };`;
-  return new Function(...names.map((_, nth) => `format${nth}`), source)(...entries.map(([, format]) => format));
+  try {
+    return new Function(...names.map((_, nth) => `format${nth}`), source)(...entries.map(([, format]) => format));
+  } catch {
+    // The security policy of a web page may forbid generated code.
+    const formats = entries as [keyof Value, Format<unknown>][];
+    return {
+      write(writer, value) {
+        for (const [name, format] of formats) format.write(writer, value[name]);
+      },
+      read: (reader) => Object.fromEntries(formats.map(([name, format]) => [name, format.read(reader)])) as Value,
+    };
+  }
 }
 
 /** A member of a union: the number of its kind as a u8, then its fields. Kinds are numbered in this order, from 0. */

@@ -74,6 +74,16 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/judge.ts')).judgeCommand,
   },
   {
+    name: 'serve',
+    summary: 'run the chat protocol for real, on sockets and files: one node, or a local cluster (--local)',
+    load: async () => (await import('./commands/serve.ts')).serveCommand,
+  },
+  {
+    name: 'chat',
+    summary: 'chat in the terminal, on a cluster of tutti serve',
+    load: async () => (await import('./commands/chat.ts')).chatCommand,
+  },
+  {
     name: 'list',
     summary: 'list the available scenarios, protocols, properties, faults or keys',
     load: async () => (await import('./commands/list.ts')).listCommand,

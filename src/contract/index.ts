@@ -23,6 +23,7 @@ export type {
   WorldEvents,
 } from './property.ts';
 export {
+  type ClientRights,
   type CommandArgument,
   type CommandSpec,
   commandArgumentKinds,

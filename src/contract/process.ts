@@ -29,6 +29,8 @@ export interface Process<Packet extends AnyPacket> {
    * those of its machine, which resets connections.
    */
   ended?(how: ProcessEnd): void;
+  /** Why the process has given up after a disk operation, in a sentence for its operator. */
+  failure?(): string | undefined;
 }
 
 /**

@@ -2,7 +2,7 @@ import type { DiskReader } from './disk.ts';
 import type { ObservationName } from './observer.ts';
 import type { AnyPacket, Codec, Host, Process } from './process.ts';
 import type { PropertyFactory } from './property.ts';
-import type { Role, RoomSpec } from './values.ts';
+import type { NodeId, Role, RoomId, RoomSpec } from './values.ts';
 
 /** One node of a layout. Its id is its position in the layout, from 1. */
 export interface NodeSpec<Packet extends AnyPacket = AnyPacket> {
@@ -30,6 +30,8 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly topologyOptions?: readonly ('shards' | 'replicas' | 'gateways' | 'retention')[];
   readonly settings?: Readonly<Record<string, Setting>>;
   readonly codec?: Codec<Packet>;
+  /** Whether a client may send this packet. Real clients may lie, so `tutti serve` asks. Default: any packet. */
+  admits?(packet: Packet, rights: ClientRights): boolean;
   /** Reads a node's log from its durable bytes; undefined for a node without a log. */
   diskReader?(node: NodeSpec<Packet>): DiskReader | undefined;
   /** The observations that it reports besides `broadcast`, `outcome` and `delivered`. Each allows more checks. */
@@ -53,6 +55,14 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   /** Promises of its own, checked besides the common ones. */
   readonly properties?: readonly PropertyFactory[];
   readonly mutants?: Readonly<Record<string, Mutant<Packet>>>;
+}
+
+/** The rights of a client that has logged in. */
+export interface ClientRights {
+  readonly id: NodeId;
+  readonly mayUseRoom: (room: RoomId) => boolean;
+  /** Whether the bytes of a message name this client as its sender, and are not too many. */
+  readonly maySend: (bytes: Uint8Array) => boolean;
 }
 
 /** Thrown by `layout` for a topology that the protocol cannot serve. The message says which topology it can. */

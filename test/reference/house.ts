@@ -54,7 +54,7 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['explore', [...beforeRun, 'run', 'chaos', 'files', 'programs']],
   ['report', ['contract', 'types of run', 'types of explore', 'types of judge', 'faults/catalogue.ts']],
   ['picture', ['contract', 'simulator', 'run', 'report', 'types of explore']],
-  ['runtime', ['contract', 'bytes']],
+  ['runtime', ['contract', 'bytes', 'protocols', 'scenario', 'files']],
   ['cli', [...beforeRun, 'run', 'judge', 'files', 'explore', 'report', 'picture', 'runtime', 'index.ts']],
 ]);
 
@@ -62,7 +62,9 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['random/hash.ts']],
   ['yaml', ['scenario']],
-  ['zod', ['scenario', 'judge', 'explore', 'report']],
+  ['zod', ['scenario', 'judge', 'explore', 'report', 'runtime']],
+  ['ws', ['runtime']],
+  ['prom-client', ['runtime/monitor.ts']],
   ['jiti', ['explore', 'programs']],
   // The package itself, for protocol files that import it.
   ['tutti', ['explore/loader/load.ts']],

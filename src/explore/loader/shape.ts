@@ -31,6 +31,7 @@ const memberRules: readonly MemberRule[] = [
     isValid: recordOf(isSetting),
   },
   { member: 'codec', requirement: '{ encode, decode, key? } with functions', isValid: isCodec },
+  { member: 'admits', requirement: 'a function of a packet and the rights of a client', isValid: isFunction },
   { member: 'diskReader', requirement: 'a function of a node', isValid: isFunction },
   {
     member: 'observes',

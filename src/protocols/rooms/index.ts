@@ -23,6 +23,7 @@ import { type Rules, soundRules } from './state/rules.ts';
 import { readSettings, settingDefinitions, shardOf } from './state/settings.ts';
 import { hardStateFiles } from './storage/hard-state.ts';
 import { format } from './storage/recovery.ts';
+import { admits } from './wire/admits.ts';
 import { codec } from './wire/codec.ts';
 import type { Packet } from './wire/packets.ts';
 
@@ -116,6 +117,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     topologyOptions: ['shards', 'replicas', 'gateways', 'retention'],
     settings: settingDefinitions,
     codec,
+    admits,
     diskReader: (node) => (isReadable(node) ? node.reader() : undefined),
     observes: [
       'resumed',

@@ -28,6 +28,8 @@ export interface ClientOptions {
   readonly rooms: readonly RoomId[];
   /** Whether the client stores delivered messages on disk. */
   readonly isDurable: boolean;
+  /** For a client without a disk: how far its application has got. */
+  readonly cursors?: readonly Cursor[];
 }
 
 /** A simulation may have 100,000 clients, so rarely needed parts are created on first use. */
@@ -64,6 +66,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
       connection: this.#connection,
     });
     if (!isDurable) {
+      this.#rooms.restore(undefined, { cursors: options.cursors ?? [], skipped: [] });
       this.#connection.connect();
       return;
     }

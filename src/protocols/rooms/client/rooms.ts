@@ -72,7 +72,7 @@ export class ClientRooms {
    * Continues from the stored cursors. Skipped messages are reported again, because the previous process may
    * not have done so.
    */
-  restore(store: ClientStore, { cursors, skipped }: StoredState): void {
+  restore(store: ClientStore | undefined, { cursors, skipped }: StoredState): void {
     this.#store = store;
     for (const { room, joinNumber, position } of cursors) {
       this.#rooms.set(room, newCursor(room, joinNumber, position));

@@ -32,6 +32,8 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
   });
   return {
     receive: (from, packet) => replica?.receive(from, packet),
+    failure: () =>
+      isStopped ? 'its vote or log is damaged beyond repair; let a spare replace this replica' : undefined,
     perform: (operation) => {
       if (replica !== undefined) replica.perform(operation);
       else if (!isStopped) early.push(operation);

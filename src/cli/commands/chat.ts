@@ -1,0 +1,243 @@
+/** A chat in the terminal. Each user has a folder with the messages seen so far, and goes on after the last one. */
+import { createHash } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { exists, readLines } from '../../files/read.ts';
+import { appendText } from '../../files/write.ts';
+import { type ChatClient, type ChatMessage, connect } from '../../runtime/client/index.ts';
+import { readConfig, urlOf } from '../../runtime/config.ts';
+import { withFolderErrors } from '../../runtime/data-folder.ts';
+import { configName, localFolder } from '../../runtime/local.ts';
+import { lockFolder } from '../../runtime/lock.ts';
+import { InputError } from '../../scenario/errors.ts';
+import { pickOne } from '../errors.ts';
+import { ExitCode } from '../exit-codes.ts';
+import { defineCommand, type OptionValues } from '../options.ts';
+import { endingSignals, type Terminal, watchInterrupts } from '../terminal.ts';
+
+const chatOptions = {
+  user: { value: 'name', help: 'a user of the local cluster (default: the first who is not chatting)' },
+  room: { value: 'name', help: 'the room to write in (default: the first)' },
+  url: { value: 'url', isList: true, help: 'a gateway of another cluster; the token is in the variable TUTTI_TOKEN' },
+  data: {
+    value: 'folder',
+    help: `the folder of the local cluster, and of the messages that you have seen (default: ${localFolder})`,
+  },
+} as const;
+
+type ChatRequest = OptionValues<typeof chatOptions>;
+
+export const chatCommand = defineCommand({
+  arguments: [],
+  options: chatOptions,
+  example: 'tutti chat --user ann',
+  details: `Each line is a message. "/room NAME" changes the room. Ctrl-D ends the chat once all lines are sent, Ctrl-C at once.
+
+Exit codes:
+  0  every line was accepted
+  1  a line was refused, or its outcome is unknown
+  2  wrong options, or no connection`,
+  action: chat,
+});
+
+async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode> {
+  const { url, token, file, release } = await claimUser(request);
+  const { after, recent } = readSeen(file);
+  const screen = new Screen(terminal);
+  /** Its reason is an error, if one ends the chat. */
+  const stop = new AbortController();
+  let wasOffline = false;
+  const client = await connect({
+    ...{ url, token, after },
+    onMessage(message) {
+      try {
+        // Begins with a line end, because a kill may have torn the line before.
+        appendText(file, `\n${JSON.stringify(message)}`);
+        screen.show(lineOf(message));
+      } catch (error) {
+        stop.abort(error);
+      }
+    },
+    onGap: (room, from, to) => screen.note(`${room} no longer keeps the messages ${from} to ${to}`),
+    onStatus(status, reason = '') {
+      if (status === 'closed') stop.abort(InputError.of('tutti chat', reason));
+      else if (status === 'offline') screen.note('offline; your messages wait');
+      else if (wasOffline) screen.note('online again');
+      wasOffline = status === 'offline';
+    },
+  }).catch(({ message }) => {
+    throw InputError.of(
+      'tutti chat',
+      message,
+      request.url ? undefined : 'does the cluster run? tutti serve --local starts it',
+    );
+  });
+  stop.signal.addEventListener('abort', () => client.close());
+  const interrupts = watchInterrupts(endingSignals, () => stop.abort('interrupt'));
+  try {
+    const room = pickOne('--room', request.room ?? client.rooms[0] ?? '', client.rooms);
+    if (process.stdout.isTTY && recent.length > 0) screen.note(['Earlier:', ...recent.map(lineOf)].join('\n  '));
+    screen.note(
+      `You are ${client.user}. Rooms: ${client.rooms.join(', ')}. "/room NAME" changes the room, Ctrl-D ends the chat.`,
+    );
+    const exitCode = await sendLines(client, room, screen, stop);
+    if (stop.signal.reason instanceof Error) throw stop.signal.reason;
+    return exitCode;
+  } finally {
+    client.close();
+    interrupts.stop();
+    await release();
+  }
+}
+
+/** Piped input waits at so many lines without an outcome, so that the outbox refuses none. */
+const maxUnanswered = 64;
+
+async function sendLines(
+  client: ChatClient,
+  firstRoom: string,
+  screen: Screen,
+  stop: AbortController,
+): Promise<ExitCode> {
+  let room = firstRoom;
+  let exitCode: ExitCode = ExitCode.asExpected;
+  const sending: Promise<void>[] = [];
+  const lines = screen.open(stop);
+  screen.prompt(`${client.user} in ${room}> `);
+  for await (const line of lines) {
+    const [isCommand, wanted = ''] = /^\/room\b\s*(.*?)\s*$/.exec(line) ?? [];
+    if (isCommand && client.rooms.includes(wanted)) room = wanted;
+    else if (isCommand) screen.note(`rooms are ${client.rooms.join(', ')}`);
+    else if (line.trim() !== '') {
+      const slow = setTimeout(() => screen.note(`still trying to send: ${line}`), 3_000);
+      const sent = client.send(room, line).then(({ outcome, reason = outcome }) => {
+        clearTimeout(slow);
+        if (outcome === 'accepted') return;
+        exitCode = ExitCode.notAsExpected;
+        screen.note(`${outcome === 'refused' ? 'not sent' : 'perhaps not sent'} (${reason}): ${line}`);
+      });
+      if (sending.push(sent) > maxUnanswered) await sending.shift();
+    }
+    screen.prompt(`${client.user} in ${room}> `);
+  }
+  await Promise.all(sending);
+  return exitCode;
+}
+
+/** Prints above the line that the user is typing. */
+class Screen {
+  readonly #terminal: Terminal;
+  /** Undefined without a terminal, and after the end of the input. */
+  #editor: ReturnType<typeof createInterface> | undefined;
+
+  constructor(terminal: Terminal) {
+    this.#terminal = terminal;
+  }
+
+  open(stop: AbortController): AsyncIterable<string> {
+    const { stdin: input, stdout: output } = process;
+    const terminal = input.isTTY === true && output.isTTY === true;
+    const editor = createInterface({ input, output, terminal, signal: stop.signal });
+    if (!terminal) return editor;
+    this.#editor = editor;
+    // The typed line is erased. It comes back as a message, in its place in the room.
+    editor.on('line', (line) =>
+      this.#erase(1 + Math.floor((editor.getPrompt().length + line.length) / (output.columns || 80))),
+    );
+    editor.on('SIGINT', () => stop.abort('interrupt'));
+    return editor.on('close', () => {
+      this.#erase(0);
+      this.#editor = undefined;
+    });
+  }
+
+  prompt(text: string): void {
+    this.#editor?.setPrompt(text);
+    this.#editor?.prompt(true);
+  }
+
+  show(line: string, write = this.#terminal.print): void {
+    const rows = this.#editor?.getCursorPos().rows ?? 0;
+    this.#erase(rows);
+    // The editor moves up by the rows of its input before it draws.
+    write(line + '\n'.repeat(rows));
+    this.#editor?.prompt(true);
+  }
+
+  note(line: string): void {
+    this.show(line, this.#terminal.log);
+  }
+
+  #erase(rowsAbove: number): void {
+    if (this.#editor !== undefined) process.stdout.write(`${'\u001b[A'.repeat(rowsAbove)}\r\u001b[J`);
+  }
+}
+
+/** Control characters of other users must not reach the terminal. */
+function lineOf({ room, position, sender, text }: ChatMessage): string {
+  return `${room}#${position} ${sender}: ${text}`.replace(/\p{Cc}/gu, '·');
+}
+
+function readSeen(file: string) {
+  const after: Record<string, number> = {};
+  const recent: ChatMessage[] = [];
+  for (const line of exists(file) ? readLines(file) : []) {
+    try {
+      const message: ChatMessage = JSON.parse(line);
+      after[message.room] = message.position;
+      if (recent.push(message) > 10) recent.shift();
+    } catch {
+      // A torn line was never shown, and its message comes again.
+    }
+  }
+  return { after, recent };
+}
+
+/** Takes the first user whose folder no other chat has locked. */
+async function claimUser(request: ChatRequest) {
+  const { url, users } = candidatesOf(request);
+  for (const [name, token] of users) {
+    const folder = join(request.data ?? localFolder, 'chats', name);
+    const lock = await withFolderErrors(folder, () =>
+      mkdir(folder, { recursive: true, mode: 0o700 }).then(() => lockFolder(folder)),
+    );
+    if ('release' in lock) return { url, token, file: join(folder, 'seen.jsonl'), release: lock.release };
+    if (users.length === 1)
+      throw InputError.of(
+        'tutti chat',
+        `this user is chatting in process ${lock.holderPid}`,
+        'end that chat, or be another user',
+      );
+  }
+  throw InputError.of(
+    'tutti chat',
+    `all ${users.length} users are chatting`,
+    `add one to ${configName}, and start the cluster again`,
+  );
+}
+
+function candidatesOf({ url, user, data = localFolder }: ChatRequest): {
+  url: readonly string[];
+  users: (readonly [name: string, token: string])[];
+} {
+  if (url !== undefined) {
+    const token = process.env.TUTTI_TOKEN;
+    if (!token || user !== undefined)
+      throw InputError.of(
+        '--url',
+        'needs a token, which also says who you are',
+        'set the variable TUTTI_TOKEN, and give no --user',
+      );
+    return { url, users: [[createHash('sha256').update(token).digest('hex').slice(0, 12), token]] };
+  }
+  const file = join(data, configName);
+  if (!exists(file))
+    throw InputError.of(file, 'there is no local cluster', 'start one with tutti serve --local, or give --url');
+  const config = readConfig(file);
+  const names = user === undefined ? Object.keys(config.users) : [pickOne('--user', user, Object.keys(config.users))];
+  return {
+    url: Object.values(config.nodes).flatMap((node) => urlOf(node, config) ?? []),
+    users: names.map((name) => [name, config.users[name]?.token ?? '']),
+  };
+}

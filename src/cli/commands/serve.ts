@@ -1,0 +1,164 @@
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Protocol } from '../../contract/index.ts';
+import { registry } from '../../explore/loader/registry.ts';
+import { shellQuoted } from '../../report/command.ts';
+import { type Config, clusterOf, readConfig, urlOf } from '../../runtime/config.ts';
+import { initFolder } from '../../runtime/data-folder.ts';
+import {
+  ensureLocalCluster,
+  localFolder,
+  localPortCount,
+  type ServerProcess,
+  spawnServer,
+} from '../../runtime/local.ts';
+import { serve } from '../../runtime/server.ts';
+import { InputError } from '../../scenario/errors.ts';
+import { didYouMean } from '../../scenario/wording.ts';
+import { pickOne } from '../errors.ts';
+import { ExitCode } from '../exit-codes.ts';
+import { defineCommand, type OptionValues, parseCount } from '../options.ts';
+import { endingSignals, type Terminal, watchInterrupts } from '../terminal.ts';
+
+const localOptions = {
+  local: { help: 'run a whole small cluster on this machine, one process for each node' },
+  data: { value: 'folder', help: `with --local: its folder (default: ${localFolder})` },
+  port: {
+    value: 'number',
+    help: `with --local: the first of ${localPortCount} ports of a new cluster (default: 7400)`,
+  },
+} as const;
+
+const serveOptions = {
+  ...localOptions,
+  node: { value: 'name', help: 'the node of the configuration to run' },
+  init: { help: 'create the data folder of a new node, and end' },
+  bind: { value: 'host', help: 'listen on this host, not on those of the configuration' },
+  insecure: { help: 'allow addresses beyond loopback without TLS' },
+  mutant: { value: 'name', help: 'run a variant with a known bug; only for data that you can lose' },
+} as const;
+
+type ServeRequest = OptionValues<typeof serveOptions>;
+
+export const serveCommand = defineCommand({
+  arguments: [{ syntax: '[config]', help: `the YAML file of the cluster; --local writes one to start from` }],
+  options: serveOptions,
+  example: 'tutti serve --local',
+  details: `Exit codes:
+  0  stopped by Ctrl-C or SIGTERM
+  2  wrong options or configuration, or folder, disk or port cannot be used`,
+  async action(file: string | undefined, request, terminal) {
+    const isLocal = request.local === true;
+    if (isLocal === (file !== undefined))
+      throw InputError.of(
+        'tutti serve',
+        'expected either a configuration or --local',
+        'to try it out: tutti serve --local',
+      );
+    const misplaced = Object.keys(request).find((name) => name in localOptions !== isLocal);
+    if (misplaced !== undefined)
+      throw InputError.of(`--${misplaced}`, isLocal ? 'cannot go with --local' : 'needs --local');
+    const stop = new AbortController();
+    const interrupts = watchInterrupts(endingSignals, () => stop.abort());
+    try {
+      return await (file === undefined
+        ? serveLocal(request, terminal, stop)
+        : serveNode(file, request, terminal, stop));
+    } finally {
+      interrupts.stop();
+    }
+  },
+});
+
+async function serveNode(
+  file: string,
+  request: ServeRequest,
+  terminal: Terminal,
+  stop: AbortController,
+): Promise<ExitCode> {
+  const config = readConfig(file);
+  const cluster = clusterOf(config, await protocolOf(config, request.mutant));
+  const names = cluster.servers.map(({ spec }) => spec.name);
+  if (request.node === undefined) throw InputError.of('--node', 'is missing', `one of ${names.join(', ')}`);
+  const name = pickOne('--node', request.node, names);
+  const self = cluster.servers[names.indexOf(name)]!;
+  if (request.init) {
+    await initFolder(cluster, self);
+    terminal.print(`${self.folder} is ready. Start ${name} without --init.`);
+    return ExitCode.asExpected;
+  }
+  // A child of --local ends with its parent, even if that is killed.
+  process.on('disconnect', () => stop.abort()).channel?.unref();
+  if (process.send !== undefined && !process.connected) stop.abort();
+  const log = (line: string) => terminal.log(`${new Date().toISOString()} ${name} ${line}`);
+  const url = urlOf(self, cluster);
+  await serve(cluster, self, {
+    ...{ log, signal: stop.signal, bind: request.bind, isInsecure: request.insecure },
+    onListening() {
+      log(
+        `runs as process ${process.pid}${url ? `, clients on ${url}` : ''}${self.admin ? `, admin on ${self.admin.text}` : ''}`,
+      );
+      if (process.connected) process.send?.('listening');
+    },
+  });
+  return ExitCode.asExpected;
+}
+
+async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
+  // The loader of protocol files brings the whole simulator with it.
+  const protocol = /[./\\]/.test(name)
+    ? (await import('../../explore/loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
+    : registry.get(name);
+  if (protocol === undefined)
+    throw errorAt(
+      ['protocol'],
+      `unknown protocol "${name}"${didYouMean(name, [...registry.keys()])}`,
+      'write rooms, or a file: ./my-protocol.ts',
+    );
+  const { mutants = {} } = protocol;
+  return mutant === undefined ? protocol : mutants[pickOne('--mutant', mutant, Object.keys(mutants))]!.apply(protocol);
+}
+
+/** After a kill, and after an error that may pass, such as a full disk. */
+const restartMs = { killed: 1_000, failed: 10_000 };
+
+async function serveLocal(
+  { data = localFolder, port = '7400' }: ServeRequest,
+  terminal: Terminal,
+  stop: AbortController,
+): Promise<ExitCode> {
+  const first = parseCount('--port', port, 1, 65_536 - localPortCount);
+  const file = await ensureLocalCluster(data, {
+    ports: Array.from({ length: localPortCount }, (_, nth) => first + nth),
+  });
+  const names = Object.keys(readConfig(file).nodes);
+  const start = (name: string) => spawnServer([file, '--node', name], terminal.log);
+  const servers = new Map(names.map((name) => [name, start(name)]));
+  const { signal } = stop;
+  // Nodes keep no state in memory that they need, and a paused one would not hear SIGTERM.
+  const killAll = () => servers.forEach(({ child }) => void child.kill('SIGKILL'));
+  signal.addEventListener('abort', killAll);
+  const failures = (await Promise.all([...servers.values()].map(({ isListening }) => isListening))).filter(
+    (is) => !is,
+  ).length;
+  if (failures > 1 || signal.aborted) {
+    killAll();
+    if (signal.aborted) return ExitCode.asExpected;
+    throw InputError.of(file, `${failures} of ${names.length} nodes cannot start`, 'the lines above say why');
+  }
+  terminal.print(
+    `\nThe cluster of ${file} runs. Ctrl-C stops it. In other terminals:\n  npx tutti chat${data === localFolder ? '' : ` --data ${shellQuoted(data)}`}\nKill any process: it starts again, and no message is lost.\n`,
+  );
+  const supervise = async ([name, server]: [string, ServerProcess]) => {
+    for (let end = await server.ended; !signal.aborted; end = await server.ended) {
+      const waitMs = end === ExitCode.usage ? restartMs.failed : restartMs.killed;
+      terminal.log(`${name} has ended (${end}), and starts again in ${waitMs / 1_000}s`);
+      await sleep(waitMs, undefined, { signal }).catch(() => undefined);
+      if (signal.aborted) return;
+      server = start(name);
+      servers.set(name, server);
+    }
+  };
+  await Promise.all([...servers].map(supervise));
+  return ExitCode.asExpected;
+}

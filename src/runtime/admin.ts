@@ -1,0 +1,71 @@
+/** The HTTP port for operators: `GET /health`, `GET /metrics`, and `POST /commands/NAME?ARGUMENT=VALUE` with the secret. */
+import http from 'node:http';
+import https from 'node:https';
+import { type CommandSpec, commandName, type Operation } from '../contract/index.ts';
+import type { Cluster, Server } from './config.ts';
+import { isSameSecret, Listener } from './listener.ts';
+import type { Monitor } from './monitor.ts';
+
+export interface AdminParts {
+  readonly cluster: Cluster;
+  readonly self: Server;
+  readonly monitor: Monitor;
+  readonly unreachable: () => readonly string[];
+  readonly perform: (operation: Operation) => void;
+}
+
+type Answer = readonly [status: number, text: string, contentType?: string];
+
+const maxConnections = 64;
+
+export function adminListener(parts: AdminParts): Listener {
+  const { tls } = parts.cluster;
+  const server = tls === undefined ? http.createServer() : https.createServer(tls);
+  server.on('request', async (request, response) => {
+    const [status, text, type = 'text/plain'] = await answer(request, parts);
+    response.writeHead(status, { 'content-type': type, connection: 'close' }).end(`${text.trimEnd()}\n`);
+  });
+  return new Listener(server, maxConnections, () =>
+    parts.monitor.reject('connections', 'too many connections on the admin port'),
+  );
+}
+
+async function answer({ method, url = '', headers }: http.IncomingMessage, parts: AdminParts): Promise<Answer> {
+  const { cluster, self, monitor } = parts;
+  const [path = '', query] = url.split('?');
+  if (path === '/metrics') return [200, await monitor.registry.metrics(), monitor.registry.contentType];
+  if (path === '/health') {
+    const unreachable = parts.unreachable();
+    const isHealthy = reachesMajorities(cluster, self, unreachable);
+    return [
+      isHealthy ? 200 : 503,
+      JSON.stringify({ node: self.spec.name, isHealthy, unreachable }),
+      'application/json',
+    ];
+  }
+  if (method !== 'POST' || !path.startsWith('/commands/'))
+    return [404, 'There are GET /health, GET /metrics and POST /commands/NAME.'];
+  if (!isSameSecret(headers.authorization ?? '', `Bearer ${cluster.secret}`))
+    return [401, 'Send the header Authorization: Bearer SECRET.'];
+  return command(path.slice('/commands/'.length), new URLSearchParams(query), parts);
+}
+
+/** A replica needs its own shard, a gateway all. Spares count like voters, because only the protocol knows who votes. */
+function reachesMajorities({ servers, shape }: Cluster, self: Server, unreachable: readonly string[]): boolean {
+  const replicas = servers.map(({ spec }) => spec).filter(({ role }) => role === 'replica');
+  return (self.spec.role === 'replica' ? [self.spec] : replicas).every(({ shard }) => {
+    const group = replicas.filter((replica) => replica.shard === shard);
+    return 2 * group.filter(({ name }) => !unreachable.includes(name)).length > Math.min(group.length, shape.replicas);
+  });
+}
+
+function command(name: string, query: URLSearchParams, { cluster, self, perform }: AdminParts): Answer {
+  const known = cluster.protocol.commands?.[self.spec.role] ?? [];
+  const spec = known.find((one) => commandName(one) === name);
+  if (spec === undefined) return [404, `The commands of ${self.spec.name} are: ${known.map(commandName).join(', ')}.`];
+  const missing = Object.keys((spec as CommandSpec).arguments ?? {}).find((key) => !query.has(key));
+  if (missing !== undefined) return [400, `The argument "${missing}" is missing.`];
+  const values = [...query].map(([key, value]) => [key, /^\d+$/.test(value) ? Number(value) : value]);
+  perform({ kind: 'command', name, arguments: Object.fromEntries(values) });
+  return [202, `${self.spec.name} has the command, and works on it while it runs.`];
+}

@@ -1,0 +1,184 @@
+/**
+ * The WebSockets of clients, at a server. Nothing that a client sends is trusted: it needs a token, its packets must
+ * decode, the protocol must admit them, and size and rate are limited. `client/login.ts` describes the greeting.
+ */
+import http from 'node:http';
+import https from 'node:https';
+import type { Socket } from 'node:net';
+import { type WebSocket, WebSocketServer } from 'ws';
+import { tokenOf } from '../bytes/index.ts';
+import type { ClientRights, NodeId } from '../contract/index.ts';
+import { closeCodes, keepAliveMs, maxIdBytes, subprotocol, type Welcome } from './client/login.ts';
+import { type Cluster, type Server, type User, urlOf } from './config.ts';
+import { hashOf, Listener } from './listener.ts';
+import type { Monitor } from './monitor.ts';
+import type { OnPacket } from './peers.ts';
+
+/** For one client. Further packets are dropped, and the protocol sends them again. */
+const maxBufferedBytes = 1 << 20;
+const maxSilentTicks = 3;
+
+interface Connection {
+  readonly socket: WebSocket;
+  silentTicks: number;
+}
+
+export class ClientSockets {
+  readonly listener: Listener;
+  readonly #cluster: Cluster;
+  readonly #monitor: Monitor;
+  readonly #onPacket: OnPacket;
+  readonly #welcome: Omit<Welcome, 'id' | 'user'>;
+  readonly #rooms: ReadonlySet<string>;
+  /** By the hash of the token. */
+  readonly #users: ReadonlyMap<string, User>;
+  readonly #connections = new Map<NodeId, Connection>();
+  /** Frames in the current second. By user, so that a new connection gets no more. */
+  readonly #frameCounts = new Map<NodeId, number>();
+  readonly #timers: readonly NodeJS.Timeout[];
+
+  constructor(cluster: Cluster, self: Server, monitor: Monitor, onPacket: OnPacket) {
+    const { tls, limits, shape, servers, users, protocol } = cluster;
+    this.#cluster = cluster;
+    this.#monitor = monitor;
+    this.#onPacket = onPacket;
+    this.#rooms = new Set(shape.rooms);
+    this.#users = new Map(users.map((user) => [hashOf(user.token).toString('hex'), user]));
+    const urls = servers.flatMap((server) =>
+      server.websocket ? [[server.id, urlOf(server, cluster) ?? ''] as const] : [],
+    );
+    this.#welcome = {
+      server: self.id,
+      protocol: protocol.name,
+      shape,
+      urls,
+      maxTextBytes: limits.message,
+      maxFrameBytes: limits.frame,
+    };
+    const server = tls === undefined ? http.createServer() : https.createServer(tls);
+    const upgrader = new WebSocketServer({
+      noServer: true,
+      clientTracking: false,
+      autoPong: false,
+      maxPayload: limits.frame,
+    });
+    server.on('request', (_, response) =>
+      response.writeHead(426, { connection: 'close' }).end('This port is for tutti/client.\n'),
+    );
+    server.on('upgrade', (request, raw, head) =>
+      upgrader.handleUpgrade(request, raw, head, (socket) => this.#accept(socket, request.socket)),
+    );
+    this.listener = new Listener(server, limits.connections, () =>
+      monitor.reject('connections', `closed a connection: limits.connections is ${limits.connections}`),
+    );
+    this.#timers = [setInterval(() => this.#keepAlive(), keepAliveMs), setInterval(() => this.#nextSecond(), 1_000)];
+  }
+
+  get count(): number {
+    return this.#connections.size;
+  }
+
+  /** False if the packet is dropped. */
+  send(to: NodeId, bytes: Uint8Array): boolean {
+    const socket = this.#connections.get(to)?.socket;
+    if (socket === undefined || socket.bufferedAmount > maxBufferedBytes) return false;
+    socket.send(bytes);
+    return true;
+  }
+
+  close(): void {
+    for (const timer of this.#timers) clearInterval(timer);
+    this.listener.close();
+  }
+
+  #accept(socket: WebSocket, raw: Socket): void {
+    const address = raw.remoteAddress ?? 'a client';
+    socket.on('error', ({ message }) =>
+      this.#monitor.reject('frame', `closed the connection of ${address}: ${message}`),
+    );
+    socket.once('message', (token: Buffer) => {
+      const user = this.#users.get(hashOf(token).toString('hex'));
+      if (socket.protocol !== subprotocol)
+        return this.#reject(socket, address, 'version', `this server speaks ${subprotocol}`);
+      if (user === undefined) return this.#reject(socket, address, 'token', 'the token is unknown');
+      if (this.#connections.has(user.id))
+        return this.#reject(socket, user.name, 'taken', 'another connection uses this token');
+      this.listener.admit(raw);
+      this.#serve(socket, user);
+    });
+  }
+
+  #serve(socket: WebSocket, user: User): void {
+    const { id, name } = user;
+    const { codec, protocol } = this.#cluster;
+    const connection = { socket, silentTicks: 0 };
+    const rights = this.#rightsOf(user);
+    this.#connections.set(id, connection);
+    socket.on('close', () => this.#connections.delete(id));
+    socket.on(
+      'ping',
+      (data) => this.#isWithinRate(socket, user) && socket.bufferedAmount < maxBufferedBytes && socket.pong(data),
+    );
+    socket.on('pong', () => {
+      connection.silentTicks = 0;
+      this.#isWithinRate(socket, user);
+    });
+    socket.on('message', (bytes: Buffer) => {
+      if (!this.#isWithinRate(socket, user) || socket.readyState !== socket.OPEN) return;
+      const packet = codec.decode(new Uint8Array(bytes));
+      if (packet === undefined) this.#reject(socket, name, 'packet', 'a frame holds no packet');
+      else if (protocol.admits?.(packet, rights) === false)
+        this.#reject(socket, name, 'packet', 'the packet is not allowed for this user');
+      else this.#onPacket(id, packet);
+    });
+    socket.send(JSON.stringify({ ...this.#welcome, id, user: name } satisfies Welcome));
+  }
+
+  #rightsOf({ id, name }: User): ClientRights {
+    return {
+      id,
+      mayUseRoom: (room) => this.#rooms.has(room),
+      maySend: (bytes) => {
+        const token = tokenOf(bytes.subarray(0, maxIdBytes + 1));
+        return (
+          token.length <= maxIdBytes &&
+          token.startsWith(`${name}:`) &&
+          bytes.length - token.length - 1 <= this.#cluster.limits.message
+        );
+      },
+    };
+  }
+
+  /** Counts a frame. Above the limit, the socket is not read for the rest of the second. */
+  #isWithinRate(socket: WebSocket, { id, name }: User): boolean {
+    const { rate } = this.#cluster.limits;
+    const count = (this.#frameCounts.get(id) ?? 0) + 1;
+    this.#frameCounts.set(id, count);
+    if (count <= rate) return true;
+    socket.pause();
+    this.#monitor.reject('rate', `${name} sends more than ${rate} packets a second (limits.rate)`);
+    return false;
+  }
+
+  #nextSecond(): void {
+    for (const id of this.#frameCounts.keys()) this.#connections.get(id)?.socket.resume();
+    this.#frameCounts.clear();
+  }
+
+  /** Browsers answer pings, but scripts cannot see them. So clients also get an empty frame. */
+  #keepAlive(): void {
+    for (const connection of this.#connections.values()) {
+      const { socket } = connection;
+      if (++connection.silentTicks > maxSilentTicks) socket.terminate();
+      else if (socket.bufferedAmount <= maxBufferedBytes) {
+        socket.ping();
+        socket.send(new Uint8Array(0));
+      }
+    }
+  }
+
+  #reject(socket: WebSocket, who: string, reason: keyof typeof closeCodes, sentence: string): void {
+    this.#monitor.reject(reason, `closed the connection of ${who}: ${sentence}`);
+    socket.close(closeCodes[reason], sentence);
+  }
+}

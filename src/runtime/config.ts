@@ -1,0 +1,254 @@
+/** The YAML file of a real cluster. All its servers read the same one. */
+import { readFileSync } from 'node:fs';
+import { dirname, isAbsolute, join } from 'node:path';
+import type { z } from 'zod';
+import {
+  type AnyPacket,
+  type Codec,
+  LayoutError,
+  type NodeId,
+  type NodeSpec,
+  type Protocol,
+} from '../contract/index.ts';
+import { readText } from '../files/read.ts';
+import { errorAt, InputError, sortErrors } from '../scenario/errors.ts';
+import {
+  count,
+  joinShortened,
+  list,
+  mapOf,
+  mapping,
+  quantity,
+  scalar,
+  text,
+  textMatching,
+} from '../scenario/fields.ts';
+import { describeIssues } from '../scenario/schema-errors.ts';
+import { type Path, readSource, SourceDocument, toPlainData } from '../scenario/source.ts';
+import { roomName } from '../scenario/topology.ts';
+import { size } from '../scenario/units.ts';
+import { didYouMean, quoteValue } from '../scenario/wording.ts';
+import { type ClusterShape, topologyOf } from './client/login.ts';
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+  /** As written. */
+  readonly text: string;
+}
+
+const address = scalar<Address>(
+  (value) => {
+    const [text, ipv6, name, port] = /^(?:\[([\da-fA-F:]+)\]|([\w.-]+)):([1-9]\d*)$/.exec(String(value)) ?? [];
+    if (text !== undefined && Number(port) < 65_536)
+      return { value: { host: ipv6 ?? name ?? '', port: Number(port), text } };
+    return { wrong: `expected HOST:PORT, found ${quoteValue(value)}`, remedy: 'such as 127.0.0.1:7400' };
+  },
+  { type: 'string' },
+);
+
+/** Errors do not quote it. */
+const secret = text().refine(
+  (value) => /^[!-~]{16,200}$/.test(value),
+  'expected 16 to 200 random characters; openssl rand -hex 16 makes them',
+);
+
+const configSchema = mapping({
+  cluster: textMatching('a name of the form [a-z0-9-]+', /^[a-z0-9-]{1,64}$/),
+  secret,
+  protocol: text().prefault('rooms'),
+  data: text().prefault('./data'),
+  topology: mapping({
+    shards: count(1, 64).prefault(1),
+    replicas: count(1, 7).prefault(3),
+    gateways: count(0, 1_000).prefault(2),
+    places: count(1, 1_000_000).prefault(100),
+    rooms: list('room names', roomName())
+      .refine(
+        (names) => names.length > 0 && names.length <= 1_000 && new Set(names).size === names.length,
+        'expected 1 to 1000 different rooms',
+      )
+      .prefault(['general']),
+    retention: count(1, 2 ** 31).prefault(100_000),
+  }).prefault({}),
+  settings: mapOf('settings', count(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)).prefault({}),
+  nodes: mapOf(
+    'nodes',
+    mapping({
+      address,
+      websocket: address.optional(),
+      url: textMatching('a URL such as wss://chat.example.org', /^wss?:\/\/\S+$/).optional(),
+      admin: address.optional(),
+    }),
+  ),
+  users: mapOf('users', mapping({ place: count(1, 1_000_000), token: secret })).prefault({}),
+  tls: mapping({ cert: text(), key: text(), ca: text().optional() }).optional(),
+  limits: mapping({
+    message: quantity(size)
+      .refine((bytes) => bytes <= 256 << 10, 'expected at most 256KiB')
+      .prefault('4KiB'),
+    frame: quantity(size).prefault('128KiB'),
+    rate: count(10, 1_000_000).prefault(500),
+    connections: count(1, 1_000_000).prefault(10_000),
+  }).prefault({}),
+});
+
+export type Config = z.output<typeof configSchema> & {
+  readonly file: string;
+  /** A path of the file, seen from the current folder. */
+  pathOf(path: string): string;
+  errorAt(path: Path, message: string, remedy?: string): InputError;
+};
+
+export type Server = Config['nodes'][string] & {
+  readonly id: NodeId;
+  readonly spec: NodeSpec;
+  readonly folder: string;
+};
+
+export interface User {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly token: string;
+}
+
+/** A configuration that fits its protocol. */
+export interface Cluster extends Pick<Config, 'file' | 'secret' | 'limits' | 'errorAt'> {
+  readonly protocol: Protocol;
+  readonly codec: Codec<AnyPacket>;
+  readonly shape: ClusterShape;
+  /** Data and packets mean something else if one of these values changes. */
+  readonly identity: Readonly<Record<string, unknown>>;
+  readonly servers: readonly Server[];
+  readonly users: readonly User[];
+  /** The contents of the files. */
+  readonly tls: { readonly cert: string; readonly key: string; readonly ca: string | undefined } | undefined;
+}
+
+/** @throws InputError with every mistake by line and column, or FileError. */
+export function readConfig(file: string): Config {
+  const source = readSource(readText(file), file);
+  if (!(source instanceof SourceDocument)) throw new InputError(source);
+  const plain = toPlainData(source);
+  if (!('data' in plain)) throw new InputError(plain);
+  const parsed = configSchema.safeParse(plain.data);
+  if (!parsed.success) throw new InputError(sortErrors(describeIssues(parsed.error, source)));
+  return {
+    ...parsed.data,
+    file,
+    pathOf: (path) => (isAbsolute(path) ? path : join(dirname(file), path)),
+    errorAt: (path, message, remedy) => new InputError([errorAt(source.locationOf(path), message, remedy)]),
+  };
+}
+
+/** Undefined for a node that takes no clients. */
+export function urlOf(
+  { url, websocket }: Config['nodes'][string],
+  { tls }: { readonly tls?: unknown },
+): string | undefined {
+  return url ?? (websocket && `${tls === undefined ? 'ws' : 'wss'}://${websocket.text}`);
+}
+
+/** @throws InputError if configuration and protocol do not fit each other. */
+export function clusterOf(config: Config, protocol: Protocol): Cluster {
+  const { file, secret, limits, errorAt, topology } = config;
+  const { codec } = protocol;
+  if (codec === undefined) throw errorAt(['protocol'], `${protocol.name} has no codec`, 'a real network carries bytes');
+  // A frame holds a message, or a position for each room.
+  const minFrame = Math.max(limits.message, 100 * topology.rooms.length) + 1_024;
+  if (limits.frame < minFrame)
+    throw errorAt(['limits', 'frame'], `expected limits.frame of at least ${minFrame}B, found ${limits.frame}B`);
+  const shape = { ...topology, settings: settingsOf(config, protocol) };
+  const nodes = layOut(config, protocol, shape).map((spec, index) => ({ id: index + 1, spec }));
+  const servers = serversOf(
+    config,
+    nodes.filter(({ spec }) => spec.role !== 'client'),
+  );
+  const users = usersOf(
+    config,
+    nodes.filter(({ spec }) => spec.role === 'client'),
+  );
+  const identity = {
+    cluster: config.cluster,
+    protocol: protocol.name,
+    topology,
+    servers: servers.map(({ spec }) => spec.name),
+  };
+  return { file, secret, limits, errorAt, protocol, codec, shape, identity, servers, users, tls: tlsOf(config) };
+}
+
+function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Protocol): ClusterShape['settings'] {
+  const names = Object.keys(known);
+  for (const [name, value] of Object.entries(settings)) {
+    if (!names.includes(name))
+      throw errorAt(
+        ['settings', name],
+        `unknown setting "${name}"${didYouMean(name, names)}`,
+        `settings are ${joinShortened(names)}`,
+      );
+    const { min = 0, max = 0 } = known[name] ?? {};
+    if (value < min || value > max)
+      throw errorAt(['settings', name], `expected ${name} from ${min} to ${max}, found ${value}`);
+  }
+  return Object.fromEntries(Object.entries(known).map(([name, setting]) => [name, settings[name] ?? setting.default]));
+}
+
+function layOut({ errorAt }: Config, protocol: Protocol, shape: ClusterShape): readonly NodeSpec[] {
+  try {
+    return protocol.layout(topologyOf(shape));
+  } catch (error) {
+    throw error instanceof LayoutError ? errorAt(['topology'], error.message) : error;
+  }
+}
+
+type LaidOut = readonly Pick<Server, 'id' | 'spec'>[];
+
+function serversOf({ nodes, data, pathOf, errorAt }: Config, laidOut: LaidOut): readonly Server[] {
+  const names = laidOut.map(({ spec }) => spec.name);
+  const remedy = `this topology has ${joinShortened(names)}`;
+  const unknown = Object.keys(nodes).find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    throw errorAt(['nodes', unknown], `unknown node "${unknown}"${didYouMean(unknown, names)}`, remedy);
+  const entryRole = laidOut.some(({ spec }) => spec.role === 'gateway') ? 'gateway' : 'replica';
+  const owners = new Map<string, string>();
+  return laidOut.map(({ id, spec }) => {
+    const { name, role } = spec;
+    const node = nodes[name];
+    if (node === undefined) throw errorAt(['nodes'], `the node "${name}" is missing`, remedy);
+    if (role === entryRole && node.websocket === undefined)
+      throw errorAt(['nodes', name], '"websocket" is missing', `clients connect to ${name} there`);
+    if (role !== entryRole && node.websocket !== undefined)
+      throw errorAt(['nodes', name, 'websocket'], 'clients connect to gateways only');
+    const owner = owners.get(node.address.text);
+    if (owner !== undefined) throw errorAt(['nodes', name, 'address'], `${owner} has the same address`);
+    owners.set(node.address.text, name);
+    return { ...node, id, spec, folder: join(pathOf(data), name) };
+  });
+}
+
+function usersOf({ users, errorAt }: Config, places: LaidOut): readonly User[] {
+  const owners = new Map<string | number, string>();
+  return Object.entries(users).map(([name, user]) => {
+    if (!/^[\w@-][\w@.-]{0,63}$/.test(name))
+      throw errorAt(['users', name], `expected a name of letters, digits and @.-_, found ${quoteValue(name)}`);
+    for (const key of ['place', 'token'] as const) {
+      if (owners.has(user[key])) throw errorAt(['users', name, key], `${owners.get(user[key])} has the same ${key}`);
+      owners.set(user[key], name);
+    }
+    const id = places[user.place - 1]?.id;
+    if (id === undefined)
+      throw errorAt(['users', name, 'place'], `there is no place ${user.place}`, `topology.places is ${places.length}`);
+    return { id, name, token: user.token };
+  });
+}
+
+function tlsOf({ tls, pathOf, errorAt }: Config): Cluster['tls'] {
+  const read = (key: string, path: string) => {
+    try {
+      return readFileSync(pathOf(path), 'utf8');
+    } catch (error) {
+      throw errorAt(['tls', key], `cannot be read: ${(error as Error).message}`);
+    }
+  };
+  return tls && { cert: read('cert', tls.cert), key: read('key', tls.key), ca: tls.ca && read('ca', tls.ca) };
+}

@@ -1,0 +1,115 @@
+/**
+ * The folder of one node: `node.json` says whose it is, and `files/` is its disk. A folder is made only on request. A
+ * replica that starts empty by accident has forgotten its votes, and could undo committed messages.
+ */
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { InputError } from '../scenario/errors.ts';
+import type { Cluster, Server } from './config.ts';
+import { sync } from './disk.ts';
+import { isLockFile, lockFolder } from './lock.ts';
+
+/** Raised when files of an earlier version can no longer be read. */
+const format = 1;
+const marker = 'node.json';
+/** Shows that the other files are those of an interrupted `initFolder`. */
+const partialMarker = 'node.json.partial';
+
+/** @throws InputError if the folder is not empty, or cannot be written. */
+export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<void> {
+  return withFolderErrors(folder, async () => {
+    const firstCreated = await mkdir(folder, { recursive: true, mode: 0o700 });
+    const release = await lock(folder);
+    try {
+      const names = (await readdir(folder)).filter((name) => !isLockFile(name) && name !== 'lost+found');
+      if (names.includes(marker) || (names.length > 0 && !names.includes(partialMarker))) {
+        throw InputError.of(
+          folder,
+          `is not empty: it has ${names[0]}`,
+          '--init is for new nodes, and overwrites nothing',
+        );
+      }
+      await writeSynced(
+        join(folder, partialMarker),
+        `${JSON.stringify({ format, node: spec.name, ...cluster.identity })}\n`,
+      );
+      await sync(folder);
+      const files = join(folder, 'files');
+      await rm(files, { recursive: true, force: true });
+      await mkdir(files);
+      for (const [name, bytes] of spec.initialFiles?.() ?? []) await writeSynced(join(files, name), bytes);
+      for (const path of [files, folder]) await sync(path);
+      await rename(join(folder, partialMarker), join(folder, marker));
+      const top = dirname(resolve(firstCreated ?? folder));
+      for (let path = resolve(folder); path !== top; path = dirname(path)) await sync(path);
+      await sync(top);
+    } finally {
+      await release();
+    }
+  });
+}
+
+/**
+ * Locks the folder until this process ends, and returns the path of the node's disk.
+ *
+ * @throws InputError if the folder is missing, in use, or not that of this node. Nothing is changed then.
+ */
+export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<string> {
+  return withFolderErrors(folder, async () => {
+    const file = join(folder, marker);
+    const found = await readMarker(file);
+    if (found.format !== format) {
+      throw InputError.of(
+        file,
+        `the data has format ${found.format}, and this tutti reads format ${format}`,
+        'start it with the version of tutti that wrote it',
+      );
+    }
+    for (const [key, value] of Object.entries({ node: spec.name, ...cluster.identity })) {
+      const [was, is] = [JSON.stringify(found[key]), JSON.stringify(value)];
+      if (was !== is)
+        throw InputError.of(
+          file,
+          `this folder belongs to ${key} ${was}, not to ${is}`,
+          `check \`data\` in ${cluster.file}; these values are fixed at the first start`,
+        );
+    }
+    await lock(folder);
+    return join(folder, 'files');
+  });
+}
+
+async function readMarker(file: string): Promise<Readonly<Record<string, unknown>>> {
+  try {
+    return { ...JSON.parse(await readFile(file, 'utf8')) };
+  } catch (error) {
+    if (error instanceof SyntaxError)
+      throw InputError.of(file, 'is damaged: it is no JSON', 'copy it from another node, and correct "node"');
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    const remedy =
+      'before the first start, run this command with --init; if a replica has lost its data, let a spare replace it';
+    throw InputError.of(dirname(file), `is no data folder of tutti: it has no ${marker}`, remedy);
+  }
+}
+
+async function lock(folder: string): Promise<() => Promise<void>> {
+  const result = await lockFolder(folder);
+  if ('release' in result) return result.release;
+  throw InputError.of(folder, `is in use by process ${result.holderPid}`, 'stop that process first');
+}
+
+export async function writeSynced(path: string, content: string | Uint8Array): Promise<void> {
+  await writeFile(path, content, { mode: 0o600 });
+  await sync(path);
+}
+
+/** Turns errors of the operating system into errors for users. */
+export async function withFolderErrors<Value>(folder: string, act: () => Promise<Value>): Promise<Value> {
+  try {
+    return await act();
+  } catch (error) {
+    throw error instanceof Error && 'syscall' in error
+      ? InputError.of(folder, `cannot be used: ${error.message}`)
+      : error;
+  }
+}

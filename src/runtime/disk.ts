@@ -1,0 +1,110 @@
+/** The contract's `Disk` on the files of one folder. Each operation opens its file, so a rename leaves no stale handle. */
+import { constants } from 'node:fs';
+import { type FileHandle, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Disk, DiskCallback, DiskError } from '../contract/index.ts';
+
+/** Further operations wait, so that a burst of reads cannot use up the file descriptors. */
+const maxOpenFiles = 32;
+
+const errorCodes = new Map<unknown, DiskError['code']>([
+  ['ENOENT', 'missing'],
+  ['ENOSPC', 'full'],
+  ['EDQUOT', 'full'],
+  ['EFBIG', 'full'],
+  ['ERANGE', 'range'],
+]);
+
+/** An operation has ended. `complete` tells the protocol. */
+export type OnDiskResult = (
+  result: { readonly operation: keyof Disk; readonly tookMs: number; readonly error: DiskError | undefined },
+  complete: () => void,
+) => void;
+
+export function realDisk(folder: string, onResult: OnDiskResult): Disk {
+  const waiting: (() => void)[] = [];
+  let running = 0;
+  function run<Value>(
+    operation: keyof Disk,
+    done: DiskCallback<Value>,
+    files: string[],
+    act: (path: string, other: string) => Promise<unknown>,
+  ): void {
+    const [path = folder, other = folder] = files.map((file) => join(folder, checkedName(file)));
+    const start = () => {
+      const startedMs = performance.now();
+      const end = (error: DiskError | undefined, value?: unknown) => {
+        running--;
+        waiting.shift()?.();
+        onResult({ operation, tookMs: performance.now() - startedMs, error }, () => done(error, value as Value));
+      };
+      running++;
+      act(path, other).then(
+        (value) => end(undefined, value),
+        ({ code, message }) =>
+          end({ code: errorCodes.get(code) ?? 'io', message: `${operation} of ${path}: ${message}` }),
+      );
+    };
+    if (running < maxOpenFiles) start();
+    else waiting.push(start);
+  }
+  return {
+    list: (done) => run('list', done, [], async () => (await readdir(folder)).sort()),
+    size: (file, done) => run('size', done, [file], async (path) => (await stat(path)).size),
+    read: (file, offset, length, done) => run('read', done, [file], (path) => readAt(path, offset, length)),
+    write(file, offset, bytes, done) {
+      const copy = new Uint8Array(bytes);
+      run('write', done, [file], (path) => writeAt(path, offset, copy));
+    },
+    truncate: (file, size, done) =>
+      run('truncate', done, [file], (path) => withFile(path, 'r+', (handle) => handle.truncate(size))),
+    sync: (file, done) => run('sync', done, [file], sync),
+    rename: (from, to, done) => run('rename', done, [from, to], (path, other) => rename(path, other)),
+    remove: (file, done) => run('remove', done, [file], (path) => unlink(path)),
+    syncDirectory: (done) => run('syncDirectory', done, [], sync),
+  };
+}
+
+/** Of a file or a folder. */
+export function sync(path: string): Promise<void> {
+  return withFile(path, 'r', (handle) => handle.sync());
+}
+
+function checkedName(file: string): string {
+  if (/^[!-.0-~]{1,255}$/.test(file) && !/^\.\.?$/.test(file)) return file;
+  throw new RangeError(`a file's name is printable ASCII without spaces and slashes, not ${JSON.stringify(file)}`);
+}
+
+function readAt(path: string, offset: number, length: number): Promise<Uint8Array> {
+  return withFile(path, 'r', async (handle) => {
+    const bytes = new Uint8Array(length);
+    for (let at = 0; at < length; ) {
+      const { bytesRead } = await handle.read(bytes, at, length - at, offset + at);
+      if (bytesRead === 0)
+        throw Object.assign(new Error(`the file ends before byte ${offset + length}`), { code: 'ERANGE' });
+      at += bytesRead;
+    }
+    return bytes;
+  });
+}
+
+/** A disk that gets full writes a part first, and fails only then. */
+function writeAt(path: string, offset: number, bytes: Uint8Array): Promise<void> {
+  return withFile(path, constants.O_WRONLY | constants.O_CREAT, async (handle) => {
+    for (let at = 0; at < bytes.length; )
+      at += (await handle.write(bytes, at, bytes.length - at, offset + at)).bytesWritten;
+  });
+}
+
+async function withFile<Value>(
+  path: string,
+  flags: string | number,
+  act: (handle: FileHandle) => Promise<Value>,
+): Promise<Value> {
+  const handle = await open(path, flags);
+  try {
+    return await act(handle);
+  } finally {
+    await handle.close();
+  }
+}

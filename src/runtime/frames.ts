@@ -1,0 +1,37 @@
+/** Cuts a stream of bytes into the frames of `bytes/frame.ts`. */
+import { frameOverheadBytes, readFrame } from '../bytes/index.ts';
+
+export class FrameReader {
+  /** A longer payload is an error as soon as its length is known. */
+  maxBytes: number;
+  #chunks: Buffer[] = [];
+  #length = 0;
+  /** Chunks are joined only when so many bytes are there, so a long frame is copied once. */
+  #needed = frameOverheadBytes;
+
+  constructor(maxBytes: number) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Calls `onFrame` for each complete payload. Returns a problem, after which the stream is useless. Never throws. */
+  push(chunk: Buffer, onFrame: (payload: Uint8Array) => void): string | undefined {
+    this.#chunks.push(chunk);
+    this.#length += chunk.length;
+    if (this.#length < this.#needed) return undefined;
+    let bytes = Buffer.concat(this.#chunks);
+    for (;;) {
+      const length = bytes.length < frameOverheadBytes ? 0 : bytes.readUInt32LE(0);
+      if (length > this.maxBytes) return `a frame has ${length} bytes, and the limit is ${this.maxBytes}`;
+      this.#needed = frameOverheadBytes + length;
+      if (bytes.length < this.#needed) break;
+      const frame = readFrame(bytes, 0);
+      if (frame === undefined) return 'a frame has a wrong checksum';
+      bytes = bytes.subarray(frame.next);
+      // A copy, because protocols keep parts of it, and `slice` of a Buffer does not copy.
+      onFrame(new Uint8Array(frame.payload));
+    }
+    this.#chunks = [bytes];
+    this.#length = bytes.length;
+    return undefined;
+  }
+}

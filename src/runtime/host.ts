@@ -1,0 +1,71 @@
+/**
+ * The contract's `Host` on real clocks and timers, for Node and browsers. Network and disk are plugged in. Handlers run
+ * one at a time, because JavaScript has one thread and nothing here calls back at once.
+ */
+import {
+  type AnyPacket,
+  type Disk,
+  type Host,
+  type NodeId,
+  type Observer,
+  observationNames,
+} from '../contract/index.ts';
+
+export interface HostParts<Packet extends AnyPacket> {
+  readonly id: NodeId;
+  readonly send: (to: NodeId, packet: Packet) => void;
+  readonly disk: Disk;
+  readonly observers: readonly Partial<Observer>[];
+}
+
+/** `setTimeout` fires at once for longer delays. */
+const maxDelayMs = 2 ** 31 - 1;
+
+/** After `stop`, no timer fires. */
+export function realHost<Packet extends AnyPacket>({
+  id,
+  send,
+  disk,
+  observers,
+}: HostParts<Packet>): Host<Packet> & { stop(): void } {
+  const timers = new Map<string, ReturnType<typeof setTimeout>>();
+  let isStopped = false;
+  const monotonicUs = () => Math.floor(performance.now() * 1_000);
+  const clearTimer = (name: string) => {
+    clearTimeout(timers.get(name));
+    timers.delete(name);
+  };
+  const setTimer = (name: string, delayUs: number, fire: () => void) => {
+    clearTimer(name);
+    if (isStopped) return;
+    const dueUs = monotonicUs() + delayUs;
+    const onTimeout = () => {
+      timers.delete(name);
+      // Timers of Node may fire a millisecond early.
+      if (monotonicUs() < dueUs) setTimer(name, dueUs - monotonicUs(), fire);
+      else fire();
+    };
+    timers.set(name, setTimeout(onTimeout, Math.min(maxDelayMs, Math.ceil(delayUs / 1_000))));
+  };
+  return {
+    ...{ id, send, disk, monotonicUs, setTimer, clearTimer },
+    wallClockUs: () => Date.now() * 1_000,
+    random: () => Math.random(),
+    observe: joinObservers(observers),
+    stop() {
+      isStopped = true;
+      for (const name of timers.keys()) clearTimer(name);
+    },
+  };
+}
+
+function joinObservers(observers: readonly Partial<Observer>[]): Observer {
+  const entries = observationNames.map((name) => [
+    name,
+    (...values: unknown[]) => {
+      for (const observer of observers)
+        if (observer[name] !== undefined) Reflect.apply(observer[name], observer, values);
+    },
+  ]);
+  return Object.fromEntries(entries);
+}

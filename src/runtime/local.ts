@@ -1,0 +1,85 @@
+/** A small cluster on this machine: its configuration, and its servers as child processes. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdir, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { rooms } from '../protocols/rooms/index.ts';
+import { clusterOf, readConfig } from './config.ts';
+import { initFolder, withFolderErrors, writeSynced } from './data-folder.ts';
+import { sync } from './disk.ts';
+
+export const localFolder = 'tutti-data';
+export const configName = 'cluster.yaml';
+export const localPortCount = 12;
+
+export interface LocalOptions {
+  /** `localPortCount` of them. */
+  readonly ports: readonly number[];
+  readonly users?: readonly string[];
+  readonly settings?: Readonly<Record<string, number>>;
+}
+
+const defaultUsers = ['ann', 'bob', 'cleo', 'dan', 'eve', 'finn', 'gus', 'hana'];
+
+/** Returns the path of the configuration. An existing cluster stays as it is. @throws InputError */
+export function ensureLocalCluster(folder: string, options: LocalOptions): Promise<string> {
+  return withFolderErrors(folder, async () => {
+    const file = join(folder, configName);
+    if (existsSync(file)) return file;
+    // The configuration gets its name last, so an interrupted first start can go on.
+    const partial = `${file}.partial`;
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    if (!existsSync(partial)) await writeSynced(partial, configText(options));
+    const cluster = clusterOf(readConfig(partial), rooms);
+    for (const server of cluster.servers)
+      if (!existsSync(join(server.folder, 'node.json'))) await initFolder(cluster, server);
+    await rename(partial, file);
+    await sync(folder);
+    return file;
+  });
+}
+
+function configText({ ports, users = defaultUsers, settings = {} }: LocalOptions): string {
+  const free = [...ports];
+  const address = () => `127.0.0.1:${free.shift()}`;
+  const secret = () => `'${randomBytes(16).toString('hex')}'`;
+  const allSettings = Object.entries({ batchUs: 2_000, ...settings }).map(([name, value]) => `${name}: ${value}`);
+  return `# A cluster on this machine. This file holds secrets.
+cluster: local-${randomBytes(4).toString('hex')}
+secret: ${secret()}
+data: .
+topology: { replicas: 3, gateways: 2, places: ${Math.max(100, users.length)}, rooms: [general, random] }
+settings: { ${allSettings.join(', ')} }
+nodes:
+${['gw1', 'gw2'].map((name) => `  ${name}: { websocket: ${address()}, address: ${address()}, admin: ${address()} }`).join('\n')}
+${['s1r1', 's1r2', 's1r3'].map((name) => `  ${name}: { address: ${address()}, admin: ${address()} }`).join('\n')}
+users:
+${users.map((name, nth) => `  ${name}: { place: ${nth + 1}, token: ${secret()} }`).join('\n')}
+`;
+}
+
+export interface ServerProcess {
+  readonly child: ChildProcess;
+  /** False if it ended before it listened. */
+  readonly isListening: Promise<boolean>;
+  /** The exit code, or the signal. */
+  readonly ended: Promise<number | string>;
+}
+
+/** Runs `tutti serve` with these words. The child ends when this process does. */
+export function spawnServer(words: readonly string[], onLine: (line: string) => void): ServerProcess {
+  const child = fork(new URL('../../dist/cli/main.js', import.meta.url), ['serve', ...words], {
+    execArgv: [],
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+  });
+  for (const input of [child.stdout, child.stderr]) if (input !== null) createInterface({ input }).on('line', onLine);
+  const ended = once(child, 'close').then(([code, signal]) => code ?? signal);
+  return {
+    child,
+    ended,
+    isListening: Promise.race([once(child, 'message').then(() => true), ended.then(() => false)]),
+  };
+}

@@ -1,0 +1,53 @@
+/**
+ * One process for each folder. The holder listens on a Unix socket in the folder. The kernel closes it when the process
+ * dies, so a dead process never holds the lock, and a paused one keeps it. Each process first listens under a name of
+ * its own, and then looks for others: of two that start together, at least one sees the other.
+ */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
+import { join } from 'node:path';
+
+export const isLockFile = (name: string): boolean => /^lock-\d+-[\da-f]+$/.test(name);
+
+/** The path of a socket has at most 104 bytes, with its name. */
+const maxFolderBytes = 80;
+
+export type Lock = { readonly release: () => Promise<void> } | { readonly holderPid: number };
+
+export async function lockFolder(folder: string): Promise<Lock> {
+  const handle = Buffer.byteLength(folder) > maxFolderBytes ? openSync(folder, 'r') : undefined;
+  // Only Linux has this short way to a folder. Elsewhere listening fails.
+  const shortPath = handle === undefined ? folder : `/proc/self/fd/${handle}`;
+  const own = `lock-${process.pid}-${randomBytes(4).toString('hex')}`;
+  const server = createServer((socket) => socket.destroy());
+  await once(server.listen(join(shortPath, own)).unref(), 'listening');
+  const release = async () => {
+    await new Promise((resolve) => server.close(resolve));
+    if (handle !== undefined) closeSync(handle);
+  };
+  for (const name of await readdir(folder)) {
+    if (name === own || !isLockFile(name)) continue;
+    if (await isHeld(join(shortPath, name))) {
+      await release();
+      return { holderPid: Number(name.split('-')[1]) };
+    }
+    await rm(join(folder, name), { force: true });
+  }
+  return { release };
+}
+
+async function isHeld(path: string): Promise<boolean> {
+  const socket = connect(path);
+  try {
+    await once(socket, 'connect');
+    return true;
+  } catch (error) {
+    // Other errors, such as a full backlog, do not show that the holder is dead.
+    return !['ECONNREFUSED', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '');
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,59 @@
+/** The log and the Prometheus metrics of one server. */
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { Observer } from '../contract/index.ts';
+
+/** A flood of bad input must not fill the log. The metrics count all of it. */
+const quietMs = 10_000;
+
+export class Monitor {
+  readonly registry = new Registry();
+  readonly packets = this.#counter('packets', 'Packets that were received, sent or dropped.', 'fate');
+  readonly diskSeconds = new Histogram({
+    ...{ name: 'tutti_disk_seconds', help: 'Time of disk operations.', labelNames: ['operation'] },
+    ...{ buckets: [0.0001, 0.001, 0.01, 0.1, 1], registers: [this.registry] },
+  });
+  readonly observer: Partial<Observer>;
+  readonly #rejected = this.#counter('rejected', 'Connections and frames that were rejected.', 'reason');
+  readonly #log: (line: string) => void;
+  /** By topic. */
+  readonly #warnedAtMs = new Map<string, number>();
+
+  constructor(log: (line: string) => void) {
+    this.#log = log;
+    const applied = this.#counter('applied', 'Messages that this process has applied.', 'room');
+    const events = this.#counter('events', 'Rare events of the protocol.', 'name');
+    this.observer = {
+      applied: (room) => applied.inc({ room }),
+      sometimes: (name) => events.inc({ name }),
+      becameLeader(shard, epoch) {
+        events.inc({ name: 'became-leader' });
+        log(`leads shard ${shard} in term ${epoch}`);
+      },
+      printed: log,
+    };
+  }
+
+  gauge(name: string, help: string, read: () => number): void {
+    const gauge: Gauge = new Gauge({
+      name: `tutti_${name}`,
+      help,
+      registers: [this.registry],
+      collect: () => gauge.set(read()),
+    });
+  }
+
+  reject(reason: string, sentence: string): void {
+    this.#rejected.inc({ reason });
+    this.warn(reason, sentence);
+  }
+
+  warn(topic: string, sentence: string): void {
+    if (performance.now() - (this.#warnedAtMs.get(topic) ?? -quietMs) < quietMs) return;
+    this.#warnedAtMs.set(topic, performance.now());
+    this.#log(sentence);
+  }
+
+  #counter(name: string, help: string, label: string): Counter {
+    return new Counter({ name: `tutti_${name}_total`, help, labelNames: [label], registers: [this.registry] });
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * Packets between servers, over TCP. Each server dials every other one, and sends only on the connections that it
+ * dialled. Above TCP they are datagrams: without a connection, or with a full buffer, a packet is dropped.
+ *
+ *     dialler                               listener
+ *        ◀──── challenge ────────────────────
+ *        ───── id, challenge, proof ────────▶     proof: HMAC of the other's challenge, both ids and the cluster
+ *        ◀──── proof ────────────────────────
+ *        ───── packets ─────────────────────▶     empty frames, both ways, show that the connection lives
+ */
+import { createHmac, randomBytes } from 'node:crypto';
+import net, { type Socket } from 'node:net';
+import tls from 'node:tls';
+import { ByteReader, ByteWriter, writeFrame } from '../bytes/index.ts';
+import type { AnyPacket, NodeId } from '../contract/index.ts';
+import type { Cluster, Server } from './config.ts';
+import { FrameReader } from './frames.ts';
+import { isSameSecret, Listener } from './listener.ts';
+import type { Monitor } from './monitor.ts';
+
+const maxGreetingBytes = 128;
+const maxFrameBytes = 64 << 20;
+const maxBufferedBytes = 8 << 20;
+const keepAliveMs = 1_000;
+const maxSilentTicks = 4;
+const backoffMs = { min: 25, max: 1_000 };
+const maxStrangers = 256;
+const mismatch = 'another secret, cluster or topology';
+
+export type OnPacket = (from: NodeId, packet: AnyPacket) => void;
+
+export class Peers {
+  readonly listener: Listener;
+  readonly #cluster: Cluster;
+  readonly #self: Server;
+  readonly #monitor: Monitor;
+  readonly #onPacket: OnPacket;
+  /** Dialled and greeted. */
+  readonly #ready = new Map<NodeId, Socket>();
+  /** By peer: ends the connection, or the wait for the next one. */
+  readonly #cancel = new Map<NodeId, () => void>();
+  #isClosed = false;
+
+  constructor(cluster: Cluster, self: Server, monitor: Monitor, onPacket: OnPacket) {
+    this.#cluster = cluster;
+    this.#self = self;
+    this.#monitor = monitor;
+    this.#onPacket = onPacket;
+    const accept = (socket: Socket) => this.#accept(socket);
+    const server = cluster.tls === undefined ? net.createServer(accept) : tls.createServer(cluster.tls, accept);
+    this.listener = new Listener(server, cluster.servers.length + maxStrangers, () =>
+      monitor.reject('connections', 'too many strangers on the port for servers'),
+    );
+  }
+
+  /** The names of the other servers without a connection. */
+  get unreachable(): readonly string[] {
+    return this.#cluster.servers.flatMap(({ id, spec }) =>
+      id === this.#self.id || this.#ready.has(id) ? [] : spec.name,
+    );
+  }
+
+  start(): void {
+    for (const peer of this.#cluster.servers) if (peer.id !== this.#self.id) this.#dial(peer, backoffMs.min);
+  }
+
+  /** False if the packet is dropped. */
+  send(to: NodeId, bytes: Uint8Array): boolean {
+    const socket = this.#ready.get(to);
+    if (socket === undefined || socket.writableLength > maxBufferedBytes) return false;
+    // One system call for all packets of a handler.
+    if (socket.writableCorked === 0) {
+      socket.cork();
+      process.nextTick(() => socket.uncork());
+    }
+    socket.write(writeFrame(bytes));
+    return true;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.listener.close();
+    for (const cancel of this.#cancel.values()) cancel();
+  }
+
+  #dial(peer: Server, waitMs: number): void {
+    const { host, port } = peer.address;
+    const secure = this.#cluster.tls;
+    const socket = secure === undefined ? net.connect({ host, port }) : tls.connect({ host, port, ca: secure.ca });
+    const challenge = randomBytes(16);
+    let isChallenged = false;
+    this.#cancel.set(peer.id, () => socket.destroy());
+    this.#readFrames(socket, (payload) => {
+      if (!isChallenged) {
+        isChallenged = true;
+        const proof = this.#proof('dial', payload, this.#self.id, peer.id);
+        socket.write(writeFrame(new ByteWriter().u32(this.#self.id).bytes(challenge).bytes(proof).finish()));
+      } else if (isSameSecret(payload, this.#proof('accept', challenge, this.#self.id, peer.id))) {
+        this.#ready.set(peer.id, socket);
+      } else this.#reject(socket, `${peer.spec.name} has ${mismatch}`);
+    });
+    socket.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      // These only say that the peer is down, which the health check shows.
+      if (!['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(code ?? ''))
+        this.#monitor.warn(peer.spec.name, `cannot reach ${peer.spec.name}: ${message}`);
+    });
+    socket.on('close', () => {
+      const nextMs = this.#ready.delete(peer.id) ? backoffMs.min : Math.min(2 * waitMs, backoffMs.max);
+      if (this.#isClosed) return;
+      const timer = setTimeout(() => this.#dial(peer, nextMs), (nextMs * (1 + Math.random())) / 2);
+      this.#cancel.set(peer.id, () => clearTimeout(timer));
+    });
+  }
+
+  #accept(socket: Socket): void {
+    const challenge = randomBytes(16);
+    let from: NodeId | undefined;
+    socket.write(writeFrame(challenge));
+    const frames = this.#readFrames(socket, (payload) => {
+      if (from !== undefined) {
+        const packet = this.#cluster.codec.decode(payload);
+        return packet === undefined ? this.#reject(socket, 'a frame holds no packet') : this.#onPacket(from, packet);
+      }
+      const reader = new ByteReader(payload);
+      const [id, theirs, proof] = [reader.u32(), reader.bytes(), reader.bytes()];
+      if (!isSameSecret(proof, this.#proof('dial', challenge, id, this.#self.id)))
+        return this.#reject(socket, `it has ${mismatch}`);
+      from = id;
+      frames.maxBytes = maxFrameBytes;
+      this.listener.admit(socket);
+      socket.write(writeFrame(this.#proof('accept', theirs, id, this.#self.id)));
+    });
+  }
+
+  /** Also ends a connection that is silent. It counts ticks, so that a pause of this process blames nobody. */
+  #readFrames(socket: Socket, onFrame: (payload: Uint8Array) => void): FrameReader {
+    const frames = new FrameReader(maxGreetingBytes);
+    let silentTicks = 0;
+    const tick = setInterval(() => {
+      if (++silentTicks > maxSilentTicks) socket.destroy();
+      else if (socket.writableLength === 0) socket.write(writeFrame(new Uint8Array(0)));
+    }, keepAliveMs);
+    socket
+      .setNoDelay(true)
+      .on('error', () => socket.destroy())
+      .on('close', () => clearInterval(tick));
+    socket.on('data', (chunk: Buffer) => {
+      silentTicks = 0;
+      const problem = frames.push(chunk, (payload) => {
+        if (payload.length > 0 && !socket.destroyed) onFrame(payload);
+      });
+      if (problem !== undefined) this.#reject(socket, problem);
+    });
+    return frames;
+  }
+
+  #reject(socket: Socket, why: string): void {
+    this.#monitor.reject('peer', `closed a connection with ${socket.remoteAddress}: ${why}`);
+    socket.destroy();
+  }
+
+  #proof(step: string, challenge: Uint8Array, dialler: NodeId, listener: NodeId): Uint8Array {
+    const { secret, identity } = this.#cluster;
+    return createHmac('sha256', secret)
+      .update(JSON.stringify([step, dialler, listener, identity]))
+      .update(challenge)
+      .digest();
+  }
+}

@@ -1,0 +1,174 @@
+/** One server of a real cluster: its folder, its ports, and the process of the protocol on a real `Host`. */
+import { createSecureContext } from 'node:tls';
+import type { AnyPacket, NodeId, Observer, Process } from '../contract/index.ts';
+import { InputError } from '../scenario/errors.ts';
+import { adminListener } from './admin.ts';
+import { ClientSockets } from './client-sockets.ts';
+import type { Cluster, Server } from './config.ts';
+import { openFolder } from './data-folder.ts';
+import { type OnDiskResult, realDisk } from './disk.ts';
+import { realHost } from './host.ts';
+import type { Listener } from './listener.ts';
+import { Monitor } from './monitor.ts';
+import { type OnPacket, Peers } from './peers.ts';
+
+export interface ServeOptions {
+  /** Allows addresses beyond loopback without TLS. */
+  readonly isInsecure?: boolean | undefined;
+  /** Listens on this host in place of those of the configuration, as in a container. */
+  readonly bind?: string | undefined;
+  readonly observer?: Partial<Observer> | undefined;
+  readonly log: (line: string) => void;
+  readonly onListening: () => void;
+  /** Stops the server. For the protocol this is a crash. */
+  readonly signal: AbortSignal;
+}
+
+const portKeys = ['address', 'websocket', 'admin'] as const;
+
+/**
+ * Serves until the signal comes. The caller then ends the process: disk operations may still be under way, so only the
+ * end of the process frees the folder.
+ *
+ * @throws InputError if folder or ports cannot be used, or the disk fails. A restart recovers what is durable.
+ */
+export async function serve(cluster: Cluster, self: Server, options: ServeOptions): Promise<void> {
+  checkExposure(cluster, self, options);
+  const files = await openFolder(cluster, self);
+  const monitor = new Monitor(options.log);
+  /** Undefined before the boot and after the end. */
+  let running: Process<AnyPacket> | undefined;
+  const receive: OnPacket = (from, packet) => {
+    monitor.packets.inc({ fate: 'received' });
+    running?.receive(from, packet);
+  };
+  const peers = new Peers(cluster, self, monitor, receive);
+  const clients = self.websocket && new ClientSockets(cluster, self, monitor, receive);
+  const admin = adminListener({
+    cluster,
+    self,
+    monitor,
+    unreachable: () => peers.unreachable,
+    perform: (operation) => running?.perform?.(operation),
+  });
+  monitor.gauge('unreachable_peers', 'Servers to which there is no connection.', () => peers.unreachable.length);
+  monitor.gauge('clients', 'Clients that are logged in.', () => clients?.count ?? 0);
+  const send = sender(cluster, (to, bytes) => {
+    if (to === self.id) setImmediate(() => receive(to, cluster.codec.decode(bytes) as AnyPacket));
+    const isSent = to === self.id || peers.send(to, bytes) || clients?.send(to, bytes);
+    monitor.packets.inc({ fate: isSent ? 'sent' : 'dropped' });
+  });
+  let host: ReturnType<typeof realHost> | undefined;
+  try {
+    await listen(
+      cluster,
+      self,
+      { address: peers.listener, websocket: clients?.listener, admin },
+      options.bind,
+      monitor,
+    );
+    await new Promise<void>((resolve, reject) => {
+      const onDiskResult: OnDiskResult = ({ operation, tookMs, error }, complete) => {
+        monitor.diskSeconds.observe({ operation }, tookMs / 1_000);
+        if (running === undefined) return;
+        complete();
+        const failure = running.failure?.();
+        if (error?.code === 'full')
+          reject(
+            InputError.of(self.folder, `the disk is full: ${error.message}`, 'make room, and start the node again'),
+          );
+        else if (error?.code === 'io')
+          reject(
+            InputError.of(
+              self.folder,
+              `the disk has failed: ${error.message}`,
+              'check the disk, and start the node again',
+            ),
+          );
+        else if (failure !== undefined) reject(InputError.of(self.folder, failure, error?.message));
+      };
+      host = realHost({
+        id: self.id,
+        send,
+        disk: realDisk(files, onDiskResult),
+        observers: [monitor.observer, options.observer ?? {}],
+      });
+      peers.start();
+      running = self.spec.boot(host);
+      options.onListening();
+      if (options.signal.aborted) resolve();
+      options.signal.addEventListener('abort', () => resolve());
+    });
+  } finally {
+    running = undefined;
+    host?.stop();
+    for (const part of [peers, clients, admin]) part?.close();
+  }
+}
+
+/** A gateway sends one packet to many clients, so it is encoded once. Sent packets never change. */
+function sender({ codec }: Cluster, sendBytes: (to: NodeId, bytes: Uint8Array) => void) {
+  let latest: { readonly packet: AnyPacket; readonly bytes: Uint8Array } | undefined;
+  return (to: NodeId, packet: AnyPacket): void => {
+    if (latest?.packet !== packet) latest = { packet, bytes: codec.encode(packet) };
+    sendBytes(to, latest.bytes);
+  };
+}
+
+/** @throws InputError if messages would leave the machine unencrypted, and the user has not asked for that. */
+function checkExposure({ tls, servers, errorAt }: Cluster, self: Server, { isInsecure, bind }: ServeOptions): void {
+  try {
+    if (tls !== undefined) createSecureContext(tls);
+  } catch (error) {
+    throw errorAt(
+      ['tls'],
+      `certificate or key cannot be used: ${(error as Error).message}`,
+      'both are PEM files, and belong together',
+    );
+  }
+  if (tls !== undefined || isInsecure) return;
+  const isExposed = (host?: string) => host !== undefined && !/^(localhost|::1|127(\.\d+){3})$/.test(host);
+  const problem = [
+    'is not loopback, and there is no TLS',
+    'add tls: { cert, key }, or pass --insecure in a network that you trust',
+  ] as const;
+  if (isExposed(bind)) throw InputError.of('--bind', `${bind} ${problem[0]}`, problem[1]);
+  for (const server of servers) {
+    for (const key of server === self ? portKeys : (['address'] as const)) {
+      if (isExposed(server[key]?.host))
+        throw errorAt(['nodes', server.spec.name, key], `${server[key]?.host} ${problem[0]}`, problem[1]);
+    }
+  }
+}
+
+async function listen(
+  { errorAt }: Cluster,
+  self: Server,
+  listeners: Readonly<Record<(typeof portKeys)[number], Listener | undefined>>,
+  bind: string | undefined,
+  monitor: Monitor,
+): Promise<void> {
+  for (const key of portKeys) {
+    const address = self[key];
+    if (address === undefined) continue;
+    try {
+      await listeners[key]?.listen(bind ?? address.host, address.port, ({ message }) =>
+        monitor.warn(key, `${address.text}: ${message}`),
+      );
+    } catch (error) {
+      const { code, message } = error as NodeJS.ErrnoException;
+      const path = ['nodes', self.spec.name, key];
+      if (code === 'EADDRINUSE')
+        throw errorAt(
+          path,
+          `the port of ${address.text} is taken`,
+          'stop the program that uses it, or choose another port',
+        );
+      throw errorAt(
+        path,
+        `cannot listen on ${address.text}: ${message}`,
+        'if this machine has another address inside, pass --bind',
+      );
+    }
+  }
+}
