@@ -1,5 +1,5 @@
 /** Pictures as the command writes them, and as a real browser shows them. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -27,7 +27,8 @@ it('the picture of the README is what --svg writes', () => {
 });
 
 it('a picture never replaces the failure file', async () => {
-  const { code, err } = await tutti(folder, ['replay', failureFile, '--perfetto', failureFile]);
+  symlinkSync(failureFile, join(folder, 'link.json'));
+  const { code, err } = await tutti(folder, ['replay', failureFile, '--perfetto', 'link.json']);
   expect([code, err]).toEqual([2, expect.stringContaining('would be overwritten')]);
 });
 

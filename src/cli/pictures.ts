@@ -1,17 +1,18 @@
 /** The options that draw or export one run, and the HTML report of many. */
+import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isMissed } from '../explore/canary.ts';
 import type { Failure } from '../explore/failures/failure.ts';
 import { failureText, prepareFailure } from '../explore/failures/file.ts';
 import { replayOptionsOf } from '../explore/failures/replay.ts';
 import type { ExplorationSummary } from '../explore/summary.ts';
-import { writeWhole } from '../files/write.ts';
+import { requireWritable, writeWhole } from '../files/write.ts';
 import { perfettoChunks, shivizChunks } from '../picture/exports.ts';
 import { type Overview, type PicturedRun, pageOf } from '../picture/page.ts';
 import { recordTimeline, type TimelineLimits } from '../picture/record.ts';
 import { svgOf } from '../picture/svg.ts';
-import { commandLine } from '../report/index.ts';
-import { type RunOptions, SetupError } from '../run/index.ts';
+import { commandLine, type ErrorJson } from '../report/index.ts';
+import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
 import { formatError, InputError } from '../scenario/errors.ts';
 import type { OptionValues } from './options.ts';
 import type { Terminal } from './terminal.ts';
@@ -40,6 +41,8 @@ export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command
   readonly options: RunOptions;
   /** The names of the nodes of its violation. */
   readonly involved: readonly string[];
+  /** Of its failure. The run is executed again for the picture, and has to end in the same way. */
+  readonly signature: string | undefined;
 }
 
 /** The wanted formats with their files. */
@@ -50,20 +53,29 @@ export function pictureFiles(request: PictureRequest): (readonly [Format, string
   });
 }
 
-/** `outputs` are options with their files. @throws InputError if one would overwrite an input or another output. */
+/**
+ * `outputs` are options with their files.
+ *
+ * @throws InputError if one would overwrite an input or another output; FileError if a picture cannot be written.
+ */
 export function requireOtherFiles(
   outputs: readonly (readonly [string, string])[],
   inputs: readonly (string | undefined)[],
 ): void {
   const uses = new Map(
-    inputs.flatMap((input) => (input === undefined ? [] : [[resolve(input), 'an input of this run']])),
+    inputs.flatMap((input) => (input === undefined ? [] : [[realPathOf(input), 'an input of this run']])),
   );
   for (const [option, file] of outputs) {
-    const use = uses.get(resolve(file));
+    const use = uses.get(realPathOf(file));
     if (use !== undefined)
       throw InputError.of(`--${option}`, `${file} is ${use}, and would be overwritten`, 'give another file');
-    uses.set(resolve(file), `the file of --${option}`);
+    if (option in formats) requireWritable(file);
+    uses.set(realPathOf(file), `the file of --${option}`);
   }
+}
+
+function realPathOf(path: string): string {
+  return existsSync(path) ? realpathSync(path) : resolve(path);
 }
 
 /** @throws FileError */
@@ -79,8 +91,11 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
   }
 }
 
-function record({ options, involved, ...rest }: RunToDraw, limits: TimelineLimits): PicturedRun {
-  return { ...rest, ...recordTimeline(options, limits, involved) };
+function record({ options, involved, signature, ...rest }: RunToDraw, limits: TimelineLimits): PicturedRun {
+  const { timeline, result } = recordTimeline(options, limits, involved);
+  if (signatureOf(result) === signature) return { ...rest, timeline, result };
+  const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;
+  return { command: rest.command, result, timeline: { ...timeline, omitted: [warning, ...timeline.omitted] } };
 }
 
 export function runPage(run: RunToDraw): string {
@@ -111,18 +126,26 @@ export function reportPage(runs: readonly RunToDraw[], { batches, notes }: Overv
 }
 
 export function failureToDraw(failure: Failure, options: RunOptions, command: string): RunToDraw {
-  return { options, command, involved: failure.violation.nodes, counterexample: failure.counterexample };
+  const { violation, counterexample, expect } = failure;
+  const signature = expect === 'held' ? undefined : violation.signature;
+  return {
+    options,
+    command,
+    signature,
+    involved: violation.nodes,
+    counterexample: signature === undefined ? undefined : counterexample,
+  };
 }
 
 /** `pathOf` gives the path of a failure file by its name. */
 export function explorationPage(
   { batches, failures, findings }: ExplorationSummary,
+  errors: readonly ErrorJson[],
   pathOf: (name: string) => string,
 ): string {
   const notes = [
     ...(findings.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
-    ...(findings.bug === undefined ? [] : [`A bug in tutti ended the exploration: ${findings.bug.message}`]),
-    ...findings.errors.map(formatError),
+    ...errors.map(({ file, message }) => `${file}: ${message}`),
     ...findings.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
     ...findings.canaries
       .filter(isMissed)

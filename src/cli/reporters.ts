@@ -117,7 +117,7 @@ function writeFiles(
   if (wanted.has('html')) {
     output.write(
       reportFileName('report', 'html', shard),
-      explorationPage(exploration, (name) => output.pathOf(name)),
+      explorationPage(exploration, errors(), (name) => output.pathOf(name)),
     );
   }
   // Last, because it lists files that could not be written.

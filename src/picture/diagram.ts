@@ -203,7 +203,9 @@ export class Diagram {
     const prefersLeft = (this.#senderX(line) ?? 0) > x;
     const isLeft = (prefersLeft ? before - min : max - after) >= wanted ? prefersLeft : before - min > max - after;
     const text = shorten(label, Math.min(maxLabelLength, (isLeft ? before - min : max - after) / letterWidth));
-    pen.text(isLeft ? before - text.length * letterWidth : after, y, text, color);
+    const textX = isLeft ? before - text.length * letterWidth : after;
+    pen.box(textX - 2, y - 6, text.length * letterWidth + 4, 13, 'paper', 0.8);
+    pen.text(textX, y, text, color);
   }
 }
 

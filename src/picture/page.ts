@@ -76,6 +76,19 @@ function batchRow(batch: Batch): Markup {
 <td>${formatCount(runs.length)}<td>${faults || 'none'}</tr>`;
 }
 
+const help = [
+  'Blue arrow: a packet. Cross: it is lost.',
+  'Green: a report, such as a delivery.',
+  'Gap in a line: the node is down.',
+  'Thick line: offline, paused or slow.',
+  'Band: links are cut, clogged or lossy.',
+  'probe-…: a message that tutti sends at the end.',
+  '↑ ↓ step, ← go to the sender, v to the violation',
+  'm follow the message, f the node, Esc stop',
+  '/ search, n next match, N previous match',
+  'h show more events',
+];
+
 function sectionOf({ result, timeline, counterexample, command }: PicturedRun, nth: number): Markup {
   const { scenario, seed, events, verdict } = result;
   const facts = [
@@ -93,7 +106,7 @@ ${command && markup`<code>${command}</code>`}
 ${timeline.omitted.length > 0 && markup`<p class="omitted">${timeline.omitted.join(' ')}</p>`}
 </header>
 <form>
-<label>Show <select name="level"><option value="main">main events<option value="news">no heartbeats, timers<option value="all">all events</select></label>
+<label>Show <select name="level"><option value="main">main events<option value="news">more events<option value="all">heartbeats, timers too</select></label>
 <label>Message <select name="message"><option value="">all</select></label>
 <label>Node <select name="node"><option value="">all</select></label>
 <input type="search" name="search" aria-label="Search" placeholder="Search, then Enter">
@@ -105,7 +118,7 @@ ${svgOf(timeline)}
 <aside>
 ${counterexample && elementsOf(counterexample)}
 <div class="event"><h2></h2><pre aria-live="polite"></pre>
-<small>Keys: ↑ ↓ step, ← to the sender, m follow the message, f follow the node, Esc stop following, h more events, / search, n N next and previous match, v violation</small></div>
+<details><summary>Legend and keys</summary><small>${help.map((line) => markup`${line}<br>`)}</small></details></div>
 </aside>
 </section>`;
 }

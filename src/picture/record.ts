@@ -106,9 +106,8 @@ class Recorder {
     if (operation?.kind === 'broadcast') this.tokens.add(operation.message.token);
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
     const isOfLinks = what === 'cut' || what === 'clog' || what === 'grey';
-    // A client's packet from a hidden server is still shown, without an arrow.
-    const isForClient = what === 'receive' && this.#simulator?.node(node).spec.role === 'client';
-    if (!isOfLinks && !(isShown(node) && (isShown(other) || isForClient))) return;
+    // A packet from a hidden node is shown without an arrow: other packets may start there.
+    if (!isOfLinks && !(isShown(node) && (isShown(other) || what === 'receive'))) return;
     this.#trackSpans(entry);
     this.#count++;
     this.#entries.push(what === 'power-loss' ? { ...entry, name: this.#unsyncedOn(node) } : entry);

@@ -24,6 +24,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
   const causes = new Set(path.map(({ event, text }) => `${event} ${text}`));
   /** Packets that the network has copied, and whether one of them has arrived. */
   const copied = new Map<string, boolean>();
+  const offline = new Set<NodeId>();
   for (const entry of entries) {
     const { what, event, cause, atUs, node, other } = entry;
     const sentence = describeEvent(entry, nameOf);
@@ -33,11 +34,14 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       if (what !== 'send') copied.set(`${event} ${other} ${contentOf(entry)}`, false);
       continue;
     }
+    const request = what === 'perform' ? (entry.detail as { kind: string }).kind : undefined;
+    if (request === 'disconnect') offline.add(node);
+    if (request === 'connect' || what === 'boot') offline.delete(node);
     const content = contentOf(entry);
     const packet = `${cause} ${node} ${content}`;
     const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
     if (copied.has(packet)) copied.set(packet, true);
-    const words = new Set(`${sentence} ${content}`.match(/probe-[\w~-]+|c\d+-s?\d+/g));
+    const words = new Set(`${sentence} ${content}`.match(/probe-[\w~+-]+|c\d+-s?\d+/g));
     const tokens = [...words].filter((word) => context.tokens.has(word));
     const isPacket = other !== 0;
     const isRoutine = what === 'fire' || (isPacket && tokens.length === 0);
@@ -48,7 +52,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       event,
       atUs,
       kind,
-      label,
+      label: what === 'receive' && offline.has(node) ? `while offline: ${label}` : label,
       tokens,
       node: eventKinds[what].fault === 'link' ? -1 : (columns.get(what === 'lost' ? other : node) ?? -1),
       text: `${sentence}${unsynced}\n${shorten(content, maxContentLength)}`.trimEnd(),
@@ -83,7 +87,8 @@ const lossReasons = new Map([
 function packetLabel({ detail, name = '' }: TraceEntry, kind: Row['kind'], tokens: readonly string[]): string {
   const packet = detail as { readonly kind: string; readonly summary?: unknown };
   const words = [packet.kind, ...tokens.slice(0, 3), ...(tokens.length > 3 ? ['…'] : [])];
-  const label = packet.summary === undefined ? words.join(' ') : shorten(String(packet.summary), 28);
+  const label =
+    typeof packet.summary === 'string' && tokens.length === 0 ? shorten(packet.summary, 28) : words.join(' ');
   if (kind === 'lost') return `${lossReasons.get(name) ?? 'lost'}: ${label}`;
   return kind === 'packet' ? label : `${kind}: ${label}`;
 }

@@ -25,14 +25,15 @@ body { margin: 0; background: var(--paper); color: var(--ink); font: 14px/1.45 s
 h1 { font-size: 17px; margin: 0; }
 h2 { font-size: 14px; margin: 12px 0 4px; }
 p, pre, ol, ul { margin: 4px 0; }
-ol, ul { padding-left: 24px; }
+ol, ul { padding-left: 30px; }
 li { margin-bottom: 6px; }
 a { color: var(--packet); }
 pre, code { font: ${font}; white-space: pre-wrap; }
 small { display: block; color: var(--faint); font-size: 12px; }
 table { border-collapse: collapse; width: 100%; margin: 12px 0; overflow-wrap: normal; }
 th, td { border-bottom: 1px solid var(--rule); padding: 4px 12px 4px 0; text-align: left; vertical-align: top; }
-.event small { margin-top: 16px; }
+details { margin-top: 12px; }
+summary, ::placeholder { color: var(--faint); }
 input, select, button { font: inherit; }
 select { max-width: 190px; }
 .good { color: var(--report); }
@@ -52,12 +53,14 @@ select { max-width: 190px; }
   .live .event { display: block; }
   .live .scroller { display: block; overflow: auto; border: 1px solid var(--rule); }
   .live canvas { position: sticky; top: 0; left: 0; display: block; cursor: pointer; }
-  .live aside { overflow: auto; }
+  .live aside { display: flex; flex-direction: column; min-height: 0; }
+  .live aside > * { flex: 0 1 auto; overflow: auto; }
+  .live aside .event { flex: 1 0 40%; }
 }
 @media screen and (max-width: 900px) {
   .run { grid-template-columns: minmax(0, 1fr); }
-  .live aside { height: 24vh; display: flex; gap: 16px; }
-  .live aside > * { flex: 1; overflow: auto; }
+  .live aside { height: 20vh; flex-direction: row; gap: 16px; }
+  .live aside > * { flex: 1 0 40%; }
 }
 @media print { :root { color-scheme: light; } .run { display: block; } * + .run { break-before: page; } }
 `;

@@ -15,7 +15,11 @@ const darkStyle = Object.values(palette)
 
 export function svgOf(timeline: Timeline): Markup {
   const diagram = new Diagram(timeline, mainRows(timeline), width);
-  const height = diagram.height + rowHeight;
+  const notes = [
+    ...(diagram.indices.length < timeline.rows.length ? ['Only the main events are shown.'] : []),
+    ...timeline.omitted,
+  ];
+  const height = diagram.height + notes.length * rowHeight;
   const shapes: Markup[] = [];
   const pen: Pen = {
     line: (points, color, isDashed) =>
@@ -33,8 +37,7 @@ export function svgOf(timeline: Timeline): Markup {
       ),
   };
   diagram.draw(pen, { left: 0, top: 0, width: diagram.width, height });
-  const hidden = timeline.rows.length - diagram.indices.length;
-  if (hidden > 0) pen.text(96, height - 14, 'Only the main events are shown.', 'faint');
+  for (const [nth, note] of notes.entries()) pen.text(96, diagram.height + (nth + 0.5) * rowHeight, note, 'faint');
   const style = `text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4;stroke-linejoin:round}@media screen and (prefers-color-scheme:dark){${darkStyle}}`;
   return markup`<svg xmlns="http://www.w3.org/2000/svg" role="img" width="${diagram.width}" height="${height}" viewBox="0 0 ${diagram.width} ${height}" stroke-width="1.3">
 <title>${timeline.rows.find(({ kind }) => kind === 'violation')?.text ?? 'The end of a run'}</title>
@@ -52,11 +55,11 @@ export function mainRows(timeline: Timeline): number[] {
   const reports = new Set(
     rows.flatMap((row) => (row.kind === 'report' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
   );
-  const restarts = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'down' ? toEvent : [])));
+  const endsOfFaults = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'link' ? [] : toEvent)));
   const groups: readonly ((row: Row) => boolean)[] = [
     ({ rank }) => rank === 'cause',
     (row) => row.kind === 'lost' && isAboutMessage(row) && nodes.has(row.node),
-    ({ kind, event }) => kind === 'fault' || (kind === 'step' && restarts.has(event)),
+    ({ kind, event }) => kind === 'fault' || (kind !== 'report' && endsOfFaults.has(event)),
     ({ kind, event }) => kind === 'packet' && reports.has(event),
     (row) => isAboutMessage(row) && nodes.has(row.node),
     ({ rank }) => tokens.size === 0 && rank === 'normal',

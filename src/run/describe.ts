@@ -139,7 +139,7 @@ function printedLine(detail: unknown): string {
 /** A packet's kind and its short fields: `append {room: general, position: 3}`. */
 function describePacket(packet: unknown): string {
   const { kind, summary, ...rest } = packet as AnyPacket & Record<string, unknown>;
-  if (summary !== undefined) return String(summary);
+  if (typeof summary === 'string') return summary;
   const text = Object.entries(rest)
     .map(([name, value]) => `${name} ${describeValue(value)}`)
     .join(', ');

@@ -60,10 +60,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
       : listEvents(openedFailure, result, listingOptions);
   const exitCode = replayExitCode(result);
   const command = commandLine({ command: 'replay', file, options: { found, protocol } });
-  const toDraw = failureToDraw(failure, replayOptionsOf(failure, prepared), command);
-  // The elements describe the recorded failure, which this run may no longer have.
-  const isSame = result.violation?.signature === failure.violation.signature;
-  writePictures(isSame ? toDraw : { ...toDraw, counterexample: undefined }, options, terminal);
+  writePictures(failureToDraw(failure, replayOptionsOf(failure, prepared), command), options, terminal);
   if (json) {
     terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing }), undefined, 2));
     return exitCode;

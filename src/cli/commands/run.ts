@@ -105,6 +105,8 @@ export const runCommand = defineCommand({
   action: (files, request, terminal) => runScenarios(files, request, terminal, rerunWithMoreHeap),
 });
 
+const reportFile = `${defaultFolder}/report.html`;
+
 /** The results so far. */
 interface RunOutcome {
   readonly batches: Batch[];
@@ -201,7 +203,7 @@ function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: R
     );
   }
   requireOtherFiles(
-    outputs,
+    options.reporter === undefined ? outputs : [...outputs, ['reporter', reportFile]],
     planned.flatMap(({ prepared }) => [prepared.file, prepared.protocolSpecifier]),
   );
 }
@@ -216,7 +218,7 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnly: boolean, request
     const options = runOptionsOf(scenarioOf(one.prepared, planned), schedule);
     const names = nodeNamesOf(options);
     const involved = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
-    return { options, involved, command: commandLine(rerunOf(one, result, request)) };
+    return { options, involved, signature: signatures[nth], command: commandLine(rerunOf(one, result, request)) };
   });
 }
 
@@ -231,10 +233,9 @@ function drawRuns(
     if (toDraw[0] !== undefined) writePictures(toDraw[0], options, terminal);
     if (options.reporter === undefined) return;
     const notes = [...errors.map(formatError), ...(isInterrupted ? ['The command was interrupted.'] : [])];
-    const file = `${defaultFolder}/report.html`;
     createFolder(defaultFolder);
-    writeWhole(file, [reportPage(toDraw, { batches, notes })]);
-    terminal.log(`wrote ${file}`);
+    writeWhole(reportFile, [reportPage(toDraw, { batches, notes })]);
+    terminal.log(`wrote ${reportFile}`);
   } catch (error) {
     const problem = fileProblem(error);
     errors.push(problem);

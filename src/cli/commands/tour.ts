@@ -1,10 +1,10 @@
 /** `tutti tour`, which `npm start` runs: shows in half a minute what tutti does, with real runs. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type Run, shrink, simulate } from '../../explore/api/index.ts';
-import { prepareScenario } from '../../explore/api/inputs.ts';
+import { type Run, simulate } from '../../explore/api/index.ts';
 import { runOptionsOf } from '../../explore/loader/prepare.ts';
 import { createFolder, writeWhole } from '../../files/write.ts';
 import { formatCount, pathLines, pluralize, shortDuration } from '../../report/index.ts';
+import { signatureOf } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { fileProblem } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -74,12 +74,11 @@ async function showLostMessage(terminal: Terminal): Promise<void> {
 /** Returns a sentence for the user. The tour goes on if the folder cannot be written. */
 function writeReport(run: Run): string {
   const file = `${defaultFolder}/tour.html`;
-  const { scenario, schedule, counterexample } = shrink(run);
-  const options = runOptionsOf(prepareScenario(scenario, {}), schedule);
+  const options = runOptionsOf(run.prepared, run.schedule);
   try {
     createFolder(defaultFolder);
-    writeWhole(file, [runPage({ options, counterexample, involved: [] })]);
-    return `See it, reduced to the events that it needs: open ${file} in a browser.`;
+    writeWhole(file, [runPage({ options, signature: signatureOf(run), involved: [] })]);
+    return `See it: open ${file} in a browser.`;
   } catch (error) {
     return formatError(fileProblem(error));
   }
