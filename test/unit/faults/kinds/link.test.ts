@@ -269,3 +269,10 @@ describe('a half-open link', () => {
     expect(new Set(both).size).toBe(4);
   });
 });
+
+it('a split draws a side for each node, so that a lone replica may keep its client', () => {
+  const split = partition({ kind: 'split', target: all('node') });
+  const cuts = seeds.map((schedule) => [...deafness(acted('r1 r2 c1', split, { schedule }).log)].sort().join(' '));
+  expect(new Set(cuts).size).toBe(4);
+  expect(cuts).toContain('c1<r2 r1<r2 r2<c1 r2<r1');
+});
