@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { exists, readLines } from '../../files/read.ts';
-import { appendText } from '../../files/write.ts';
+import { appendText, writeWhole } from '../../files/write.ts';
 import { type ChatClient, type ChatMessage, connect } from '../../runtime/client/index.ts';
 import { readConfig, urlOf } from '../../runtime/config.ts';
 import { withFolderErrors } from '../../runtime/data-folder.ts';
@@ -48,6 +48,7 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
   /** Its reason is an error, if one ends the chat. */
   const stop = new AbortController();
   let wasOffline = false;
+  if (process.stderr.isTTY) terminal.progress(`connecting to ${url.join(', ')}`);
   const client = await connect({
     ...{ url, token, after },
     onMessage(message) {
@@ -78,10 +79,11 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
   try {
     const room = pickOne('--room', request.room ?? client.rooms[0] ?? '', client.rooms);
     if (process.stdout.isTTY && recent.length > 0) screen.note(['Earlier:', ...recent.map(lineOf)].join('\n  '));
-    screen.note(
-      `You are ${client.user}. Rooms: ${client.rooms.join(', ')}. "/room NAME" changes the room, Ctrl-D ends the chat.`,
-    );
-    const exitCode = await sendLines(client, room, screen, stop);
+    screen.note(`You are ${client.user}${request.url ? '' : ` (--user ${client.user})`}. ${helpOf(client)}`);
+    const unsent = new UnsentLines(`${file}.unsent`);
+    for (const line of unsent.takeEarlier())
+      screen.note(`${line}\n  perhaps not sent before the chat ended; type it again unless it appears`);
+    const exitCode = await sendLines(client, room, { screen, stop, unsent });
     if (stop.signal.reason instanceof Error) throw stop.signal.reason;
     return exitCode;
   } finally {
@@ -94,11 +96,45 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
 /** Piped input waits at so many lines without an outcome, so that the outbox refuses none. */
 const maxUnanswered = 64;
 
+function helpOf({ rooms }: ChatClient): string {
+  return `"/room NAME" changes the room (${rooms.join(', ')}). Ctrl-D ends the chat.`;
+}
+
+/** The lines without an outcome, in a file. A new process cannot send them again without the risk of a repeat. */
+class UnsentLines {
+  readonly #file: string;
+  readonly #lines: string[] = [];
+
+  constructor(file: string) {
+    this.#file = file;
+  }
+
+  /** Those of a chat that was killed. */
+  takeEarlier(): readonly string[] {
+    const lines = exists(this.#file) ? [...readLines(this.#file)].filter((line) => line !== '') : [];
+    this.#save();
+    return lines;
+  }
+
+  add(line: string): void {
+    this.#lines.push(line);
+    this.#save();
+  }
+
+  remove(line: string): void {
+    this.#lines.splice(this.#lines.indexOf(line), 1);
+    this.#save();
+  }
+
+  #save(): void {
+    writeWhole(this.#file, [this.#lines.join('\n')]);
+  }
+}
+
 async function sendLines(
   client: ChatClient,
   firstRoom: string,
-  screen: Screen,
-  stop: AbortController,
+  { screen, stop, unsent }: { readonly screen: Screen; readonly stop: AbortController; readonly unsent: UnsentLines },
 ): Promise<ExitCode> {
   let room = firstRoom;
   let exitCode: ExitCode = ExitCode.asExpected;
@@ -106,18 +142,20 @@ async function sendLines(
   const lines = screen.open(stop);
   screen.prompt(`${client.user} in ${room}> `);
   for await (const line of lines) {
-    const [isCommand, wanted = ''] = /^\/room\b\s*(.*?)\s*$/.exec(line) ?? [];
-    if (isCommand && client.rooms.includes(wanted)) room = wanted;
-    else if (isCommand) screen.note(`rooms are ${client.rooms.join(', ')}`);
+    const [, wanted = ''] = /^\/room\s+(.*?)\s*$/.exec(line) ?? [];
+    if (client.rooms.includes(wanted)) room = wanted;
+    else if (/^\/[a-z]+( |$)/.test(line)) screen.note(`${line}: no such command or room. ${helpOf(client)}`);
     else if (line.trim() !== '') {
-      const slow = setTimeout(() => screen.note(`still trying to send: ${line}`), 3_000);
+      const slow = setTimeout(() => screen.note(`still trying to send (Ctrl-C gives up): ${line}`), 3_000);
+      unsent.add(line);
       const sent = client.send(room, line).then(({ outcome, reason = outcome }) => {
         clearTimeout(slow);
+        unsent.remove(line);
         if (outcome === 'accepted') return;
         exitCode = ExitCode.notAsExpected;
-        screen.note(`${outcome === 'refused' ? 'not sent' : 'perhaps not sent'} (${reason}): ${line}`);
+        screen.note(`${line}\n  ${outcome === 'refused' ? 'not sent' : 'perhaps not sent'}: ${reason}`);
       });
-      if (sending.push(sent) > maxUnanswered) await sending.shift();
+      if (sending.push(sent.catch((error) => stop.abort(error))) > maxUnanswered) await sending.shift();
     }
     screen.prompt(`${client.user} in ${room}> `);
   }

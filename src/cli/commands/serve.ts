@@ -147,7 +147,7 @@ async function serveLocal(
     throw InputError.of(file, `${failures} of ${names.length} nodes cannot start`, 'the lines above say why');
   }
   terminal.print(
-    `\nThe cluster of ${file} runs. Ctrl-C stops it. In other terminals:\n  npx tutti chat${data === localFolder ? '' : ` --data ${shellQuoted(data)}`}\nKill any process: it starts again, and no message is lost.\n`,
+    `\nThe cluster of ${file} runs. Ctrl-C stops it. In other terminals:\n  npx tutti chat${data === localFolder ? '' : ` --data ${shellQuoted(data)}`}\nKill any node: it starts again, and no message is lost.\n`,
   );
   const supervise = async ([name, server]: [string, ServerProcess]) => {
     for (let end = await server.ended; !signal.aborted; end = await server.ended) {

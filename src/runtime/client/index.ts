@@ -81,9 +81,9 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
     let problem = `${urls.join(', ')}: no answer`;
     const fail = (sentence: string) => {
       clearTimeout(timeout);
-      (session ?? links).close();
-      if (session === undefined) reject(new Error(sentence));
-      else options.onStatus?.('closed', sentence);
+      if (session !== undefined) return session.fail(sentence);
+      links.close();
+      reject(new Error(sentence));
     };
     const timeout = setTimeout(() => fail(problem), Math.min(timeoutMs, 2 ** 31 - 1));
     const links: Links = new Links(socketClass, urls, token, {
@@ -95,6 +95,9 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
       onWelcome(welcome) {
         if (welcome.protocol !== (protocol?.name ?? 'rooms'))
           return fail(`the cluster runs ${welcome.protocol}: pass it as the option protocol`);
+        const unknown = Object.keys(options.after ?? {}).find((room) => !welcome.shape.rooms.includes(room));
+        if (unknown !== undefined)
+          return fail(`after: there is no room "${unknown}"; rooms are ${welcome.shape.rooms.join(', ')}`);
         clearTimeout(timeout);
         session = new Session(welcome, links, options);
         resolve(session);
@@ -121,13 +124,16 @@ class Session implements ChatClient {
   readonly #process: Process<AnyPacket>;
   /** By the id of the message. */
   readonly #pending = new Map<string, (outcome: Outcome, reason?: string) => void>();
+  readonly #onStatus: ConnectOptions['onStatus'];
   #isClosed = false;
+  #closeReason = 'the client is closed';
 
   constructor(welcome: Welcome, links: Links, options: ConnectOptions) {
     this.user = welcome.user;
     this.rooms = welcome.shape.rooms;
     this.#maxTextBytes = welcome.maxTextBytes;
     this.#links = links;
+    this.#onStatus = options.onStatus;
     this.#codec = options.protocol?.codec ?? roomsCodec;
     this.#host = realHost({
       id: welcome.id,
@@ -136,6 +142,10 @@ class Session implements ChatClient {
       observers: [options.observer ?? {}, this.#observer(options)],
     });
     this.#process = boot(this.#host, welcome, options);
+    // A position from another cluster would hide messages without a word. A read shows where the room ends.
+    for (const [read, [room, from]] of Object.entries(options.after ?? {}).entries()) {
+      if (from > 0) this.#process.perform?.({ kind: 'read', read, room, from, limit: 1 });
+    }
   }
 
   receive(from: number, bytes: Uint8Array): void {
@@ -146,7 +156,8 @@ class Session implements ChatClient {
   async send(room: string, text: string, { timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<SendResult> {
     const id = `${this.user}:${Array.from(crypto.getRandomValues(new Uint32Array(3)), (word) => word.toString(36)).join('')}`;
     const message = makeMessage(id, text);
-    const reason = this.#whyRefused(room, message.bytes.length - id.length - 1);
+    const reason =
+      typeof text !== 'string' ? 'the text is no string' : this.#whyRefused(room, message.bytes.length - id.length - 1);
     if (reason !== undefined) return { id, outcome: 'refused', reason };
     return new Promise((resolve) => {
       const settle = (outcome: Outcome, why?: string) => {
@@ -167,11 +178,17 @@ class Session implements ChatClient {
     this.#process.perform?.({ kind: 'disconnect' });
     this.#host.stop();
     this.#links.close();
-    for (const settle of this.#pending.values()) settle('unknown', 'the client is closed');
+    for (const settle of this.#pending.values()) settle('unknown', this.#closeReason);
+  }
+
+  fail(reason: string): void {
+    this.#closeReason = reason;
+    this.close();
+    this.#onStatus?.('closed', reason);
   }
 
   #whyRefused(room: string, sizeBytes: number): string | undefined {
-    if (this.#isClosed) return 'the client is closed';
+    if (this.#isClosed) return this.#closeReason;
     if (!this.rooms.includes(room)) return `there is no room ${JSON.stringify(room)}`;
     return sizeBytes > this.#maxTextBytes
       ? `the text has ${sizeBytes} bytes, and the limit is ${this.#maxTextBytes}`
@@ -189,6 +206,11 @@ class Session implements ChatClient {
         const [sender = ''] = id.split(':', 1);
         later(() => onMessage?.({ room, position, id, sender, text: decoder.decode(bytes.subarray(id.length + 1)) }));
       },
+      readReturned: (read, _from, _items, head) =>
+        later(() => {
+          const [room, position = 0] = [...known][read] ?? [];
+          if (position > head) this.fail(`${room} ends at position ${head}, so ${position} is from another cluster`);
+        }),
       truncated: (room, from, to) => later(() => onGap?.(room, from, to)),
       connected: () => later(() => onStatus?.('online')),
       disconnected: () => later(() => onStatus?.('offline')),
@@ -208,8 +230,6 @@ function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }:
   return new Client(host, {
     ...{ rules: soundRules, settings: { ...settings, flight }, rooms: shape.rooms, isDurable: false },
     gateways: urls.map(([gateway]) => gateway),
-    cursors: Object.entries(after).flatMap(([room, position]) =>
-      shape.rooms.includes(room) ? { room, joinNumber: 0, position } : [],
-    ),
+    cursors: Object.entries(after).map(([room, position]) => ({ room, joinNumber: 0, position })),
   });
 }
