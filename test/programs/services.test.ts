@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/index.ts';
-import { testsAll } from '../reference/runs.ts';
 import { services } from '../reference/services.ts';
 
 it.each(services)('a service with %s keeps its promises, and runs the same again in used threads', (name, file) => {
   const first = simulate(file);
   expect(first).toMatchObject({ verdict: 'held', violations: [] });
-  // Postgres takes seconds to start.
-  if (testsAll || name !== 'postgres') expect(simulate(file).digest).toBe(first.digest);
+  // Postgres takes seconds to start. services.slow.test.ts repeats it.
+  if (name !== 'postgres') expect(simulate(file).digest).toBe(first.digest);
 });
