@@ -1,7 +1,7 @@
 /** Laws of rooms' packets: they survive their codec, nothing else does, and no client or gateway fails by them. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { messageOf } from '../../src/bytes/index.ts';
+import { frameOverheadBytes, messageOf, writeFrame } from '../../src/bytes/index.ts';
 import { makeMessage } from '../../src/contract/index.ts';
 import { Client } from '../../src/protocols/rooms/client/client.ts';
 import { Gateway } from '../../src/protocols/rooms/gateway/gateway.ts';
@@ -226,6 +226,22 @@ describe('packets', () => {
       expect(codec.decode(encoded)).toBeUndefined();
     });
     fc.assert(law);
+  });
+
+  it('with changed bytes under a valid checksum are dropped, or survive the codec', () => {
+    const law = fc.property(
+      packet,
+      fc.nat(),
+      fc.nat(4),
+      fc.array(fc.nat(255), { maxLength: 4 }),
+      (sent, at, cut, added) => {
+        const payload = [...codec.encode(sent).subarray(frameOverheadBytes)];
+        payload.splice(at % payload.length, cut, ...added);
+        const decoded = codec.decode(writeFrame(new Uint8Array(payload)));
+        if (decoded !== undefined) expect(codec.decode(codec.encode(decoded))).toEqual(decoded);
+      },
+    );
+    fc.assert(law, { numRuns: 2_000 });
   });
 
   it('are never made of garbage', () => {

@@ -102,9 +102,15 @@ export class Gateway implements Process<Packet> {
         break;
       }
       case 'openSession':
-      case 'submit':
         this.#forwardRequest(packet);
         break;
+      case 'submit': {
+        // One long packet could fill the leader's queue. The client repeats the rest.
+        const { flight } = this.#settings;
+        const { requests } = packet;
+        this.#forwardRequest(requests.length > flight ? { ...packet, requests: requests.slice(0, flight) } : packet);
+        break;
+      }
       case 'submitResponse': {
         const connection = this.#clients.get(packet.client);
         if (connection?.nonce !== packet.nonce) break;

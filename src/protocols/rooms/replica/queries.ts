@@ -5,6 +5,7 @@
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { type Entry, messageOfEntry } from '../state/entry.ts';
+import type { LastRequest } from '../state/room.ts';
 import type { Settings } from '../state/settings.ts';
 import type { State } from '../state/state.ts';
 import type { Log } from '../storage/log.ts';
@@ -19,8 +20,16 @@ interface QueriedReplica {
   readonly commitIndex: number;
 }
 
+/** Entries that a search for a session reads at a time. A whole room may not fit into memory. */
+const searchStep = 1_024;
+/** Further requests for pages are dropped, and their senders ask again. */
+const maxPageReads = 256;
+
 export class RoomQueries {
   readonly #replica: QueriedReplica;
+  /** Clients for which a search is under way. Each gets one at a time, and asks again. */
+  readonly #searching = new Set<NodeId>();
+  #pageReads = 0;
 
   constructor(replica: QueriedReplica) {
     this.#replica = replica;
@@ -95,14 +104,34 @@ export class RoomQueries {
     const isComplete = isExact || (room !== undefined && room.oldest <= floor + 1);
     const status = { isOpen, isExact, isComplete, joinRequest: room?.members.get(client)?.request };
     const answer = { client, nonce, room: name, session, ...status };
-    const places = known === undefined ? (room?.messageIndexesFrom(floor + 1, Number.POSITIVE_INFINITY) ?? []) : [];
-    let { last: through, digest } = known ?? { last: 0, digest: 0 };
-    this.readEntries(places, (entries) => {
-      for (const { body } of entries) {
-        const sender = messageOfEntry(body)?.sender;
-        if (sender?.session === session) ({ number: through, digest } = sender);
-      }
+    const report = ({ last: through, digest }: LastRequest) =>
       host.send(gateway, { kind: 'sessionStatusResponse', ...answer, through, digest });
+    if (known !== undefined) report(known);
+    else if (!this.#searching.has(client)) {
+      this.#searching.add(client);
+      const indexes = room?.messageIndexesFrom(floor + 1, Number.POSITIVE_INFINITY) ?? [];
+      this.#searchBackwards(session, indexes, indexes.length, (found) => {
+        this.#searching.delete(client);
+        if (found !== undefined) report(found);
+      });
+    }
+  }
+
+  /** Finds the session's last message among the first `count` indexes. Undefined if they cannot be read. */
+  #searchBackwards(
+    session: number,
+    indexes: readonly number[],
+    count: number,
+    then: (found?: LastRequest) => void,
+  ): void {
+    const from = Math.max(0, count - searchStep);
+    this.#replica.log.read(indexes.slice(from, count), (entries) => {
+      const sender = entries
+        ?.map(({ body }) => messageOfEntry(body)?.sender)
+        .findLast((one) => one?.session === session);
+      if (entries === undefined) then();
+      else if (sender === undefined && from > 0) this.#searchBackwards(session, indexes, from, then);
+      else then({ last: sender?.number ?? 0, digest: sender?.digest ?? 0 });
     });
   }
 
@@ -123,11 +152,15 @@ export class RoomQueries {
     limit: number,
     then: (page: Pick<PacketOf<'fetchResponse'>, 'from' | 'items' | 'head' | 'oldest'>) => void,
   ): void {
-    const { options, state } = this.#replica;
+    if (this.#pageReads >= maxPageReads) return;
+    const { log, options, state } = this.#replica;
     const { head = 0, oldest = 1 } = state.rooms.get(name) ?? {};
     const from = Math.max(requestedFrom, oldest);
     const places = state.rooms.get(name)?.messageIndexesFrom(from, Math.min(limit, options.settings.page)) ?? [];
-    this.readEntries(places, (entries) => {
+    this.#pageReads++;
+    log.read(places, (entries) => {
+      this.#pageReads--;
+      if (entries === undefined) return;
       const items = entries.map(({ body }) => messageOfEntry(body)?.bytes).filter((bytes) => bytes !== undefined);
       then({ from, items, head, oldest });
     });

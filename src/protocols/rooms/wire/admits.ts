@@ -3,11 +3,15 @@ import type { ClientRights } from '../../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
 export function admits(packet: Packet, { id, mayUseRoom, maySend }: ClientRights): boolean {
+  // A larger nonce would name a session of the next client.
+  if ('nonce' in packet && packet.nonce >= 2 ** 31) return false;
   switch (packet.kind) {
     case 'disconnect':
       return true;
-    case 'hello':
-      return packet.cursors.every(({ room }) => mayUseRoom(room));
+    case 'hello': {
+      const rooms = packet.cursors.map(({ room }) => room);
+      return rooms.every(mayUseRoom) && new Set(rooms).size === rooms.length;
+    }
     case 'ack':
       return mayUseRoom(packet.cursor.room);
     case 'openSession':

@@ -288,13 +288,8 @@ export type Packet =
   /** Follower to leader: a packet that `origin` sent to the follower. */
   | { readonly kind: 'relay'; readonly group: number; readonly origin: number; readonly packet: Packet };
 
-const relayed = checked<Packet>(
-  (writer, packet) => packetFormat.write(writer, packet),
-  (reader) => {
-    const packet = packetFormat.read(reader);
-    return packet?.kind === 'relay' ? undefined : packet;
-  },
-);
+/** A relay holds no relay, so no input makes the reader recurse. */
+const relayed = variants(directPackets) as Format<Packet>;
 
 export const packetFormat: Format<Packet> = variants({
   ...directPackets,
