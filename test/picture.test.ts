@@ -1,12 +1,13 @@
 /** Pictures as the command writes them, and as a real browser shows them. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { protocolTemplate } from '../src/cli/commands/init.ts';
 import { tutti } from './reference/command.ts';
+import { chromiumPath } from './reference/installed.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -31,11 +32,6 @@ it('a picture never replaces the failure file', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('would be overwritten')]);
 });
 
-const executablePath = (process.env.PATH ?? '')
-  .split(delimiter)
-  .flatMap((path) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(path, name)))
-  .find(existsSync);
-
 /** Keeps the texts of the latest frame that lie within the canvas. */
 const spyOnCanvas = `{
   const { prototype } = CanvasRenderingContext2D, { fillText, setTransform } = prototype;
@@ -47,10 +43,10 @@ const spyOnCanvas = `{
   };
 }`;
 
-describe.skipIf(executablePath === undefined)('in a browser (skipped if Chromium is not on the PATH)', () => {
+describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium is not on the PATH)', () => {
   let browser: Browser;
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath: executablePath ?? '' });
+    browser = await chromium.launch({ executablePath: chromiumPath ?? '' });
     return () => browser.close();
   }, 120_000);
 

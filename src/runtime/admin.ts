@@ -1,7 +1,7 @@
 /** The HTTP port for operators: `GET /health`, `GET /metrics`, and `POST /commands/NAME?ARGUMENT=VALUE` with the secret. */
 import http from 'node:http';
 import https from 'node:https';
-import { type CommandSpec, commandName, type Operation } from '../contract/index.ts';
+import { type CommandArgument, type CommandSpec, commandName, type Operation } from '../contract/index.ts';
 import type { Cluster, Server } from './config.ts';
 import { isSameSecret, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
@@ -63,9 +63,27 @@ function command(name: string, query: URLSearchParams, { cluster, self, perform 
   const known = cluster.protocol.commands?.[self.spec.role] ?? [];
   const spec = known.find((one) => commandName(one) === name);
   if (spec === undefined) return [404, `The commands of ${self.spec.name} are: ${known.map(commandName).join(', ')}.`];
-  const missing = Object.keys((spec as CommandSpec).arguments ?? {}).find((key) => !query.has(key));
-  if (missing !== undefined) return [400, `The argument "${missing}" is missing.`];
+  for (const [key, kind] of Object.entries((spec as CommandSpec).arguments ?? {})) {
+    const value = query.get(key);
+    if (!value) return [400, `The argument "${key}" is missing.`];
+    const given = kind === 'replicas' ? value.split(/[ ,]/) : [value];
+    const choices = choicesOf(kind, cluster, self) ?? given;
+    if (choices.filter((choice) => given.includes(choice)).length < given.length)
+      return [
+        400,
+        `The argument "${key}" is ${kind === 'replicas' ? `some of ${choices.join('+')}` : `one of ${choices.join(', ')}`}.`,
+      ];
+  }
   const values = [...query].map(([key, value]) => [key, /^\d+$/.test(value) ? Number(value) : value]);
   perform({ kind: 'command', name, arguments: Object.fromEntries(values) });
   return [202, `${self.spec.name} has the command, and works on it while it runs.`];
+}
+
+/** Undefined if any value is allowed. */
+function choicesOf(kind: CommandArgument, { shape, servers }: Cluster, self: Server): readonly string[] | undefined {
+  const upTo = (length: number) => Array.from({ length }, (_, nth) => `${nth + 1}`);
+  if (kind === 'room') return shape.rooms;
+  if (kind === 'shard') return upTo(shape.shards);
+  if (kind === 'replicas') return upTo(servers.filter(({ spec }) => spec.shard === self.spec.shard).length);
+  return kind === 'next room' ? undefined : kind.map(String);
 }

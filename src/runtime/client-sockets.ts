@@ -7,7 +7,7 @@ import https from 'node:https';
 import type { Socket } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { tokenOf } from '../bytes/index.ts';
-import type { ClientRights, NodeId } from '../contract/index.ts';
+import type { AnyPacket, ClientRights, NodeId } from '../contract/index.ts';
 import { closeCodes, keepAliveMs, maxIdBytes, subprotocol, type Welcome } from './client/login.ts';
 import { type Cluster, type Server, type User, urlOf } from './config.ts';
 import { hashOf, Listener } from './listener.ts';
@@ -17,9 +17,14 @@ import type { OnPacket } from './peers.ts';
 /** For one client. Further packets are dropped, and the protocol sends them again. */
 const maxBufferedBytes = 1 << 20;
 const maxSilentTicks = 3;
+/** A token and a closing frame are shorter. */
+const maxLoginBytes = 1_024;
+/** So many bytes, in either direction, count as one more packet. A small packet can ask for a large answer. */
+const bytesPerPacket = 8 << 10;
 
 interface Connection {
   readonly socket: WebSocket;
+  readonly user: User;
   silentTicks: number;
 }
 
@@ -33,8 +38,8 @@ export class ClientSockets {
   /** By the hash of the token. */
   readonly #users: ReadonlyMap<string, User>;
   readonly #connections = new Map<NodeId, Connection>();
-  /** Frames in the current second. By user, so that a new connection gets no more. */
-  readonly #frameCounts = new Map<NodeId, number>();
+  /** In packets; each second takes `limits.rate` away. By user, so that a new connection gets no more. */
+  readonly #usage = new Map<NodeId, number>();
   readonly #timers: readonly NodeJS.Timeout[];
 
   constructor(cluster: Cluster, self: Server, monitor: Monitor, onPacket: OnPacket) {
@@ -80,9 +85,10 @@ export class ClientSockets {
 
   /** False if the packet is dropped. */
   send(to: NodeId, bytes: Uint8Array): boolean {
-    const socket = this.#connections.get(to)?.socket;
-    if (socket === undefined || socket.bufferedAmount > maxBufferedBytes) return false;
-    socket.send(bytes);
+    const connection = this.#connections.get(to);
+    if (connection === undefined || connection.socket.bufferedAmount > maxBufferedBytes) return false;
+    connection.socket.send(bytes);
+    this.#charge(connection, bytes.length / bytesPerPacket);
     return true;
   }
 
@@ -96,6 +102,19 @@ export class ClientSockets {
     socket.on('error', ({ message }) =>
       this.#monitor.reject('frame', `closed the connection of ${address}: ${message}`),
     );
+    let connection: Connection | undefined;
+    let loginBytes = 0;
+    // Counts below the WebSocket, which shows nothing of a message that never ends.
+    raw.on('data', ({ length }: Buffer) => {
+      if (connection !== undefined) return this.#charge(connection, length / bytesPerPacket);
+      loginBytes += length;
+      if (loginBytes <= maxLoginBytes) return;
+      this.#monitor.reject(
+        'login',
+        `closed the connection of ${address}: over ${maxLoginBytes} bytes before a valid token`,
+      );
+      socket.terminate();
+    });
     socket.once('message', (token: Buffer) => {
       const user = this.#users.get(hashOf(token).toString('hex'));
       if (socket.protocol !== subprotocol)
@@ -104,34 +123,45 @@ export class ClientSockets {
       if (this.#connections.has(user.id))
         return this.#reject(socket, user.name, 'taken', 'another connection uses this token');
       this.listener.admit(raw);
-      this.#serve(socket, user);
+      connection = { socket, user, silentTicks: 0 };
+      this.#serve(connection);
     });
   }
 
-  #serve(socket: WebSocket, user: User): void {
+  #serve(connection: Connection): void {
+    const { socket, user } = connection;
     const { id, name } = user;
-    const { codec, protocol } = this.#cluster;
-    const connection = { socket, silentTicks: 0 };
     const rights = this.#rightsOf(user);
     this.#connections.set(id, connection);
     socket.on('close', () => this.#connections.delete(id));
     socket.on(
       'ping',
-      (data) => this.#isWithinRate(socket, user) && socket.bufferedAmount < maxBufferedBytes && socket.pong(data),
+      (data) => this.#isWithinRate(connection) && socket.bufferedAmount < maxBufferedBytes && socket.pong(data),
     );
     socket.on('pong', () => {
       connection.silentTicks = 0;
-      this.#isWithinRate(socket, user);
+      this.#isWithinRate(connection);
     });
     socket.on('message', (bytes: Buffer) => {
-      if (!this.#isWithinRate(socket, user) || socket.readyState !== socket.OPEN) return;
-      const packet = codec.decode(new Uint8Array(bytes));
-      if (packet === undefined) this.#reject(socket, name, 'packet', 'a frame holds no packet');
-      else if (protocol.admits?.(packet, rights) === false)
-        this.#reject(socket, name, 'packet', 'the packet is not allowed for this user');
+      if (!this.#isWithinRate(connection) || socket.readyState !== socket.OPEN) return;
+      const packet = this.#admitted(new Uint8Array(bytes), rights);
+      if (typeof packet === 'string') this.#reject(socket, name, 'packet', packet);
       else this.#onPacket(id, packet);
     });
     socket.send(JSON.stringify({ ...this.#welcome, id, user: name } satisfies Welcome));
+  }
+
+  /** The packet, or why it is rejected. Neither step changes the node, so the node can go on after an exception. */
+  #admitted(bytes: Uint8Array, rights: ClientRights): AnyPacket | string {
+    const { codec, protocol } = this.#cluster;
+    try {
+      const packet = codec.decode(bytes);
+      if (packet === undefined) return 'a frame holds no packet';
+      return protocol.admits?.(packet, rights) === false ? 'the packet is not allowed for this user' : packet;
+    } catch (error) {
+      this.#monitor.warn('protocol', `the protocol throws in decode or admits: ${error}`);
+      return 'the packet cannot be checked';
+    }
   }
 
   #rightsOf({ id, name }: User): ClientRights {
@@ -149,20 +179,31 @@ export class ClientSockets {
     };
   }
 
-  /** Counts a frame. Above the limit, the socket is not read for the rest of the second. */
-  #isWithinRate(socket: WebSocket, { id, name }: User): boolean {
+  /** Counts a frame, unless it has to be dropped. */
+  #isWithinRate(connection: Connection): boolean {
+    if ((this.#usage.get(connection.user.id) ?? 0) >= this.#cluster.limits.rate) return false;
+    this.#charge(connection, 1);
+    return true;
+  }
+
+  /** At the limit, the socket is not read until the usage is below it again. */
+  #charge({ socket, user: { id, name } }: Connection, packets: number): void {
     const { rate } = this.#cluster.limits;
-    const count = (this.#frameCounts.get(id) ?? 0) + 1;
-    this.#frameCounts.set(id, count);
-    if (count <= rate) return true;
+    const usage = (this.#usage.get(id) ?? 0) + packets;
+    this.#usage.set(id, usage);
+    if (usage < rate || socket.isPaused) return;
     socket.pause();
-    this.#monitor.reject('rate', `${name} sends more than ${rate} packets a second (limits.rate)`);
-    return false;
+    this.#monitor.reject('rate', `${name} is above limits.rate, ${rate} packets a second, and has to wait`);
   }
 
   #nextSecond(): void {
-    for (const id of this.#frameCounts.keys()) this.#connections.get(id)?.socket.resume();
-    this.#frameCounts.clear();
+    const { rate } = this.#cluster.limits;
+    for (const [id, usage] of this.#usage) {
+      const left = usage - rate;
+      if (left > 0) this.#usage.set(id, left);
+      else this.#usage.delete(id);
+      if (left < rate) this.#connections.get(id)?.socket.resume();
+    }
   }
 
   /** Browsers answer pings, but scripts cannot see them. So clients also get an empty frame. */

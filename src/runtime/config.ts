@@ -245,10 +245,13 @@ function usersOf({ users, errorAt }: Config, places: LaidOut): readonly User[] {
 function tlsOf({ tls, pathOf, errorAt }: Config): Cluster['tls'] {
   const read = (key: string, path: string) => {
     try {
-      return readFileSync(pathOf(path), 'utf8');
+      const pem = readFileSync(pathOf(path), 'utf8');
+      if (pem !== '') return pem;
     } catch (error) {
       throw errorAt(['tls', key], `cannot be read: ${(error as Error).message}`);
     }
+    // Node would take it as not given.
+    throw errorAt(['tls', key], `${path} is empty`);
   };
   return tls && { cert: read('cert', tls.cert), key: read('key', tls.key), ca: tls.ca && read('ca', tls.ca) };
 }

@@ -58,6 +58,8 @@ export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<
   return withFolderErrors(folder, async () => {
     const file = join(folder, marker);
     const found = await readMarker(file);
+    if (typeof found.format !== 'number')
+      throw InputError.of(file, 'is damaged', 'copy it from another node, and correct "node"');
     if (found.format !== format) {
       throw InputError.of(
         file,
@@ -83,8 +85,7 @@ async function readMarker(file: string): Promise<Readonly<Record<string, unknown
   try {
     return { ...JSON.parse(await readFile(file, 'utf8')) };
   } catch (error) {
-    if (error instanceof SyntaxError)
-      throw InputError.of(file, 'is damaged: it is no JSON', 'copy it from another node, and correct "node"');
+    if (error instanceof SyntaxError) return {};
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     const remedy =
       'before the first start, run this command with --init; if a replica has lost its data, let a spare replace it';

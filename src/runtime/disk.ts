@@ -4,8 +4,8 @@ import { type FileHandle, open, readdir, rename, stat, unlink } from 'node:fs/pr
 import { join } from 'node:path';
 import type { Disk, DiskCallback, DiskError } from '../contract/index.ts';
 
-/** Further operations wait, so that a burst of reads cannot use up the file descriptors. */
-const maxOpenFiles = 32;
+/** Further operations wait, so that a burst cannot use up the file descriptors. Reads count apart from the others. */
+const maxOpenFiles = 16;
 
 const errorCodes = new Map<unknown, DiskError['code']>([
   ['ENOENT', 'missing'],
@@ -22,8 +22,9 @@ export type OnDiskResult = (
 ) => void;
 
 export function realDisk(folder: string, onResult: OnDiskResult): Disk {
-  const waiting: (() => void)[] = [];
-  let running = 0;
+  // Users can ask for any number of reads. A commit must not wait behind them.
+  const newQueue = () => ({ running: 0, waiting: [] as (() => void)[] });
+  const [reads, others] = [newQueue(), newQueue()];
   function run<Value>(
     operation: keyof Disk,
     done: DiskCallback<Value>,
@@ -31,22 +32,23 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
     act: (path: string, other: string) => Promise<unknown>,
   ): void {
     const [path = folder, other = folder] = files.map((file) => join(folder, checkedName(file)));
+    const queue = operation === 'read' ? reads : others;
     const start = () => {
       const startedMs = performance.now();
       const end = (error: DiskError | undefined, value?: unknown) => {
-        running--;
-        waiting.shift()?.();
+        queue.running--;
+        queue.waiting.shift()?.();
         onResult({ operation, tookMs: performance.now() - startedMs, error }, () => done(error, value as Value));
       };
-      running++;
+      queue.running++;
       act(path, other).then(
         (value) => end(undefined, value),
         ({ code, message }) =>
           end({ code: errorCodes.get(code) ?? 'io', message: `${operation} of ${path}: ${message}` }),
       );
     };
-    if (running < maxOpenFiles) start();
-    else waiting.push(start);
+    if (queue.running < maxOpenFiles) start();
+    else queue.waiting.push(start);
   }
   return {
     list: (done) => run('list', done, [], async () => (await readdir(folder)).sort()),

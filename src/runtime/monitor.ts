@@ -5,6 +5,13 @@ import type { Observer } from '../contract/index.ts';
 /** A flood of bad input must not fill the log. The metrics count all of it. */
 const quietMs = 10_000;
 
+/** Rare events that an operator should see in the log, if a protocol reports them. */
+const eventSentences = new Map([
+  ['damage-found', 'found damage in its log, and repairs it from other replicas; check the disk'],
+  ['torn-tail-cut', 'removed an incomplete write from the end of its log'],
+  ['voters-changed', 'has changed the voters'],
+]);
+
 export class Monitor {
   readonly registry = new Registry();
   readonly packets = this.#counter('packets', 'Packets that were received, sent or dropped.', 'fate');
@@ -24,7 +31,11 @@ export class Monitor {
     const events = this.#counter('events', 'Rare events of the protocol.', 'name');
     this.observer = {
       applied: (room) => applied.inc({ room }),
-      sometimes: (name) => events.inc({ name }),
+      sometimes: (name) => {
+        events.inc({ name });
+        const sentence = eventSentences.get(name);
+        if (sentence !== undefined) log(sentence);
+      },
       becameLeader(shard, epoch) {
         events.inc({ name: 'became-leader' });
         log(`leads shard ${shard} in term ${epoch}`);

@@ -44,6 +44,8 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
   };
   const peers = new Peers(cluster, self, monitor, receive);
   const clients = self.websocket && new ClientSockets(cluster, self, monitor, receive);
+  if (clients && cluster.protocol.admits === undefined)
+    options.log(`${cluster.protocol.name} has no admits: users can send any packet, also in the name of others`);
   const admin = adminListener({
     cluster,
     self,

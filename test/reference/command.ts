@@ -29,8 +29,17 @@ export interface CommandOptions {
 export async function tutti(
   folder: string,
   words: readonly string[],
-  { environment, interruptAt, signal = 'SIGINT', maxFileBlocks }: CommandOptions = {},
+  options?: CommandOptions,
 ): Promise<CommandResult> {
+  return startTutti(folder, words, options).ended;
+}
+
+/** `out` and `err` return the output so far. */
+export function startTutti(
+  folder: string,
+  words: readonly string[],
+  { environment, interruptAt, signal = 'SIGINT', maxFileBlocks }: CommandOptions = {},
+) {
   expect(existsSync(command), 'these tests run the build: npm run build').toBe(true);
   const env = { PATH: process.env.PATH ?? '', HOME: process.env.HOME ?? '', NO_COLOR: '1', ...environment };
   const all = [process.execPath, command, ...words];
@@ -47,7 +56,9 @@ export async function tutti(
   const watch = setInterval(() => {
     if (interruptAt?.() === true && child.kill(signal)) clearInterval(watch);
   }, 20);
-  const [code] = (await once(child, 'close')) as [number | null];
-  clearInterval(watch);
-  return { code, out, err };
+  const ended = once(child, 'close').then(([code]): CommandResult => {
+    clearInterval(watch);
+    return { code, out, err };
+  });
+  return { child, ended, out: () => out, err: () => err };
 }
