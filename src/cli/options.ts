@@ -7,6 +7,7 @@
 import type { Command } from 'commander';
 import { optionFlag } from '../report/command.ts';
 import { InputError } from '../scenario/errors.ts';
+import { duration, type QuantityKind, readQuantity } from '../scenario/units.ts';
 import type { ExitCode } from './exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -124,6 +125,18 @@ export const folderOption = {
 export function parseCount(option: string, text: string, min: number, max: number): number {
   if (/^\d{1,7}$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
   throw InputError.of(option, `expected a number from ${min} to ${max}, found ${JSON.stringify(text)}`);
+}
+
+export function msOf(place: string, text: string): number {
+  const us = parseMeasure(place, text, duration);
+  if (us < 1_000) throw InputError.of(place, `expected at least 1ms, found ${JSON.stringify(text)}`);
+  return us / 1_000;
+}
+
+export function parseMeasure(place: string, text: string, measure: QuantityKind): number {
+  const read = readQuantity(measure, text);
+  if ('value' in read) return read.value;
+  throw InputError.of(place, read.wrong, read.remedy);
 }
 
 /** The most that `--workers` takes. */

@@ -84,6 +84,11 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/chat.ts')).chatCommand,
   },
   {
+    name: 'soak',
+    summary: 'kill, pause and cut off the servers of a real local cluster, and judge what its clients saw',
+    load: async () => (await import('./commands/soak.ts')).soakCommand,
+  },
+  {
     name: 'list',
     summary: 'list the available scenarios, protocols, properties, faults or keys',
     load: async () => (await import('./commands/list.ts')).listCommand,

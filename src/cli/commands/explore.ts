@@ -6,7 +6,7 @@ import { caughtFileName, summarize } from '../../explore/summary.ts';
 import { setEngineOptions } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundLine, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
-import { duration, type QuantityKind, readQuantity, share } from '../../scenario/units.ts';
+import { share } from '../../scenario/units.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { defaultScenarios, defaultScenariosHelp, planScenarios } from '../inputs.ts';
 import {
@@ -15,8 +15,10 @@ import {
   folderOption,
   jsonOption,
   maxWorkers,
+  msOf,
   type OptionValues,
   parseCount,
+  parseMeasure,
   scenarioOptions,
   workersOption,
 } from '../options.ts';
@@ -178,18 +180,6 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
   };
 }
 
-function msOf(place: string, text: string): number {
-  const us = parseMeasure(place, text, duration);
-  if (us < 1_000) throw InputError.of(place, `expected at least 1ms, found ${JSON.stringify(text)}`);
-  return us / 1_000;
-}
-
 function ppmOf(place: string, text: string): number {
   return text === '0' ? 0 : parseMeasure(place, text, share);
-}
-
-function parseMeasure(place: string, text: string, measure: QuantityKind): number {
-  const read = readQuantity(measure, text);
-  if ('value' in read) return read.value;
-  throw InputError.of(place, read.wrong, read.remedy);
 }

@@ -1,6 +1,6 @@
 import { InputError } from '../../explore/api/inputs.ts';
 import { readLines } from '../../files/read.ts';
-import { judge } from '../../judge/judge.ts';
+import { type Judgement, type JudgeOptions, judge } from '../../judge/judge.ts';
 import { Recording } from '../../judge/recording.ts';
 import { judgementText } from '../../report/index.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -27,11 +27,8 @@ export const judgeCommand = defineCommand({
 
 const exitCodes = { held: ExitCode.asExpected, violated: ExitCode.notAsExpected, vacuous: ExitCode.vacuous } as const;
 
-function judgeFiles(
-  files: readonly string[],
-  options: OptionValues<typeof judgeOptions>,
-  terminal: Terminal,
-): ExitCode {
+/** @throws InputError or FileError if a file is no history. */
+export function judgementOf(files: readonly string[], options: JudgeOptions, terminal: Terminal): Judgement {
   const recording = new Recording();
   for (const file of files) {
     terminal.progress(`reading ${file}`);
@@ -39,7 +36,15 @@ function judgeFiles(
     if (recording.errors.length > 0) throw new InputError(recording.errors);
   }
   terminal.progress('judging');
-  const judgement = judge(recording, { isUnfinished: options.unfinished === true });
+  return judge(recording, options);
+}
+
+function judgeFiles(
+  files: readonly string[],
+  options: OptionValues<typeof judgeOptions>,
+  terminal: Terminal,
+): ExitCode {
+  const judgement = judgementOf(files, { isUnfinished: options.unfinished === true }, terminal);
   const exitCode = exitCodes[judgement.verdict];
   if (options.json) terminal.print(JSON.stringify({ tool, exitCode, files, ...judgement }, undefined, 2));
   else terminal.print(judgementText(judgement, files, terminal.colors));

@@ -5,6 +5,7 @@ import { registry } from '../../explore/loader/registry.ts';
 import { shellQuoted } from '../../report/command.ts';
 import { type Config, clusterOf, readConfig, urlOf } from '../../runtime/config.ts';
 import { initFolder } from '../../runtime/data-folder.ts';
+import { HistoryFile } from '../../runtime/history.ts';
 import {
   ensureLocalCluster,
   localFolder,
@@ -35,6 +36,7 @@ const serveOptions = {
   init: { help: 'create the data folder of a new node, and end' },
   bind: { value: 'host', help: 'listen on this host, not on those of the configuration' },
   insecure: { help: 'allow addresses beyond loopback without TLS' },
+  history: { value: 'file', help: 'append a line for tutti judge for each message that the node applies' },
   mutant: { value: 'name', help: 'run a variant with a known bug; only for data that you can lose' },
 } as const;
 
@@ -92,7 +94,9 @@ async function serveNode(
   if (process.send !== undefined && !process.connected) stop.abort();
   const log = (line: string) => terminal.log(`${new Date().toISOString()} ${name} ${line}`);
   const url = urlOf(self, cluster);
+  const history = request.history === undefined ? undefined : new HistoryFile(request.history, () => stop.abort());
   await serve(cluster, self, {
+    observer: history?.observer(name),
     ...{ log, signal: stop.signal, bind: request.bind, isInsecure: request.insecure },
     onListening() {
       log(
@@ -101,6 +105,7 @@ async function serveNode(
       if (process.connected) process.send?.('listening');
     },
   });
+  history?.close();
   return ExitCode.asExpected;
 }
 

@@ -1,0 +1,99 @@
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { withFileErrors } from '../../files/file-error.ts';
+import { createFolder } from '../../files/write.ts';
+import type { Judgement } from '../../judge/judge.ts';
+import { rooms } from '../../protocols/rooms/index.ts';
+import { shellQuoted } from '../../report/command.ts';
+import { type Colors, formatCount, pluralize } from '../../report/format.ts';
+import { judgementText } from '../../report/index.ts';
+import { section } from '../../report/sections.ts';
+import { maxSoakMinutes, minFaults, type SoakFigures, type SoakResult, soak } from '../../runtime/soak/soak.ts';
+import { InputError } from '../../scenario/errors.ts';
+import { pickOne } from '../errors.ts';
+import { ExitCode } from '../exit-codes.ts';
+import { defaultFolder, defineCommand, msOf, mutantOption } from '../options.ts';
+import { endingSignals, watchInterrupts } from '../terminal.ts';
+import { judgementOf } from './judge.ts';
+
+const exitCodes = {
+  held: ExitCode.asExpected,
+  violated: ExitCode.notAsExpected,
+  failed: ExitCode.notAsExpected,
+  vacuous: ExitCode.vacuous,
+  interrupted: ExitCode.interrupted,
+} as const;
+
+type Verdict = keyof typeof exitCodes;
+
+export const soakCommand = defineCommand({
+  arguments: [],
+  options: {
+    for: { value: 'duration', help: 'how long to inject faults (default: 60s)' },
+    mutant: mutantOption,
+    out: { short: 'o', value: 'folder', help: `each soak gets a new folder in this one (default: ${defaultFolder})` },
+  },
+  example: 'tutti soak --for 60s',
+  details: `Exit codes:
+  0    every promise was kept
+  1    a promise was broken, a server ended by itself, or the cluster got stuck
+  2    wrong options, or the folder cannot be used
+  3    too little progress to mean anything
+  130  interrupted; the history so far is judged and kept`,
+  async action({ for: time = '60s', mutant, out = defaultFolder }, terminal) {
+    const forMs = msOf('--for', time);
+    if (forMs > maxSoakMinutes * 60_000)
+      throw InputError.of('--for', `expected at most ${maxSoakMinutes} minutes, found ${time}`, 'run several soaks');
+    if (mutant !== undefined) pickOne('--mutant', mutant, Object.keys(rooms.mutants ?? {}));
+    createFolder(out);
+    const folder = withFileErrors(out, 'written', () => mkdtempSync(join(out, 'soak-')));
+    const stop = new AbortController();
+    const interrupts = watchInterrupts([...endingSignals, 'SIGHUP'], () => stop.abort());
+    try {
+      terminal.progress(`starting a cluster in ${folder}`);
+      const onProgress = (figures: SoakFigures) => terminal.progress(faultsText(figures));
+      const result = await soak({ folder, forMs, mutant, signal: stop.signal, onProgress });
+      const judgement = judgementOf([result.history], { isUnfinished: !result.isFinished }, terminal);
+      const verdict = verdictOf(result, judgement, forMs);
+      terminal.print(soakText(verdict, result, judgement, forMs, terminal.colors));
+      return exitCodes[interrupts.isInterrupted ? 'interrupted' : verdict];
+    } finally {
+      interrupts.stop();
+    }
+  },
+});
+
+function verdictOf({ problems, isFinished, faults }: SoakResult, { verdict }: Judgement, forMs: number): Verdict {
+  if (verdict === 'violated') return verdict;
+  if (problems.length > 0) return 'failed';
+  if (!isFinished) return 'interrupted';
+  return Math.min(...Object.values(faults)) < minFaults(forMs) ? 'vacuous' : verdict;
+}
+
+function faultsText({ faults, faultsMs }: SoakFigures): string {
+  const counts = Object.entries(faults).map(([kind, count]) => pluralize(count, kind));
+  return `${counts.join(', ')} in ${Math.round(faultsMs / 1_000)}s`;
+}
+
+function soakText(verdict: Verdict, result: SoakResult, judgement: Judgement, forMs: number, colors: Colors): string {
+  const { history, log, outcomes, elections, isFinished, problems } = result;
+  const counts = Object.entries(outcomes).map(([outcome, count]) => `${formatCount(count)} ${outcome}`);
+  const exercised = [
+    `${faultsText(result)}, with new messages accepted after each`,
+    `${counts.join(', ')}; ${pluralize(elections, 'election')}`,
+    ...(verdict === 'held' ? ['after a kill of all servers, a new client has read every accepted message'] : []),
+  ];
+  const headlines: Partial<Record<Verdict, string>> = {
+    failed: `${colors.bad('✗  failed')}  the history breaks no promise, but the cluster did not keep working`,
+    vacuous: `${colors.warn('?  vacuous')}  too little progress: expected ${pluralize(minFaults(forMs), 'fault')} of each kind`,
+    interrupted: `${colors.warn('?  interrupted')}  the history breaks no promise so far`,
+  };
+  return [
+    headlines[verdict] ?? judgementText(judgement, [history], colors),
+    '',
+    ...section('problems', problems, colors.bad),
+    ...section('exercised', exercised, colors.strong),
+    ...section('log', [log], colors.strong),
+    ...section('repeat', [`tutti judge ${shellQuoted(history)}${isFinished ? '' : ' --unfinished'}`], colors.strong),
+  ].join('\n');
+}

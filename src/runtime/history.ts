@@ -1,0 +1,65 @@
+/**
+ * Writes observations as the JSON lines that `tutti judge` reads. A replica counts as a reader: it is shown each message
+ * that it applies. Lines are written at once, so a killed process loses at most its last one.
+ */
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { digest } from '../bytes/index.ts';
+import type { Message, Observer, RoomId } from '../contract/index.ts';
+import { withFileErrors } from '../files/file-error.ts';
+
+export class HistoryFile {
+  readonly #path: string;
+  readonly #handle: number;
+  readonly #onError: () => void;
+  #error: unknown;
+
+  /** Appends. A failed write must not throw into the protocol: it calls `onError`, and `close` throws. */
+  constructor(path: string, onError: () => void) {
+    this.#path = path;
+    this.#handle = withFileErrors(path, 'written', () => openSync(path, 'a'));
+    this.#onError = onError;
+  }
+
+  write(line: { readonly event: string; readonly [field: string]: unknown }): void {
+    if (this.#error !== undefined) return;
+    const text = `${JSON.stringify({ ...line, time: new Date() })}\n`;
+    try {
+      withFileErrors(this.#path, 'written', () => writeFileSync(this.#handle, text));
+    } catch (error) {
+      this.#error = error;
+      this.#onError();
+    }
+  }
+
+  /** For one process. A report of a broadcast has no bytes, so a client passes `sent` to have them compared. */
+  observer(node: string, sent?: (token: string) => Message): Partial<Observer> {
+    const followed = new Set<RoomId>();
+    const delivered: Observer['delivered'] = (room, position, message) =>
+      this.write({ event: 'delivered', node, room, position, message: message.token, body: bodyOf(message) });
+    return {
+      delivered,
+      broadcast: (room, message) =>
+        this.write({ event: 'broadcast', node, room, message, body: sent && bodyOf(sent(message)) }),
+      outcome: (_room, message, event, reason) => {
+        if (event !== 'unknown') this.write({ event, message, reason });
+      },
+      // After a start or a snapshot, a replica goes on at another position.
+      restored: (room) => followed.delete(room),
+      applied: (room, position, message) => {
+        if (!followed.has(room)) this.write({ event: 'joined', node, room });
+        followed.add(room);
+        delivered(room, position, message);
+      },
+    };
+  }
+
+  /** @throws FileError if lines are missing. */
+  close(): void {
+    closeSync(this.#handle);
+    if (this.#error !== undefined) throw this.#error;
+  }
+}
+
+function bodyOf({ bytes }: Message): string {
+  return digest(bytes).toString(36);
+}

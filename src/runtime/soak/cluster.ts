@@ -1,0 +1,114 @@
+/**
+ * The servers of a soak, one process each. Each reads its own copy of the configuration, in which proxies stand in for
+ * all other servers. Clients reach the gateways through proxies too.
+ */
+import { randomInt } from 'node:crypto';
+import { createServer } from 'node:net';
+import { dirname, join } from 'node:path';
+import { readText } from '../../files/read.ts';
+import { writeWhole } from '../../files/write.ts';
+import { InputError } from '../../scenario/errors.ts';
+import type { Config } from '../config.ts';
+import { localPortCount, type ServerProcess, spawnServer } from '../local.ts';
+import { Link } from './link.ts';
+
+export class SoakCluster {
+  readonly names: readonly string[];
+  readonly links: Link[] = [];
+  readonly urls: string[] = [];
+  /** One file for each process, oldest first. */
+  readonly histories: string[] = [];
+  /** Servers that ended by themselves, one sentence each. */
+  readonly crashes: string[] = [];
+  /** The winner of each election. */
+  readonly leaders: string[] = [];
+  /** The servers that listen, paused or not. */
+  readonly running = new Map<string, ServerProcess>();
+  readonly #processes = new Set<ServerProcess>();
+  readonly #config: Config;
+  readonly #words: readonly string[];
+  readonly #log: (line: string) => void;
+
+  /** `words` are further options of `tutti serve`. */
+  constructor(config: Config, words: readonly string[], log: (line: string) => void) {
+    this.names = Object.keys(config.nodes);
+    this.#config = config;
+    this.#words = words;
+    this.#log = log;
+  }
+
+  async open(): Promise<void> {
+    // A paused child does not notice that its parent has ended.
+    process.on('exit', this.killAll);
+    const nodes = Object.entries(this.#config.nodes);
+    let shared = readText(this.#config.file);
+    for (const [name, { websocket }] of nodes) {
+      if (websocket === undefined) continue;
+      const url = `ws://${await this.#addLink('clients', name, websocket.port)}`;
+      shared = shared.replace(websocket.text, `${websocket.text}, url: '${url}'`);
+      this.urls.push(url);
+    }
+    for (const from of this.names) {
+      let own = shared;
+      for (const [to, { address }] of nodes)
+        if (to !== from) own = own.replace(address.text, await this.#addLink(from, to, address.port));
+      writeWhole(this.#pathOf(`${from}.yaml`), [own]);
+    }
+  }
+
+  start(name: string): void {
+    const history = this.#pathOf(`${name}.${this.histories.length + 1}.jsonl`);
+    this.histories.push(history);
+    const words = [this.#pathOf(`${name}.yaml`), '--node', name, '--history', history, ...this.#words];
+    const server = spawnServer(words, (line) => {
+      if (line.includes(' leads shard ')) this.leaders.push(name);
+      this.#log(line);
+    });
+    this.#processes.add(server);
+    void server.isListening.then((is) => is && this.running.set(name, server));
+    void server.ended.then((end) => {
+      this.#processes.delete(server);
+      this.running.delete(name);
+      if (!stopped.includes(end)) this.crashes.push(`${name} has ended by itself (${end})`);
+    });
+  }
+
+  /** Sends all signals before it returns. */
+  readonly killAll = async (): Promise<void> => {
+    for (const { child } of this.#processes) child.kill('SIGKILL');
+    await Promise.all([...this.#processes].map(({ ended }) => ended));
+  };
+
+  async close(): Promise<void> {
+    await this.killAll();
+    process.off('exit', this.killAll);
+    for (const link of this.links) link.close();
+  }
+
+  #addLink(from: string, to: string, port: number): Promise<string> {
+    const link = new Link(from, to);
+    this.links.push(link);
+    return link.listen(port);
+  }
+
+  #pathOf(name: string): string {
+    return join(dirname(this.#config.file), name);
+  }
+}
+
+/** Ends that come from outside. A terminal sends its signals to the servers too. */
+const stopped: readonly (number | string)[] = [0, 'SIGKILL', 'SIGINT', 'SIGTERM', 'SIGHUP'];
+
+/** Below the ports that the system hands out, so that no other socket gets the port of a killed server. */
+export async function freePorts(): Promise<readonly number[]> {
+  const ports: number[] = [];
+  for (let port = randomInt(10_000, 30_000); ports.length < localPortCount; port++) {
+    if (port === 32_768) throw InputError.of('127.0.0.1', `cannot listen on ${localPortCount} ports below ${port}`);
+    const isFree = await new Promise((resolve) => {
+      const server = createServer().on('error', () => resolve(false));
+      server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+    });
+    if (isFree) ports.push(port);
+  }
+  return ports;
+}

@@ -1,0 +1,212 @@
+/**
+ * A soak: clients talk on a real local cluster while servers are killed, paused and cut off. Then all servers are killed
+ * at once and started again, and a new client reads everything. The result is a history for the judge. A kill leaves
+ * the page cache intact, so only the simulator finds a missing sync.
+ */
+import { randomInt } from 'node:crypto';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Outcome } from '../../contract/index.ts';
+import { exists, readCompleteLines } from '../../files/read.ts';
+import { appendText, writeWhole } from '../../files/write.ts';
+import { rooms } from '../../protocols/rooms/index.ts';
+import { type Config, readConfig } from '../config.ts';
+import { HistoryFile } from '../history.ts';
+import { ensureLocalCluster } from '../local.ts';
+import { SoakClients } from './clients.ts';
+import { freePorts, SoakCluster } from './cluster.ts';
+import { type FaultKind, faults, pickVictim } from './faults.ts';
+
+export interface SoakOptions {
+  /** A new one. */
+  readonly folder: string;
+  readonly forMs: number;
+  readonly mutant: string | undefined;
+  readonly signal: AbortSignal;
+  readonly onProgress: (figures: SoakFigures) => void;
+}
+
+export interface SoakFigures {
+  /** A fault counts once a message that was sent after its end is accepted. */
+  readonly faults: Readonly<Record<FaultKind, number>>;
+  readonly faultsMs: number;
+  readonly outcomes: Readonly<Record<Outcome, number>>;
+  readonly elections: number;
+}
+
+export interface SoakResult extends SoakFigures {
+  readonly history: string;
+  readonly log: string;
+  /** Whether the clients had time to read everything after the restart. */
+  readonly isFinished: boolean;
+  /** Failures that a history cannot show, one sentence each. */
+  readonly problems: readonly string[];
+}
+
+/** How many faults of each kind a soak needs to pass. */
+export const minFaults = (forMs: number): number => Math.ceil(forMs / 3_000);
+
+const sendEveryMs = 10;
+/** Later the rooms would drop their oldest messages. */
+export const maxSoakMinutes = 30;
+/** A slow machine gets this much more time to reach `minFaults`. */
+const maxOvertimeMs = 30_000;
+/** The longest wait without any progress. */
+const patienceMs = { start: 60_000, clients: 20_000 };
+const talkers = ['ann', 'bob', 'cleo', 'dan'];
+const newcomer = 'newcomer';
+/** Small files, so that a short soak has snapshots and new segments. */
+const settings = { snapshotBytes: 16_384, segmentBytes: 16_384 };
+
+/** Leaves no process behind. @throws InputError or FileError if the folder cannot be used. */
+export async function soak(options: SoakOptions): Promise<SoakResult> {
+  const local = { ports: await freePorts(), users: [...talkers, newcomer], settings };
+  return new Soak(readConfig(await ensureLocalCluster(join(options.folder, 'cluster'), local)), options).run();
+}
+
+class Soak {
+  readonly #config: Config;
+  readonly #options: SoakOptions;
+  readonly #log: string;
+  readonly #clientHistory: HistoryFile;
+  readonly #cluster: SoakCluster;
+  readonly #clients: SoakClients;
+  readonly #faults = { kill: 0, pause: 0, cut: 0 };
+  readonly #problems = new Set<string>();
+  #faultsMs = 0;
+  #isDiskBroken = false;
+
+  constructor(config: Config, options: SoakOptions) {
+    const { folder, mutant } = options;
+    this.#config = config;
+    this.#options = options;
+    this.#log = join(folder, 'soak.log');
+    this.#clientHistory = new HistoryFile(config.pathOf('clients.jsonl'), () => {
+      this.#isDiskBroken = true;
+    });
+    this.#cluster = new SoakCluster(config, mutant ? ['--mutant', mutant] : [], (line) => this.#write(line));
+    const protocol = mutant ? rooms.mutants?.[mutant]?.apply(rooms) : undefined;
+    this.#clients = new SoakClients(config, this.#clientHistory, protocol);
+  }
+
+  async run(): Promise<SoakResult> {
+    let isFinished = false;
+    try {
+      await this.#cluster.open();
+      if (await this.#start(talkers)) {
+        await this.#talkUnderFaults();
+        isFinished = !this.#isStopped && (await this.#restartAndRead());
+      }
+    } finally {
+      this.#clients.close();
+      await this.#cluster.close();
+      this.#clientHistory.close();
+    }
+    const history = join(this.#options.folder, 'history.jsonl');
+    writeWhole(history, this.#allLines());
+    const problems = [...this.#cluster.crashes, ...this.#problems];
+    return { ...this.#figures, history, log: this.#log, isFinished, problems };
+  }
+
+  get #isStopped(): boolean {
+    return this.#options.signal.aborted || this.#isDiskBroken || this.#cluster.crashes.length > 0;
+  }
+
+  get #figures(): SoakFigures {
+    const { outcomes } = this.#clients;
+    return { faults: this.#faults, faultsMs: this.#faultsMs, outcomes, elections: this.#cluster.leaders.length };
+  }
+
+  /** Starts all servers, and connects these users. */
+  async #start(users: readonly string[]): Promise<boolean> {
+    const { names, running, urls } = this.#cluster;
+    for (const name of names) this.#cluster.start(name);
+    if (!(await this.#waitFor('the servers to start', () => names.length - running.size, patienceMs.start)))
+      return false;
+    const results = await Promise.allSettled(users.map((user) => this.#clients.connect(user, urls)));
+    const failure = results.find((result) => result.status === 'rejected');
+    if (failure && !this.#isStopped) this.#problems.add(`a client cannot connect: ${failure.reason.message}`);
+    return failure === undefined;
+  }
+
+  /** Each kind of fault has its own pace, so faults overlap by chance. */
+  async #talkUnderFaults(): Promise<void> {
+    const { forMs, onProgress } = this.#options;
+    const startMs = performance.now();
+    const talk = setInterval(() => {
+      this.#faultsMs = performance.now() - startMs;
+      this.#clients.sendOne();
+    }, sendEveryMs);
+    const repeat = async (kind: FaultKind) => {
+      const endMs = () => forMs + (this.#faults[kind] < minFaults(forMs) ? maxOvertimeMs : 0);
+      let dueMs = randomInt(1_500);
+      for (; this.#faultsMs < endMs() && !this.#isStopped && this.#problems.size === 0; await sleep(20)) {
+        // On a slow machine, restarts would take the time of the other faults.
+        const isAhead = this.#faults[kind] > Math.min(...Object.values(this.#faults)) + 1;
+        if (isAhead || this.#faultsMs < dueMs || !(await this.#inject(kind))) continue;
+        this.#faults[kind]++;
+        dueMs += randomInt(1_500, 3_500);
+        onProgress(this.#figures);
+      }
+    };
+    await Promise.all((Object.keys(faults) as FaultKind[]).map(repeat)).finally(() => clearInterval(talk));
+  }
+
+  /** Whether the fault happened, and the cluster went on after it. */
+  async #inject(kind: FaultKind): Promise<boolean> {
+    const cluster = this.#cluster;
+    const fault = cluster.running.size > 0 ? faults[kind](cluster, pickVictim(cluster)) : undefined;
+    if (fault === undefined) return false;
+    this.#write(`${new Date().toISOString()} ${fault.sentence}${fault.lastsMs > 0 ? ` for ${fault.lastsMs}ms` : ''}`);
+    await sleep(fault.lastsMs);
+    await fault.end();
+    const { sent } = this.#clients;
+    return this.#waitFor('a new message to be accepted', () => Math.max(0, sent + 1 - this.#clients.newestAccepted));
+  }
+
+  async #restartAndRead(): Promise<boolean> {
+    const clients = this.#clients;
+    this.#write(`${new Date().toISOString()} kill of all servers`);
+    await this.#cluster.killAll();
+    if (!(await this.#start([newcomer]))) return false;
+    clients.sendEverywhere();
+    await this.#waitFor('answers and deliveries after the restart', () => clients.unanswered + clients.undelivered);
+    return !this.#isStopped;
+  }
+
+  /** Waits until nothing is missing. It counts ticks, so that a pause of this process blames nobody. */
+  async #waitFor(goal: string, missing: () => number, maxIdleMs = patienceMs.clients): Promise<boolean> {
+    const tickMs = 20;
+    for (let idleMs = 0; missing() > 0 && !this.#isStopped; ) {
+      if (idleMs >= maxIdleMs) {
+        this.#problems.add(`no progress in ${maxIdleMs / 1_000}s of waiting for ${goal}`);
+        return false;
+      }
+      const before = missing();
+      await sleep(tickMs);
+      idleMs = missing() === before ? idleMs + tickMs : 0;
+    }
+    return !this.#isStopped;
+  }
+
+  /**
+   * Only in a single file does the judge check the order in time. The lines of servers come last: a late delivery claims
+   * less than an early one.
+   */
+  *#allLines(): Generator<string> {
+    for (const file of [this.#config.pathOf('clients.jsonl'), ...this.#cluster.histories.filter(exists)])
+      for (const line of readCompleteLines(file)) yield `${line}\n`;
+    // A follower may be behind when it is killed for the last time.
+    for (const [node, { websocket }] of Object.entries(this.#config.nodes))
+      for (const room of websocket ? [] : this.#config.topology.rooms)
+        yield `${JSON.stringify({ event: 'left', node, room })}\n`;
+  }
+
+  #write(line: string): void {
+    try {
+      appendText(this.#log, `${line}\n`);
+    } catch (error) {
+      this.#problems.add((error as Error).message);
+    }
+  }
+}
