@@ -134,6 +134,8 @@ export type BreachClause = 'asserted' | 'banned' | 'misused';
 
 /** The thread's answer to one event. */
 export interface ProgramAnswer {
+  /** The modules that this thread has transformed during the event. */
+  readonly transformed: readonly TransformedModule[];
   readonly effects: readonly ProgramEffect[];
   /** When the next timer of the program is due, on its monotonic clock. Undefined without timers. */
   readonly timerUs: number | undefined;
@@ -147,4 +149,14 @@ export interface ProgramAnswer {
 export interface ClockReadings {
   readonly monotonicUs: number;
   readonly wallUs: number;
+}
+
+/** An ES module as the body of a function. The key is a hash of its path and source. */
+export type TransformedModule = readonly [key: string, code: string];
+
+export interface ProgramCall {
+  readonly event: ProgramEvent;
+  readonly clocks: ClockReadings;
+  /** The modules that other threads have transformed since the last call. */
+  readonly transformed: readonly TransformedModule[];
 }

@@ -4,7 +4,14 @@
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { handlerLimitMs } from '../simulator/sandbox/time-limit.ts';
-import { type ClockReadings, memoryMb, type ProgramAnswer, type ProgramEvent } from './messages.ts';
+import {
+  type ClockReadings,
+  memoryMb,
+  type ProgramAnswer,
+  type ProgramCall,
+  type ProgramEvent,
+  type TransformedModule,
+} from './messages.ts';
 import { ThreadProgress } from './thread-progress.ts';
 
 // Taken before the guard bans them for protocol code.
@@ -20,12 +27,17 @@ interface ThreadStart {
   readonly clocks: ClockReadings;
 }
 
+/** Of all threads. Transforming takes most of the time of a first start, so only one copy of a program does it. */
+const transformed: TransformedModule[] = [];
+
 class ProgramThread {
   /** Whether an event is without answer. */
   isWorking = false;
   isSpent = false;
   /** The file of the latest program. */
   program = '';
+  /** How many entries of `transformed` the thread has. */
+  #transformedCount = 0;
   readonly #worker: Worker;
   readonly #port: MessagePort;
   /** Whose turn it is, and the number that the system gives the thread. */
@@ -53,11 +65,16 @@ class ProgramThread {
   /** @throws NoAnswer if the program does not come to rest, or its thread is gone. */
   call(event: ProgramEvent, clocks: ClockReadings): ProgramAnswer {
     this.isWorking = true;
-    this.#port.postMessage({ event, clocks });
+    this.#port.postMessage({
+      event,
+      clocks,
+      transformed: transformed.slice(this.#transformedCount),
+    } satisfies ProgramCall);
     store(this.#turn, 0, 1);
     notify(this.#turn, 0);
     this.#awaitAnswer();
     const answer = (receiveMessageOnPort(this.#port) as { message: ProgramAnswer }).message;
+    this.#transformedCount = transformed.push(...answer.transformed);
     this.isWorking = false;
     this.isSpent ||= answer.isSpent;
     return answer;

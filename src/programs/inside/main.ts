@@ -7,7 +7,14 @@ import { syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
 import { type MessagePort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import * as userModule from '../../user.ts';
-import { type ClockReadings, memoryMb, type ProgramAnswer, type ProgramEvent, type UserRequest } from '../messages.ts';
+import {
+  type ClockReadings,
+  memoryMb,
+  type ProgramAnswer,
+  type ProgramCall,
+  type ProgramEvent,
+  type UserRequest,
+} from '../messages.ts';
 import { replaceChance, seedChance } from './chance.ts';
 import { replaceClocks } from './clocks.ts';
 import { completeOperation } from './disk.ts';
@@ -16,7 +23,7 @@ import { replaceHostNames } from './host-names.ts';
 import { restoreInventory, takeInventory } from './inventory.ts';
 import { ThreadStream } from './log-threads.ts';
 import { machine } from './machine.ts';
-import { forgetModules, installLoader, runProgram } from './modules.ts';
+import { addTransformed, forgetModules, installLoader, runProgram, takeTransformed } from './modules.ts';
 import { enterProcess, errorOf, exitNow, receiveSignal, replaceProcess } from './process.ts';
 import { forgetSockets, openConnection, replaceSockets, socketOf } from './sockets.ts';
 import { clearAllTimers, fireDueTimer, nextTimerUs, replaceTimers } from './timers.ts';
@@ -47,7 +54,13 @@ const simulation = {
 
 function answer(waitsForDisk = false): void {
   const { isSpent } = machine;
-  const given: ProgramAnswer = { effects: machine.takeEffects(), timerUs: nextTimerUs(), waitsForDisk, isSpent };
+  const given: ProgramAnswer = {
+    effects: machine.takeEffects(),
+    timerUs: nextTimerUs(),
+    waitsForDisk,
+    isSpent,
+    transformed: takeTransformed(),
+  };
   port.postMessage(given);
   store(turn, 0, 0);
   notify(turn, 0);
@@ -55,7 +68,8 @@ function answer(waitsForDisk = false): void {
 
 function receive(): ProgramEvent {
   while (load(turn, 0) === 0) wait(turn, 0, 0);
-  const { message } = receiveMessageOnPort(port) as { message: { event: ProgramEvent; clocks: ClockReadings } };
+  const { message } = receiveMessageOnPort(port) as { message: ProgramCall };
+  addTransformed(message.transformed);
   machine.setClocks(message.clocks);
   return message.event;
 }

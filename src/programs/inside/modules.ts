@@ -3,11 +3,13 @@
  * functions are compiled once per thread, which takes most of the time. TypeScript and ES modules become functions like
  * those of CommonJS, by way of `jiti`.
  */
+import { createHash } from 'node:crypto';
 import Module, { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import type { Jiti } from 'jiti';
+import type { TransformedModule } from '../messages.ts';
 import { decorateFields } from './field-decorators.ts';
 import { files } from './file-tree.ts';
 import { existsSync, readWhole } from './real-files.ts';
@@ -261,10 +263,7 @@ function compile(file: string, isImported: boolean): Wrapper {
     const code = source.replace(/(?<![\w$.'"`])import\s*\((?!\))/g, 'jitiImport(');
     return compileFunction(code, parameters, { filename: file }) as Wrapper;
   }
-  const ts = /ts[x]?$/.test(extname(file));
-  const babel = { plugins: [decorateFields] };
-  const options = { source, filename: file, ts, async: isImported, interopDefault: false, babel };
-  const code = compiler().transform(options);
+  const code = transform(file, source, isImported);
   const failed = /^exports\.__JITI_ERROR__ = (.*)/.exec(code)?.[1];
   if (failed !== undefined) throw syntaxError(file, failed);
   if (!isImported) return compileFunction(code, parameters, { filename: file }) as Wrapper;
@@ -272,6 +271,29 @@ function compile(file: string, isImported: boolean): Wrapper {
   return function run(this: Exports, ...given: unknown[]) {
     return (Reflect.apply(make, this, given) as () => Promise<void>)();
   };
+}
+
+const transformed = new Map<string, string>();
+/** Other threads do not have these yet. */
+const unshared: TransformedModule[] = [];
+
+export function addTransformed(modules: readonly TransformedModule[]): void {
+  for (const [key, code] of modules) transformed.set(key, code);
+}
+
+export function takeTransformed(): readonly TransformedModule[] {
+  return unshared.splice(0);
+}
+
+function transform(file: string, source: string, isImported: boolean): string {
+  const key = createHash('sha256').update(`${isImported} ${file}\0${source}`).digest('base64');
+  const known = transformed.get(key);
+  if (known !== undefined) return known;
+  const ts = /ts[x]?$/.test(extname(file));
+  const babel = { plugins: [decorateFields] };
+  const code = compiler().transform({ source, filename: file, ts, async: isImported, interopDefault: false, babel });
+  unshared.push([key, code]);
+  return code;
 }
 
 function syntaxError(file: string, details: string): SyntaxError {
