@@ -17,6 +17,13 @@ describe('the programs of', () => {
   });
 });
 
+it('tutti serve fails its scenario if replicas acknowledge before they sync', () => {
+  const run = simulate('scenarios/programs/rooms.yaml', { set: ['programs.s1r.args=[--mutant, ack-before-sync]'] });
+  // Clients are ahead of a log that has lost its end.
+  expect(run.verdict).toBe('stuck');
+  expect(run.faults.get('power-loss')).toBe(3);
+});
+
 it('a failure of programs repeats from any folder, and reports that their code has changed', () => {
   const folder = temporaryFolder();
   cpSync('scenarios/programs', join(folder, 'tests'), { recursive: true });
