@@ -7,13 +7,14 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { heading, type Row, rowText } from './table.ts';
 
-const parts: Readonly<Record<string, () => Promise<() => Iterable<Row>>>> = {
+const parts: Readonly<Record<string, () => Promise<() => Iterable<Row> | AsyncIterable<Row>>>> = {
   queue: async () => (await import('./queue.ts')).queueRows,
   kernel: async () => (await import('./kernel.ts')).kernelRows,
   checks: async () => (await import('./checks.ts')).checksRows,
   cluster: async () => (await import('./cluster.ts')).clusterRows,
   room: async () => (await import('./room.ts')).roomRows,
   shrink: async () => (await import('./shrink.ts')).shrinkRows,
+  real: async () => (await import('./real.ts')).realRows,
 };
 
 const wanted = process.argv[2];
@@ -26,5 +27,5 @@ if (wanted === undefined) {
   const load = parts[wanted];
   if (load === undefined) throw new Error(`no part "${wanted}"; there are ${Object.keys(parts).join(', ')}`);
   console.log(heading);
-  for (const row of (await load())()) console.log(rowText(row));
+  for await (const row of (await load())()) console.log(rowText(row));
 }
