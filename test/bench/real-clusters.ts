@@ -2,7 +2,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
@@ -10,6 +9,7 @@ import { connect as connectToNats } from '@nats-io/transport-node';
 import { connect } from '../../src/runtime/client/index.ts';
 import { readConfig, urlOf } from '../../src/runtime/config.ts';
 import { ensureLocalCluster, localPortCount, spawnServer } from '../../src/runtime/local.ts';
+import { freePorts } from '../../src/runtime/soak/cluster.ts';
 
 export interface RealCluster {
   /** Returns a function that sends a text, and resolves when it is accepted. */
@@ -115,12 +115,4 @@ export async function waitUntil(subject: string, isThere: () => unknown): Promis
     }
   }
   throw new Error(`waited ${timeoutMs} ms for ${subject}`, { cause });
-}
-
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }

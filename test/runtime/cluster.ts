@@ -1,7 +1,4 @@
-/** A real cluster on loopback. Nodes run in the process of the test, or as processes where a test kills them. */
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
@@ -11,6 +8,7 @@ import { type ChatMessage, type ConnectOptions, connect } from '../../src/runtim
 import { clusterOf, readConfig, urlOf } from '../../src/runtime/config.ts';
 import { initFolder } from '../../src/runtime/data-folder.ts';
 import { type ServeOptions, serve } from '../../src/runtime/server.ts';
+import { freePorts } from '../../src/runtime/soak/cluster.ts';
 import { type CommandOptions, startTutti } from '../reference/command.ts';
 import { temporaryFolder } from '../reference/temporary-folder.ts';
 
@@ -22,17 +20,6 @@ export const until = <Value>(check: () => Value | Promise<Value>) =>
 
 export const secret = 'the-secret-of-the-servers';
 export const tokenOf = (user: string) => `the-long-token-of-${user}`;
-
-/** The first of `count` free ports. They lie below those that the system gives to outgoing connections. */
-export async function freePorts(count: number): Promise<number> {
-  for (;;) {
-    const first = 10_000 + Math.floor(Math.random() * 20_000);
-    const servers = Array.from({ length: count }, (_, nth) => createServer().listen(first + nth, '127.0.0.1'));
-    const results = await Promise.allSettled(servers.map((server) => once(server, 'listening')));
-    await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-    if (results.every(({ status }) => status === 'fulfilled')) return first;
-  }
-}
 
 /** The command as a process that ends with the test. */
 export function spawnTutti(folder: string, words: readonly string[], options?: CommandOptions) {
@@ -91,7 +78,7 @@ export async function newCluster(
 }
 
 async function configOf(names: readonly string[]) {
-  let port = await freePorts(2 * names.length + 1);
+  let [port = 0] = await freePorts(2 * names.length + 1);
   const address = () => `127.0.0.1:${port++}`;
   const ports = (name: string) => ({
     ...{ address: address(), admin: address() },

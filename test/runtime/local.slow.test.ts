@@ -1,15 +1,15 @@
 /** The three terminals of the README. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { localPortCount } from '../../src/runtime/local.ts';
 import { lockFolder } from '../../src/runtime/lock.ts';
+import { freePorts } from '../../src/runtime/soak/cluster.ts';
 import { temporaryFolder } from '../reference/temporary-folder.ts';
-import { freePorts, spawnTutti, until } from './cluster.ts';
+import { spawnTutti, until } from './cluster.ts';
 
 const nodes = ['s1r1', 's1r2', 's1r3', 'gw1', 'gw2'];
 
 async function startCluster(folder: string) {
-  const supervisor = spawnTutti(folder, ['serve', '--local', '--port', `${await freePorts(localPortCount)}`]);
+  const supervisor = spawnTutti(folder, ['serve', '--local', '--port', `${(await freePorts())[0]}`]);
   await until(() => expect(supervisor.out(), supervisor.err()).toContain('npx tutti chat'));
   const pidOf = (name: string) => Number.parseInt(supervisor.err().split(`${name} runs as process `).at(-1)!, 10);
   return { ...supervisor, pidOf };

@@ -99,16 +99,17 @@ export class SoakCluster {
 /** Ends that come from outside. A terminal sends its signals to the servers too. */
 const stopped: readonly (number | string)[] = [0, 'SIGKILL', 'SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** Below the ports that the system hands out, so that no other socket gets the port of a killed server. */
-export async function freePorts(): Promise<readonly number[]> {
+/** Consecutive, and below the ports that the system hands out, so that no other socket gets the port of a killed server. */
+export async function freePorts(count = localPortCount): Promise<readonly number[]> {
   const ports: number[] = [];
-  for (let port = randomInt(10_000, 30_000); ports.length < localPortCount; port++) {
-    if (port === 32_768) throw InputError.of('127.0.0.1', `cannot listen on ${localPortCount} ports below ${port}`);
+  for (let port = randomInt(10_000, 30_000); ports.length < count; port++) {
+    if (port === 32_768) throw InputError.of('127.0.0.1', `cannot listen on ${count} ports below ${port}`);
     const isFree = await new Promise((resolve) => {
       const server = createServer().on('error', () => resolve(false));
       server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
     });
     if (isFree) ports.push(port);
+    else ports.length = 0;
   }
   return ports;
 }
