@@ -79,9 +79,9 @@ export class DiskInjector {
     if (file === undefined) return false;
     const target = { file, excludesLastBatch: act.spares !== 'nothing' };
     const bytes = disks.rottableBytes(id, target);
-    const offset = decisions.decide(`${decisionId} place`, 0, (word) => uniformBelow(word, bytes));
+    const offset = this.#drawBelow(bytes, `${decisionId} place`);
     const bits = decisions.decide(`${decisionId} bits`, 1, (word) => 1 + uniformBelow(word, 255));
-    disks.rot(id, target, offset % bytes, bits);
+    disks.rot(id, target, offset, bits);
     return true;
   }
 
@@ -114,9 +114,14 @@ export class DiskInjector {
   }
 
   #drawFile(files: readonly string[], decisionId: string): string | undefined {
-    const { decisions } = this.#context.simulator;
-    if (files.length === 0) return undefined;
-    const nth = decisions.decide(`${decisionId} file`, 0, (word) => uniformBelow(word, files.length));
-    return files[nth % files.length];
+    return files.length === 0 ? undefined : files[this.#drawBelow(files.length, `${decisionId} file`)];
+  }
+
+  /** The decision is a share in 1/2^32, because the bound depends on other faults, and a decision must not. */
+  #drawBelow(bound: number, decisionId: string): number {
+    return uniformBelow(
+      this.#context.simulator.decisions.decide(decisionId, 0, (word) => word),
+      bound,
+    );
   }
 }

@@ -52,15 +52,15 @@ describe('disk faults', () => {
 
   it('flip bits of a random byte of a random file', () => {
     const drawn = [
-      ['s2 file', 1],
-      ['s2 place', 2],
+      ['s2 file', 2 ** 31],
+      ['s2 place', 2 ** 31],
       ['s2 bits', 7],
     ] as const;
     expect(strike(rot('nothing'), drawn).log).toEqual(['500 rot vote 2 7 of s2']);
   });
 
   it('spare files without content older than the last sync', () => {
-    expect(strike(rot('last-batch'), [['s2 file', 1]]).log).toEqual(['500 rot log 0 1 of s2']);
+    expect(strike(rot('last-batch'), [['s2 file', 2 ** 31]]).log).toEqual(['500 rot log 0 1 of s2']);
   });
 
   it('spare copies that the fault budget protects', () => {
@@ -71,7 +71,7 @@ describe('disk faults', () => {
 
   it('roll a file back to an older state, with a power loss', () => {
     const act: DiskAct = { verb: 'roll-back', target: s2, ageUs: { min: 100, max: 100 }, ...lasts(50) };
-    expect(strike(act, [['s2 file', 1]]).log).toEqual([
+    expect(strike(act, [['s2 file', 2 ** 31]]).log).toEqual([
       '600 power-loss s2',
       '600 roll vote back to 5 on s2',
       '650 restart s2',
