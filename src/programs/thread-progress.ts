@@ -28,6 +28,7 @@ const firstReportMs = 500;
 
 /** Between two steps of a promise there is no stack. */
 const maxReports = 10;
+const maxLastReports = 100;
 
 /** The part of a report of Node that says where its threads are. */
 interface Report {
@@ -67,7 +68,7 @@ export class ThreadProgress {
     this.#usedMs = usedMs;
     if (usedMs > Math.min(this.#nextReportMs, this.#limitMs)) {
       this.#nextReportMs *= 2;
-      this.#findPlace();
+      this.#findPlace(usedMs > this.#limitMs ? maxLastReports : maxReports);
     }
     if (usedMs > this.#limitMs) this.#end(`does not come to rest within ${this.#limitMs / 1_000} s of processor time`);
     if (process.memoryUsage.rss() - this.#startBytes > growthBytes) this.#end('takes more and more memory');
@@ -87,8 +88,8 @@ export class ThreadProgress {
     }
   }
 
-  #findPlace(): void {
-    for (let tries = 0; tries < maxReports; tries++) {
+  #findPlace(maxTries: number): void {
+    for (let tries = 0; tries < maxTries; tries++) {
       const stack = stackOf(this.#threadId);
       if (callSite({ stack }) === undefined) continue;
       this.#stack = stack;
