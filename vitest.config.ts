@@ -25,8 +25,12 @@ const selected = files.filter((file) =>
   process.env.TUTTI_TEST_ALL === '1' ? isSlow(file) || /reference\/runs\.ts/.test(file.text) : !isSlow(file),
 );
 
-/** Tests that mock modules, install the guard or send signals need a process of their own. All others share one. */
-const needsProcess = ({ text }: { text: string }) => /vi\.mock\(|installGuard\(|process\.kill\(/.test(text);
+/**
+ * Tests that mock modules, install the guard or send signals need a process of their own. So does Playwright, which
+ * turns on hooks for all promises. All others share one.
+ */
+const needsProcess = ({ text }: { text: string }) =>
+  /vi\.mock\(|installGuard\(|process\.kill\(|playwright-core/.test(text);
 const isolated = selected.filter(needsProcess).map(({ path }) => path);
 const shared = selected.filter((file) => !needsProcess(file)).map(({ path }) => path);
 

@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { protocolTemplate } from '../src/cli/commands/init.ts';
 import { replay, type SimulateOptions, shrink, simulate } from '../src/index.ts';
+import { signatureOf } from '../src/run/index.ts';
 import { temporaryFolder } from './reference/temporary-folder.ts';
 
 function firstViolation(scenario: Parameters<typeof simulate>[0], property: string, options: SimulateOptions = {}) {
   for (let seed = 1; seed <= 20; seed++) {
     const run = simulate(scenario, { ...options, seed, keepGoing: false });
-    if (run.violations[0]?.property === property) return run;
+    if (signatureOf(run)?.startsWith(property)) return run;
   }
   throw new Error(`20 seeds do not violate ${property}`);
 }
@@ -29,7 +30,10 @@ it('a failure has the drawn scenario, and shrinking takes its lines away', () =>
   const small = shrink(run);
   expect(replay(small).outcome).toBe('reproduced');
   expect(small.scenario.faults).toHaveLength(small.schedule.faults?.length ?? 0);
-  for (const key of ['chaos', 'settings', 'atLeast']) expect(small.scenario).not.toHaveProperty(key);
+  for (const key of ['chaos', 'atLeast']) expect(small.scenario).not.toHaveProperty(key);
+  expect(Object.keys(small.scenario.settings ?? {}).length).toBeLessThan(
+    Object.keys(run.drawn?.settings ?? {}).length / 2,
+  );
 });
 
 it('a protocol file needs no scenario', () => {
@@ -45,7 +49,9 @@ it('finds the message that a plain Socket.IO chat loses', () => {
     server: { run: 'scenarios/programs/socketio/plain.js' },
     client: { run: 'scenarios/programs/socketio/client.js', role: 'client', count: 3 },
   };
-  expect(firstViolation({ programs, chaos: 'everything' }, 'ordered').violations[0]?.clause).toBe('gap');
+  expect(firstViolation({ programs, chaos: 'everything' }, 'ordered/gap').violations[0]?.sentence).toContain(
+    'was next',
+  );
 });
 
 it('a durable client delivers although its cursors alone exceed storeBytes', () => {

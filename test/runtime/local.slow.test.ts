@@ -17,7 +17,7 @@ async function startCluster(folder: string) {
 
 async function startChat(folder: string, user: string) {
   const chat = spawnTutti(folder, ['chat']);
-  await until(() => expect(chat.err()).toContain(`You are ${user}.`));
+  await until(() => expect(chat.err()).toContain(`You are ${user} `));
   return { ...chat, user };
 }
 
