@@ -19,7 +19,7 @@ const files = readdirSync('test', { recursive: true, encoding: 'utf8' })
   .filter((file) => file.endsWith('.test.ts') && !file.includes('node_modules'))
   .map((file) => ({ path: `test/${file}`, text: readFileSync(`test/${file}`, 'utf8') }));
 
-/** `npm run test:all` runs what `npm test` leaves out (`*.slow.test.ts`) or shortens (`test/reference/runs.ts`). */
+/** `npm run test:all` runs what `npm test` leaves out (`*.slow.test.ts`) or shortens (`test/support/runs.ts`). */
 const isSlow = ({ path }: { path: string }) => path.endsWith('.slow.test.ts');
 const selected = files.filter((file) =>
   process.env.TUTTI_TEST_ALL === '1' ? isSlow(file) || /reference\/runs\.ts/.test(file.text) : !isSlow(file),

@@ -3,15 +3,9 @@
  * towards fewer and simpler faults in smaller clusters. A run does not fail because a generated fault hit nobody.
  */
 import * as fc from 'fast-check';
+import { InputError, loadScenario, type ProtocolSource, resolveProtocol, type ScenarioData } from './api/index.ts';
+import { rejectUnknownOptions } from './api/inputs.ts';
 import { LayoutError, type Role } from './contract/index.ts';
-import {
-  InputError,
-  loadScenario,
-  type ProtocolSource,
-  resolveProtocol,
-  type ScenarioData,
-} from './explore/api/index.ts';
-import { rejectUnknownOptions } from './explore/api/inputs.ts';
 import { layOut, SetupError, topologyOf } from './run/index.ts';
 import { keywordIssue } from './scenario/fields.ts';
 import { formatDuration } from './scenario/index.ts';

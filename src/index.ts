@@ -4,9 +4,6 @@
  */
 import { installGuard } from './simulator/sandbox/guard.ts';
 
-export * from './bytes/index.ts';
-export type { AnomalyCounts, MessageCounts, Persistence } from './checker/messages/events.ts';
-export * from './contract/index.ts';
 export {
   type Exploration,
   type ExploreOptions,
@@ -27,10 +24,13 @@ export {
   type SimulateOptions,
   shrink,
   simulate,
-} from './explore/api/index.ts';
-export type { Counterexample, CounterexampleElement, Failure, FailureViolation } from './explore/failures/failure.ts';
-export type { Replay, ReplayOutcome } from './explore/failures/replay.ts';
-export { registry } from './explore/loader/registry.ts';
+} from './api/index.ts';
+export * from './bytes/index.ts';
+export type { AnomalyCounts, MessageCounts, Persistence } from './checker/messages/events.ts';
+export * from './contract/index.ts';
+export type { Counterexample, CounterexampleElement, Failure, FailureViolation } from './failures/failure.ts';
+export type { Replay, ReplayOutcome } from './failures/replay.ts';
+export { registry } from './loader/registry.ts';
 export {
   type FaultTime,
   type Override,

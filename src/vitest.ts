@@ -4,9 +4,9 @@
  * the timeout of the test, and print what they have found.
  */
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
-import { type Exploration, keepFailure, type Run, replay, shrink } from './explore/api/index.ts';
-import { rejectUnknownOptions } from './explore/api/inputs.ts';
-import { currentTimeLimit, exploreShare, provideTimeLimit, type TimeLimit } from './explore/api/time-limit.ts';
+import { type Exploration, keepFailure, type Run, replay, shrink } from './api/index.ts';
+import { rejectUnknownOptions } from './api/inputs.ts';
+import { currentTimeLimit, exploreShare, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
 import { counterexampleText, judgedByText, runText } from './report/index.ts';
 
 export interface HoldOptions {

@@ -1,24 +1,24 @@
 /** `--history`: executes a run again, and writes its messages and faults as a log for `tutti judge`. */
 import { writeWhole } from '../files/write.ts';
-import { exportHistory } from '../judge/export.ts';
+import { exportHistory } from '../history-files/export.ts';
 import type { Execution } from '../run/execution.ts';
 import { type RunOptions, runWithDetails } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { Terminal } from './terminal.ts';
 
 /** @throws InputError if the run keeps no history by message. */
-export function historyLines({ checker, scenario, director, simulator, budget }: Execution): Iterable<string> {
+export function historyLines({ checker, scenario, phases, simulator, budget }: Execution): Iterable<string> {
   if (checker.messages === undefined) {
     throw InputError.of('--history', 'this run has too many clients to keep each delivery', 'lower topology.clients');
   }
   checker.messages.excuseUndue();
   // Faults beyond the protocol's budget may keep messages under way forever.
-  const { findings } = checker.messages.checker.verdict(director.isFinished);
+  const { findings } = checker.messages.checker.verdict(phases.isFinished);
   const isBlocked = findings.some((finding) => finding.at === undefined && budget.excuses(finding));
   return exportHistory({
     events: checker.messages.events,
     scenario,
-    isFinished: director.isFinished && !isBlocked,
+    isFinished: phases.isFinished && !isBlocked,
     nameOf: (node) => simulator.node(node).name,
   });
 }

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
-import { InputError, withInputErrors } from '../explore/api/inputs.ts';
-import { asFound, type Failure, failureFileName, newFailure } from '../explore/failures/failure.ts';
+import { InputError, withInputErrors } from '../api/inputs.ts';
+import { asFound, type Failure, failureFileName, newFailure } from '../failures/failure.ts';
 import {
   type FailureFile,
   failureText,
@@ -12,8 +12,9 @@ import {
   readFailure,
   readRegression,
   setupErrorIn,
-} from '../explore/failures/file.ts';
-import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../explore/loader/own-protocol.ts';
+} from '../failures/file.ts';
+import { kindOf, readFolder, readText } from '../files/read.ts';
+import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../loader/own-protocol.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -21,9 +22,8 @@ import {
   type PreparedScenario,
   prepare,
   type ScenarioInput,
-} from '../explore/loader/prepare.ts';
-import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../explore/shipped-scenarios.ts';
-import { kindOf, readFolder, readText } from '../files/read.ts';
+} from '../loader/prepare.ts';
+import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../loader/shipped-scenarios.ts';
 import { SetupError } from '../run/index.ts';
 import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
 import { fileProblem, usageError } from './errors.ts';

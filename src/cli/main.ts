@@ -6,6 +6,6 @@ if (!process.features.require_module) {
   process.stderr.write(`tutti needs Node 20.19, 22.12 or newer; this is Node ${process.versions.node}.\n`);
   process.exitCode = 2;
 } else {
-  const { main } = await import('./program.ts');
+  const { main } = await import('./commands.ts');
   process.exitCode = await main(process.argv.slice(2));
 }

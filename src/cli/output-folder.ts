@@ -4,9 +4,9 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { InputError } from '../explore/api/inputs.ts';
-import type { Failure } from '../explore/failures/failure.ts';
-import { failureText, readFailure } from '../explore/failures/file.ts';
+import { InputError } from '../api/inputs.ts';
+import type { Failure } from '../failures/failure.ts';
+import { failureText, readFailure } from '../failures/file.ts';
 import { FileError } from '../files/file-error.ts';
 import { readText } from '../files/read.ts';
 import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeWhole } from '../files/write.ts';

@@ -2,7 +2,7 @@
  * Writes the reports of an exploration: text or JSON to stdout, annotations for GitHub, and other reports as files in
  * the folder of the failure files. Also finds out which shard this machine runs.
  */
-import { InputError } from '../explore/api/inputs.ts';
+import { InputError } from '../api/inputs.ts';
 import { isMissed } from '../explore/canary.ts';
 import { type Findings, type Shard, wholeShard } from '../explore/findings.ts';
 import { blobLines, blobName } from '../explore/shards.ts';

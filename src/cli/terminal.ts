@@ -4,7 +4,7 @@ import { type Colors, colorsAt } from '../report/format.ts';
 import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
 import { ExitCode } from './exit-codes.ts';
 
-export { tool, version } from '../explore/loader/version.ts';
+export { tool, version } from '../loader/version.ts';
 
 /** Where a command writes. */
 export interface Terminal {

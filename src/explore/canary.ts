@@ -3,14 +3,14 @@
  * checks do not catch this known bug, they would miss others too.
  */
 import { readFileSync } from 'node:fs';
+import type { PreparedScenario } from '../loader/prepare.ts';
+import { shippedScenarios } from '../loader/shipped-scenarios.ts';
 import { type RunResult, violatedPropertiesOf } from '../run/index.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { didYouMean } from '../scenario/wording.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import type { Canary } from './findings.ts';
-import type { PreparedScenario } from './loader/prepare.ts';
-import { shippedScenarios } from './shipped-scenarios.ts';
 import type { SubjectSource } from './workers/tasks.ts';
 
 type ScenarioSubjectSource = Extract<SubjectSource, { kind: 'scenario' }>;

@@ -3,8 +3,11 @@
  * first seed, all with the second, and so on. At the end, failures are recorded and shrunk. With a fixed number of
  * seeds, the findings do not depend on the number of workers.
  */
+
+import { type Regression, regressionExpectation } from '../failures/file.ts';
+import { fingerprintOf } from '../loader/fingerprint.ts';
+import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
 import { evaluateCanary, isMissed, type PlannedCanary, planCanaries } from './canary.ts';
-import { type Regression, regressionExpectation } from './failures/file.ts';
 import {
   type Canary,
   type CaughtFailure,
@@ -15,8 +18,6 @@ import {
   subjectOf,
   wholeShard,
 } from './findings.ts';
-import { fingerprintOf } from './loader/fingerprint.ts';
-import type { PreparedScenario, ScenarioInput } from './loader/prepare.ts';
 import { type ExplorationListener, type RunRequest, SeedScheduler } from './scheduler.ts';
 import { batchEndAfter, SeedOrder } from './seed-order.ts';
 import { type FailureGroup, groupFailures, maxPerGroup, uncoveredSubjects } from './summary.ts';

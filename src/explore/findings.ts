@@ -1,8 +1,9 @@
 /** The findings of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
+
+import { type Failure, inputHashOf } from '../failures/failure.ts';
+import type { PreparedScenario } from '../loader/prepare.ts';
 import type { FailureReport, RunResult, SelfCheck } from '../run/index.ts';
 import { allowedClasses, type Expectation, type FaultClass, type ScenarioError } from '../scenario/index.ts';
-import { type Failure, inputHashOf } from './failures/failure.ts';
-import type { PreparedScenario } from './loader/prepare.ts';
 
 /** A scenario or regression that is explored. */
 export interface Subject {

@@ -2,10 +2,11 @@
  * Distributes the runs of an exploration to a pool of workers and collects the results. Neither the set of runs nor the
  * results depend on which worker is faster.
  */
+
+import type { CompactCheckpoints } from '../failures/failure.ts';
 import type { RunResult } from '../run/index.ts';
 import type { CheckedResult } from '../run/self-check.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { CompactCheckpoints } from './failures/failure.ts';
 import { type CaughtFailure, isSelfChecked, type LostRun, type RunRecord, type Subject } from './findings.ts';
 import { eventsToFailure, type FailureGroup, groupKeyOf, recordsByFinding, unexpectedSignature } from './summary.ts';
 import type { Pool, Reply } from './workers/pool.ts';

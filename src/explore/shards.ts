@@ -5,9 +5,9 @@
  */
 
 import { createHash } from 'node:crypto';
+import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import { failureText, readFailure } from './failures/file.ts';
 import type { Canary, CaughtFailure, Findings, LostRun, RunRecord, Shard } from './findings.ts';
 import { maxPerGroup } from './summary.ts';
 

@@ -1,6 +1,6 @@
 /** Explanations of failures, and differences between runs, as text. */
 import type { Contrast, Explanation } from '../explore/explain/index.ts';
-import type { Difference, EventText } from '../explore/failures/difference.ts';
+import type { Difference, EventText } from '../failures/difference.ts';
 import type { PathStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';

@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import { findingKinds, guaranteeValues, type Violation } from '../contract/index.ts';
-import type { Counterexample } from '../explore/failures/failure.ts';
 import type { ExplorationSummary } from '../explore/summary.ts';
+import type { Counterexample } from '../failures/failure.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
 import { pathInFolder } from './command.ts';
 

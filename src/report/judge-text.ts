@@ -1,5 +1,5 @@
 /** The result of `tutti judge` as text. */
-import type { HistoryViolation, Judgement } from '../judge/judge.ts';
+import type { HistoryViolation, Judgement } from '../history-files/check.ts';
 import { countsLine, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';

@@ -1,5 +1,5 @@
 /** Replays and shrunk failures as text. */
-import type { Replay } from '../explore/failures/replay.ts';
+import type { Replay } from '../failures/replay.ts';
 import type { PathStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';

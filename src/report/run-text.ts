@@ -3,7 +3,7 @@
  * violation and the command that repeats it. A single batch is printed with all details.
  */
 
-import type { Replay } from '../explore/failures/replay.ts';
+import type { Replay } from '../failures/replay.ts';
 import type { Batch, BatchUnit, RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { findingTitle } from './finding.ts';

@@ -1,7 +1,7 @@
 /** The result of `tutti exhaust`, as text and as JSON. */
 
-import type { Replay } from '../explore/failures/replay.ts';
-import type { SearchResult } from '../explore/search/index.ts';
+import type { SearchResult } from '../explore/exhaustive/index.ts';
+import type { Replay } from '../failures/replay.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { counterexampleJson, type ErrorJson, type Report, reportOf } from './json.ts';

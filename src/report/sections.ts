@@ -1,5 +1,5 @@
 import { isAtomicBroadcast } from '../contract/index.ts';
-import type { Failure } from '../explore/failures/failure.ts';
+import type { Failure } from '../failures/failure.ts';
 import type { Percentiles, RunResult } from '../run/index.ts';
 import { guaranteesText, persistenceText, toleratedText, totalCounts } from './finding.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';

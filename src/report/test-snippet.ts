@@ -1,6 +1,6 @@
 /** A failure as the source of a vitest test that fails until the bug is fixed. It contains everything but the protocol. */
 import type { Operation } from '../contract/index.ts';
-import type { Failure } from '../explore/failures/failure.ts';
+import type { Failure } from '../failures/failure.ts';
 
 export interface SnippetOptions {
   /** The protocol's file relative to the test; undefined for a protocol that comes with tutti. */

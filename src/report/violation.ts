@@ -1,4 +1,4 @@
-import type { Failure, World } from '../explore/failures/failure.ts';
+import type { Failure, World } from '../failures/failure.ts';
 import type { DecisiveMoment, FailureReport } from '../run/index.ts';
 import { countsLine, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';

@@ -28,7 +28,6 @@ import {
   observationsOf,
 } from './checker.ts';
 import { diskOf, networkOf, topologyOf } from './config.ts';
-import { Director, type DirectorOptions } from './director.ts';
 import type { Budget } from './fault-budget.ts';
 import type { FinalReadPlan } from './final-read.ts';
 import {
@@ -49,6 +48,7 @@ import {
 import { recordPersistence } from './persistence.ts';
 import { Requests } from './requests.ts';
 import type { RunResult } from './result.ts';
+import { RunPhases, type RunPhasesOptions } from './run-phases.ts';
 import { ReconnectTimes, Statistics } from './statistics.ts';
 
 /** How far a run has come. */
@@ -95,7 +95,7 @@ export interface Execution {
   readonly checker: Checker;
   /** By node id. */
   readonly diskReaders: CheckerWithReaders['diskReaders'];
-  readonly director: Director;
+  readonly phases: RunPhases;
   readonly nemesis: Nemesis;
   readonly statistics: Statistics;
   readonly reconnectTimes: ReconnectTimes;
@@ -209,7 +209,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
 
   const requests = new Requests(simulator);
   const nemesis = createNemesis(schedule, { plan, status, budget, simulator, requests, needsEventNames });
-  const director = new Director({
+  const phases = new RunPhases({
     ...{ simulator, checker, status, nemesis, operations, chaosEndUs, budget, protocol },
     requests,
     probing: plan.probing,
@@ -219,21 +219,21 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     canReadBack: observationsOf(protocol).has('readReturned'),
   });
 
-  tracers.add({ record: (entry) => nemesis.onEvent(entry, director.originUs === undefined) });
-  director.start();
+  tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.originUs === undefined) });
+  phases.start();
   for (const { description, ...breach } of layout.breaches) {
     checker.contractBroken(0, { ...breach, description: `the protocol's module ${description}` });
   }
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
-  if (end !== 'violation' && end !== 'endless-event') finishChecks({ plan, checking, simulator, director });
-  if (checker.messages !== undefined && director.isFinished && repeatsRead === undefined) {
-    recordPersistence({ scenario, simulator, director, messages: checker.messages }, (calm) => {
+  if (end !== 'violation' && end !== 'endless-event') finishChecks({ plan, checking, simulator, phases });
+  if (checker.messages !== undefined && phases.isFinished && repeatsRead === undefined) {
+    recordPersistence({ scenario, simulator, phases, messages: checker.messages }, (calm) => {
       const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: calm };
-      return executeOnce(baseline, {}, director.finalReadPlan).checker.messages;
+      return executeOnce(baseline, {}, phases.finalReadPlan).checker.messages;
     });
   }
   return {
-    ...{ end, simulator, checker, diskReaders, director, nemesis, statistics, reconnectTimes, budget },
+    ...{ end, simulator, checker, diskReaders, phases, nemesis, statistics, reconnectTimes, budget },
     ...{ protocol, scenario, operations, chaosEndUs },
   };
 }
@@ -247,7 +247,7 @@ interface RunPlan {
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   readonly nameOf: (id: NodeId) => string;
   readonly decisions: Decisions;
-  readonly probing: DirectorOptions['probing'];
+  readonly probing: RunPhasesOptions['probing'];
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
 }
@@ -418,12 +418,12 @@ function finishChecks(parts: {
   readonly plan: RunPlan;
   readonly checking: CheckerWithReaders;
   readonly simulator: Simulator;
-  readonly director: Director;
+  readonly phases: RunPhases;
 }): void {
-  const { plan, checking, simulator, director } = parts;
+  const { plan, checking, simulator, phases } = parts;
   const { protocol, layout, scenario } = plan;
   const { checker, diskReaders } = checking;
-  const messages = director.performedOperations.flatMap(({ operation }) =>
+  const messages = phases.performedOperations.flatMap(({ operation }) =>
     operation.kind === 'broadcast' ? [{ room: operation.room, token: operation.message.token }] : [],
   );
   const areCorrect = checkDiskReaders({

@@ -8,7 +8,7 @@ import type { MessageId, Operation, RoomId } from '../contract/index.ts';
 import type { Schedule } from '../random/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Simulator } from '../simulator/index.ts';
-import type { Director } from './director.ts';
+import type { RunPhases } from './run-phases.ts';
 
 type RunBaseline = (schedule: Schedule) => RunHistory | undefined;
 
@@ -18,7 +18,7 @@ const latestBaselines = new WeakMap<Scenario, { readonly digest: string; readonl
 interface EndedRun {
   readonly scenario: Scenario;
   readonly simulator: Simulator;
-  readonly director: Director;
+  readonly phases: RunPhases;
   readonly messages: RunHistory;
 }
 
@@ -50,8 +50,8 @@ function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonl
 }
 
 /** Sends the messages that reached the system, probes included: their number decides what a bounded history keeps. */
-function baselineSchedule({ simulator, director, messages }: EndedRun): Schedule {
-  const { originUs = 0 } = director;
+function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
+  const { originUs = 0 } = phases;
   const arrived = new Set(
     [...messages.finalReads].flatMap(([room, { items }]) =>
       messages.checker.committed(room).concat(items.map(({ message }) => message)),
@@ -59,19 +59,19 @@ function baselineSchedule({ simulator, director, messages }: EndedRun): Schedule
   );
   const isDropped = (operation: Operation) =>
     operation.kind === 'broadcast' && messages.finalReads.has(operation.room) && !arrived.has(operation.message.token);
-  const operations = director.performedOperations
+  const operations = phases.performedOperations
     .filter(({ operation }) => operation.kind !== 'read' && operation.kind !== 'disconnect' && !isDropped(operation))
     .map((timed) => ({ ...timed, atUs: timed.atUs - originUs, node: simulator.node(timed.node).name }));
-  return { base: 'defaults', overrides: [], operations, healAtUs: director.finalReadPlan!.atUs - originUs };
+  return { base: 'defaults', overrides: [], operations, healAtUs: phases.finalReadPlan!.atUs - originUs };
 }
 
 /** Finds only messages that are stored as plain text. */
-function recordStored({ simulator, director, messages }: EndedRun): void {
+function recordStored({ simulator, phases, messages }: EndedRun): void {
   const decoder = new TextDecoder();
   for (const node of simulator.nodes) {
     if (node === undefined || node.spec.role === 'client') continue;
     const files = Array.from(node.disk.durable().values(), (bytes) => decoder.decode(bytes));
-    for (const { operation } of director.performedOperations) {
+    for (const { operation } of phases.performedOperations) {
       if (operation.kind !== 'broadcast') continue;
       const text = decoder.decode(operation.message.bytes);
       if (files.some((file) => file.includes(text)))

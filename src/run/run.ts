@@ -61,11 +61,11 @@ export function recordedDecisions(options: RunOptions): readonly RecordedDecisio
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { schedule, mutant } = options;
-  const { end, simulator, checker, director, nemesis, statistics, reconnectTimes, budget, protocol, scenario } =
+  const { end, simulator, checker, phases, nemesis, statistics, reconnectTimes, budget, protocol, scenario } =
     execution;
   const { broadcasts, deliveries, outcomes, latenciesUs, sometimesCounts } = statistics;
   const faults = simulator.counters.all;
-  const { violations, counts, persistence, hasDelivered } = checker.findings(director.isFinished);
+  const { violations, counts, persistence, hasDelivered } = checker.findings(phases.isFinished);
   const unmet = unmetExpectations(scenario, {
     deliveries: hasDelivered ? deliveries : 0,
     broadcasts,
@@ -76,8 +76,8 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     nemesis,
   });
   const limit = limitReached(end, scenario, simulator);
-  const stuck = director.stuck?.reason;
-  const undecidedClause = (limit === undefined ? director.stuck?.undecidedClause : undefined) ?? null;
+  const stuck = phases.stuck?.reason;
+  const undecidedClause = (limit === undefined ? phases.stuck?.undecidedClause : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedClause, unmet, expect: scenario.expect });
   return {
     scenario: scenario.name,
@@ -88,7 +88,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     guarantees: scenario.guarantees,
     counts,
     persistence,
-    stuck: decided.verdict === 'stuck' && limit === undefined ? (director.stuck?.details ?? null) : null,
+    stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
     warnings: warningsOf(simulator),
     undecidedClause: decided.verdict === 'stuck' ? undecidedClause : null,
     violations: withKindFirst(violations, options.leadingKind).map((each) =>

@@ -1,7 +1,7 @@
 /**
  * Operations after heal that show whether a room works: probe broadcasts, and reads of its whole
  * history. They are done by clients that requested to be members and became it. So new rooms are
- * probed too, and deleted ones are not. The director decides when to send them and what counts as
+ * probed too, and deleted ones are not. The run decides when to send them and what counts as
  * an answer.
  */
 

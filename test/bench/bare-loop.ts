@@ -1,5 +1,5 @@
 import { mix32 } from '../../src/random/index.ts';
-import { BinaryHeap } from '../reference/binary-heap.ts';
+import { BinaryHeap } from '../support/binary-heap.ts';
 import { cpuUs } from './cpu.ts';
 
 export interface BareLoopOptions {

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { prepare, runOptionsOf } from '../../src/explore/loader/prepare.ts';
+import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
 import { type GuestUsage, usageChannel } from '../../src/programs/linux/tracer/usage.ts';
 import { scheduleOfSeed } from '../../src/random/index.ts';
 import { type RunResult, run } from '../../src/run/index.ts';

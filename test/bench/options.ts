@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { registry } from '../../src/explore/loader/registry.ts';
+import { registry } from '../../src/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/random/index.ts';
 import { knownNamesOf, type RunOptions } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';

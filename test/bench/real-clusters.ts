@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect as connectToNats } from '@nats-io/transport-node';
-import { connect } from '../../src/runtime/client/index.ts';
-import { readConfig, urlOf } from '../../src/runtime/config.ts';
-import { ensureLocalCluster, localPortCount, spawnServer } from '../../src/runtime/local.ts';
-import { freePorts } from '../../src/runtime/soak/cluster.ts';
+import { connect } from '../../src/server/client/index.ts';
+import { readConfig, urlOf } from '../../src/server/config.ts';
+import { ensureLocalCluster, localPortCount, spawnServer } from '../../src/server/local.ts';
+import { freePorts } from '../../src/server/soak/cluster.ts';
 
 export interface RealCluster {
   /** Returns a function that sends a text, and resolves when it is accepted. */

@@ -4,10 +4,10 @@
  * take up to minutes each: `npm run mutants` has their counterexamples.
  */
 
-import type { Counterexample } from '../../src/explore/failures/failure.ts';
 import { shrink } from '../../src/explore/shrink/index.ts';
-import { contrasts, failing } from '../reference/failures.ts';
-import { pins } from '../reference/mutants.ts';
+import type { Counterexample } from '../../src/failures/failure.ts';
+import { contrasts, failing } from '../support/failures.ts';
+import { pins } from '../support/mutants.ts';
 import { cpuUs } from './cpu.ts';
 import { median, type Row } from './table.ts';
 

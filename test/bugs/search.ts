@@ -1,11 +1,11 @@
 /** The benchmark's use of tutti: the findings of one seed after another, and a second look at a finding. */
 import { dirname, resolve } from 'node:path';
-import { prepareScenario } from '../../src/explore/api/inputs.ts';
+import { prepareScenario } from '../../src/api/inputs.ts';
 import { subjectOf, wholeShard } from '../../src/explore/findings.ts';
-import { runPrepared } from '../../src/explore/loader/prepare.ts';
 import { batchEndAfter, SeedOrder } from '../../src/explore/seed-order.ts';
 import { rowOf } from '../../src/explore/survival.ts';
 import { type RunResult, type ScenarioData, scheduleOfSeed, simulate } from '../../src/index.ts';
+import { runPrepared } from '../../src/loader/prepare.ts';
 
 export interface Attempt {
   readonly seed: number;

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { expect } from 'vitest';
-import { type LoneOptions, linesOf, runAlone } from '../reference/lone-program.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { type LoneOptions, linesOf, runAlone } from '../support/lone-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 interface CompareOptions extends Pick<LoneOptions, 'within'> {
   /** Further files beside the program, by path. The program may be one of them. */

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { linesOf, runAlone } from '../reference/lone-program.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { linesOf, runAlone } from '../support/lone-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 it.each([
   ['exitCode', 'process.exitCode = 259;'],

@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { tutti } from '../reference/command.ts';
-import { runAlone } from '../reference/lone-program.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { tutti } from '../support/command.ts';
+import { runAlone } from '../support/lone-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const fixture = (name: string) => readFileSync(`test/fixtures/programs/${name}.cjs`, 'utf8');
 

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runAlone } from '../reference/lone-program.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { runAlone } from '../support/lone-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const project = {
   'base.json': '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { findBinary } from '../../src/programs/binaries.ts';
 import { linuxObstacle } from '../../src/programs/index.ts';
-import { type LoneOptions, linesOf, runAlone } from '../reference/lone-program.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { type LoneOptions, linesOf, runAlone } from '../support/lone-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 /** Skips the tests, with the reason, if this machine cannot run them. With `TUTTI_REQUIRE_LINUX=1` they fail instead. */
 export function describeLinux(name: string, binaries: readonly string[], tests: () => void): void {

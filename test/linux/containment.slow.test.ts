@@ -2,8 +2,8 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { runAlone } from '../reference/lone-program.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { runAlone } from '../support/lone-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
 
 const command = [resolve('dist/cli/main.js'), 'run', 'tutti.yaml'];

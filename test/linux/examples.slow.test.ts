@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/index.ts';
-import { portableFiles, shippedFiles } from '../reference/shipped.ts';
+import { portableFiles, shippedFiles } from '../support/shipped.ts';
 import { describeLinux } from './compare.ts';
 
 const examples = [...shippedFiles].filter(([name]) => !portableFiles.has(name));

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Simulator } from '../../src/simulator/index.ts';
-import { type LoneOptions, runAlone } from '../reference/lone-program.ts';
-import { simulatedProgram } from '../reference/simulated-program.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { type LoneOptions, runAlone } from '../support/lone-program.ts';
+import { simulatedProgram } from '../support/simulated-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 
 /** The output of a shell script. The nth action happens after n seconds. */

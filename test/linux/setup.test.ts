@@ -1,8 +1,8 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { simulatedProgram } from '../reference/simulated-program.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { simulatedProgram } from '../support/simulated-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 
 function outputOf(folder: string, setup: string, exec: string): readonly string[] {

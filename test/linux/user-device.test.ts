@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { replay, simulate } from '../../src/index.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 
 /** One client, which is its own service. */

@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hashText } from '../../src/random/index.ts';
-import { runs } from '../reference/runs.ts';
+import { runs } from '../support/runs.ts';
 import { bytes, FakeDiskContext, text } from '../unit/simulator/fake-disk-context.ts';
 
 type Step =

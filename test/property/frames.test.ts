@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { writeFrame } from '../../src/bytes/index.ts';
-import { FrameReader } from '../../src/runtime/frames.ts';
+import { FrameReader } from '../../src/server/frames.ts';
 
 const maxBytes = 40;
 const payloads = fc.array(fc.uint8Array({ maxLength: maxBytes, size: 'max' }), { minLength: 1 });

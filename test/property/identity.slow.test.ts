@@ -3,8 +3,8 @@
  * other faults also hit the same target. `npm run identity` measures 200 runs.
  */
 import { expect, it } from 'vitest';
-import { medianOf, remainsOf } from '../reference/identity.ts';
-import { runs } from '../reference/runs.ts';
+import { medianOf, remainsOf } from '../support/identity.ts';
+import { runs } from '../support/runs.ts';
 
 it('other faults keep their decisions, and most of them their targets, if one fault is removed', () => {
   const all = remainsOf(runs(20, 3));

@@ -5,10 +5,10 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hasCorrectOrder } from '../reference/log-orders.ts';
-import { judgeLogs } from '../reference/recorded.ts';
-import { chats, filesOf, filesOfMovingClients, type Line, linesOf, machineCounts } from '../reference/recorded-chat.ts';
-import { runs } from '../reference/runs.ts';
+import { hasCorrectOrder } from '../support/log-orders.ts';
+import { judgeLogs } from '../support/recorded.ts';
+import { chats, filesOf, filesOfMovingClients, type Line, linesOf, machineCounts } from '../support/recorded-chat.ts';
+import { runs } from '../support/runs.ts';
 
 describe('a recorded chat whose clients come and go', () => {
   it('holds if it is correct', () => {

@@ -4,9 +4,9 @@
  */
 import { describe, expect, it } from 'vitest';
 import { materialize, type RunOptions, registry, run, type Schedule, scheduleOfSeed } from '../../src/index.ts';
-import { prepareText } from '../reference/failures.ts';
-import { testsAll } from '../reference/runs.ts';
-import { portableFiles, shipped } from '../reference/shipped.ts';
+import { prepareText } from '../support/failures.ts';
+import { testsAll } from '../support/runs.ts';
+import { portableFiles, shipped } from '../support/shipped.ts';
 
 /** Explicit schedules do not depend on the protocol. So programs do not run, and of `rooms` only `everything`, which has every fault. */
 const names = [...portableFiles.keys()].filter((name) => {

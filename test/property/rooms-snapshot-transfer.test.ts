@@ -9,7 +9,7 @@ import {
   trailerFrame,
 } from '../../src/protocols/rooms/storage/snapshot.ts';
 import type { PacketOf, ReplicaFields } from '../../src/protocols/rooms/wire/packets.ts';
-import { runs } from '../reference/runs.ts';
+import { runs } from '../support/runs.ts';
 import { WatchedDisk } from '../unit/protocols/rooms/disk-with-reader.ts';
 import { entry } from '../unit/protocols/rooms/entries.ts';
 

@@ -16,7 +16,7 @@ import { soundRules } from '../../src/protocols/rooms/state/rules.ts';
 import { initialState, readState, type State, writeState } from '../../src/protocols/rooms/state/state.ts';
 import type { Packet } from '../../src/protocols/rooms/wire/packets.ts';
 import { hashText } from '../../src/random/index.ts';
-import { runs } from '../reference/runs.ts';
+import { runs } from '../support/runs.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
 import { FakeDiskContext } from '../unit/simulator/fake-disk-context.ts';
 

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../src/index.ts';
 import { isFailure } from '../../src/programs/machine/failure.ts';
 import type { SocketCalls, SocketEvent } from '../../src/programs/machine/network/calls.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
-import { connect, listen, succeeded, TestNetwork } from '../reference/test-network.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+import { connect, listen, succeeded, TestNetwork } from '../support/test-network.ts';
 
 /** Each word holds its own index, so no part of a stream equals another. */
 const pattern = Buffer.from(Uint32Array.from({ length: 500_000 }, (_, index) => index).buffer);

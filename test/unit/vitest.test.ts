@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { explore, loadFailure, replay, simulate } from '../../src/index.ts';
 import '../../src/vitest.ts';
 import countsRuns from '../fixtures/protocols/counts-runs.ts';
-import { forgets, twoPeople } from '../reference/failures.ts';
-import { temporaryFolder } from '../reference/temporary-folder.ts';
+import { forgets, twoPeople } from '../support/failures.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 /** What the expectation fails with. */
 function complaintOf(expectation: () => void): string {

@@ -159,7 +159,7 @@ class Liveness extends CommonProperty<Clause> {
   }
 
   /**
-   * Without probes that are not accepted: the director waits for them, because nothing else can be
+   * Without probes that are not accepted: the run waits for them, because nothing else can be
    * decided without them.
    */
   pending(): string | undefined {

@@ -1,8 +1,8 @@
-import { InputError, withInputErrors } from '../../explore/api/inputs.ts';
-import { type Difference, differenceOf, LineComparison } from '../../explore/failures/difference.ts';
-import { replayOptionsOf } from '../../explore/failures/replay.ts';
-import { type PreparedScenario, runOptionsOf } from '../../explore/loader/prepare.ts';
+import { InputError, withInputErrors } from '../../api/inputs.ts';
+import { type Difference, differenceOf, LineComparison } from '../../failures/difference.ts';
+import { replayOptionsOf } from '../../failures/replay.ts';
 import { kindOf } from '../../files/read.ts';
+import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import { differenceText, traceLine } from '../../report/index.ts';
 import { execute } from '../../run/execution.ts';

@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
-import { InputError } from '../../explore/api/inputs.ts';
-import { failureFileName } from '../../explore/failures/failure.ts';
-import { failureText } from '../../explore/failures/file.ts';
-import { replay } from '../../explore/failures/replay.ts';
-import { asScenarioError, type PreparedScenario } from '../../explore/loader/prepare.ts';
-import { ignoredSections } from '../../explore/search/deviations.ts';
-import { exhaust, type SearchProgress, type SearchResult } from '../../explore/search/index.ts';
+import { InputError } from '../../api/inputs.ts';
+import { ignoredSections } from '../../explore/exhaustive/deviations.ts';
+import { exhaust, type SearchProgress, type SearchResult } from '../../explore/exhaustive/index.ts';
+import { failureFileName } from '../../failures/failure.ts';
+import { failureText } from '../../failures/file.ts';
+import { replay } from '../../failures/replay.ts';
+import { asScenarioError, type PreparedScenario } from '../../loader/prepare.ts';
 import { type CommandCall, pluralize, type SearchReport, searchJson, searchText } from '../../report/index.ts';
 import { SetupError } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';

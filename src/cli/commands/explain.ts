@@ -1,5 +1,5 @@
 import { type Explanation, explain } from '../../explore/explain/index.ts';
-import { changedBinariesOf, isProtocolChanged } from '../../explore/failures/replay.ts';
+import { changedBinariesOf, isProtocolChanged } from '../../failures/replay.ts';
 import { changesSection, commandLine, explainText } from '../../report/index.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, runSyntax, withErrorsInFile } from '../inputs.ts';

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { InputError } from '../../explore/api/inputs.ts';
+import { InputError } from '../../api/inputs.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import { type Subject, wholeShard } from '../../explore/findings.ts';
 import { caughtFileName, summarize } from '../../explore/summary.ts';

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import { linuxExamplesFolder, shippedFolder } from '../../explore/shipped-scenarios.ts';
 import { exists, readText } from '../../files/read.ts';
 import { createFolder, removeIfPossible, writeWhole } from '../../files/write.ts';
+import { linuxExamplesFolder, shippedFolder } from '../../loader/shipped-scenarios.ts';
 import { shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { keywordIssue } from '../../scenario/fields.ts';

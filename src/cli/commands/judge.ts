@@ -1,8 +1,8 @@
+import { InputError } from '../../api/inputs.ts';
 import { findContradiction, guaranteeValues, type StatedGuarantees } from '../../contract/index.ts';
-import { InputError } from '../../explore/api/inputs.ts';
 import { readLines } from '../../files/read.ts';
-import { type Judgement, type JudgeOptions, judge } from '../../judge/judge.ts';
-import { Recording } from '../../judge/recording.ts';
+import { type Judgement, type JudgeOptions, judge } from '../../history-files/check.ts';
+import { Recording } from '../../history-files/recording.ts';
 import { judgementText } from '../../report/index.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';

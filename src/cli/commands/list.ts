@@ -1,9 +1,9 @@
+import { InputError } from '../../api/inputs.ts';
 import { commonProperties } from '../../checker/index.ts';
 import { commandName, type Protocol } from '../../contract/index.ts';
-import { InputError } from '../../explore/api/inputs.ts';
-import { registry } from '../../explore/loader/registry.ts';
 import { catalogue } from '../../faults/index.ts';
 import { readText } from '../../files/read.ts';
+import { registry } from '../../loader/registry.ts';
 import { type Colors, columnWidths, formatRow } from '../../report/index.ts';
 import { knownNamesOf } from '../../run/index.ts';
 import { type KeyDescription, parseScenario, scenarioKeys } from '../../scenario/index.ts';

@@ -1,4 +1,4 @@
-import { InputError } from '../../explore/api/inputs.ts';
+import { InputError } from '../../api/inputs.ts';
 import { mergeShards, readBlob, type ShardFile } from '../../explore/shards.ts';
 import { summarize } from '../../explore/summary.ts';
 import { readLines } from '../../files/read.ts';

@@ -1,5 +1,5 @@
-import { InputError } from '../../explore/api/inputs.ts';
-import { type Replay, replay, replayOptionsOf } from '../../explore/failures/replay.ts';
+import { InputError } from '../../api/inputs.ts';
+import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
 import { commandLine, listingLines, replayText, testSnippet } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';

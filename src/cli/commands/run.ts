@@ -1,12 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { InputError } from '../../explore/api/inputs.ts';
-import { newFailure } from '../../explore/failures/failure.ts';
-import {
-  asRegressionResult,
-  type Regression,
-  regressionExpectation,
-  setupErrorIn,
-} from '../../explore/failures/file.ts';
+import { InputError } from '../../api/inputs.ts';
+import { newFailure } from '../../failures/failure.ts';
+import { asRegressionResult, type Regression, regressionExpectation, setupErrorIn } from '../../failures/file.ts';
 import {
   formatSyncPoint,
   isInAddedFault,
@@ -14,15 +9,9 @@ import {
   type SyncPoint,
   syncPointsOf,
   withPowerLossAt,
-} from '../../explore/failures/sync-points.ts';
-import {
-  asScenarioError,
-  drawnFor,
-  type PreparedScenario,
-  runOptionsOf,
-  runPrepared,
-} from '../../explore/loader/prepare.ts';
+} from '../../failures/sync-points.ts';
 import { createFolder, writeWhole } from '../../files/write.ts';
+import { asScenarioError, drawnFor, type PreparedScenario, runOptionsOf, runPrepared } from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import {
   batchesSummary,

@@ -1,5 +1,5 @@
-import { failureJsonSchema } from '../../explore/failures/file.ts';
-import { historyJsonSchema } from '../../judge/line.ts';
+import { failureJsonSchema } from '../../failures/file.ts';
+import { historyJsonSchema } from '../../history-files/line.ts';
 import { reportJsonSchema } from '../../report/index.ts';
 import { scenarioSchema } from '../../scenario/index.ts';
 import { pickOne } from '../errors.ts';

@@ -1,21 +1,21 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Protocol } from '../../contract/index.ts';
-import { registry } from '../../explore/loader/registry.ts';
+import { registry } from '../../loader/registry.ts';
 import { shellQuoted } from '../../report/command.ts';
-import { type Config, clusterOf, readConfig, urlOf } from '../../runtime/config.ts';
-import { initFolder } from '../../runtime/data-folder.ts';
-import { HistoryFile } from '../../runtime/history.ts';
+import { InputError } from '../../scenario/errors.ts';
+import { didYouMean } from '../../scenario/wording.ts';
+import { type Config, clusterOf, readConfig, urlOf } from '../../server/config.ts';
+import { initFolder } from '../../server/data-folder.ts';
+import { HistoryFile } from '../../server/history.ts';
 import {
   ensureLocalCluster,
   localFolder,
   localPortCount,
   type ServerProcess,
   spawnServer,
-} from '../../runtime/local.ts';
-import { serve } from '../../runtime/server.ts';
-import { InputError } from '../../scenario/errors.ts';
-import { didYouMean } from '../../scenario/wording.ts';
+} from '../../server/local.ts';
+import { serve } from '../../server/server.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { defineCommand, type OptionValues, parseCount } from '../options.ts';
@@ -112,7 +112,7 @@ async function serveNode(
 async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
   // The loader of protocol files brings the whole simulator with it.
   const protocol = /[./\\]/.test(name)
-    ? (await import('../../explore/loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
+    ? (await import('../../loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
     : registry.get(name);
   if (protocol === undefined)
     throw errorAt(

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import { InputError } from '../../explore/api/inputs.ts';
-import type { Failure } from '../../explore/failures/failure.ts';
-import { prepareFailure, readFailure } from '../../explore/failures/file.ts';
-import { replay } from '../../explore/failures/replay.ts';
+import { InputError } from '../../api/inputs.ts';
 import { shrinkInWorker } from '../../explore/shrink/in-worker.ts';
+import type { Failure } from '../../failures/failure.ts';
+import { prepareFailure, readFailure } from '../../failures/file.ts';
+import { replay } from '../../failures/replay.ts';
 import { requireWritable } from '../../files/write.ts';
 import { changesSection, commandLine, shortDuration, shrinkText } from '../../report/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';

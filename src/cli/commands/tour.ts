@@ -1,8 +1,8 @@
 /** `tutti tour`, which `npm start` runs: shows in half a minute what tutti does, with real runs. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type Run, simulate } from '../../explore/api/index.ts';
-import { runOptionsOf } from '../../explore/loader/prepare.ts';
+import { type Run, simulate } from '../../api/index.ts';
 import { createFolder, writeWhole } from '../../files/write.ts';
+import { runOptionsOf } from '../../loader/prepare.ts';
 import { formatCount, pluralize, shortDuration, violationLines } from '../../report/index.ts';
 import { signatureOf } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';

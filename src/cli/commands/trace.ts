@@ -1,5 +1,5 @@
-import { InputError } from '../../explore/api/inputs.ts';
-import type { TraceLines } from '../../explore/failures/difference.ts';
+import { InputError } from '../../api/inputs.ts';
+import type { TraceLines } from '../../failures/difference.ts';
 import { readCompleteLines } from '../../files/read.ts';
 import { openStream } from '../../files/write.ts';
 import { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from '../../report/index.ts';

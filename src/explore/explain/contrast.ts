@@ -2,13 +2,14 @@
  * Compares a failing run with the most similar run that holds. Candidates are the runs without one element of the
  * schedule; the one that stays equal for longest is used. The comparison lists the events that only one run has.
  */
+
+import type { FailureViolation } from '../../failures/failure.ts';
+import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
 import type { Schedule } from '../../random/index.ts';
 import { eventListOf } from '../../run/event-list.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import { type PathStep, runWithDetails, signatureOf, type Verdict } from '../../run/index.ts';
 import { divergenceView, type Execute } from '../../run/self-check.ts';
-import type { FailureViolation } from '../failures/failure.ts';
-import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
 import { describeElements } from '../shrink/best.ts';
 import { type Element, elementsOf, withoutElements } from '../shrink/elements.ts';
 

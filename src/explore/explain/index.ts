@@ -2,9 +2,10 @@
  * Explains a failure by a similar run that holds. A failure that was not shrunk is shrunk first, because explaining
  * unneeded faults says nothing.
  */
+
+import type { Failure } from '../../failures/failure.ts';
+import { type PreparedScenario, prepareWith, runOptionsOf, withShortTimeLimit } from '../../loader/prepare.ts';
 import { causesOf, type RunResult, runWithDetails, signatureOf } from '../../run/index.ts';
-import type { Failure } from '../failures/failure.ts';
-import { type PreparedScenario, prepareWith, runOptionsOf, withShortTimeLimit } from '../loader/prepare.ts';
 import { shrink } from '../shrink/index.ts';
 import { type Contrast, contrastOf } from './contrast.ts';
 

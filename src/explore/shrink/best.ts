@@ -1,10 +1,11 @@
 /** The smallest failing candidate so far, ways to reduce it further, and sentences for its elements. */
+
+import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
 import type { Schedule } from '../../random/index.ts';
 import { execute } from '../../run/execution.ts';
 import { describeEvent, type Execution } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Simulator, TraceEntry } from '../../simulator/index.ts';
-import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
 import { type Element, elementOf, elementsOf, operationName, withoutElements } from './elements.ts';
 import type { Candidate, FailingCandidate, TrialRunner } from './trials.ts';
 
@@ -118,7 +119,7 @@ export function describeElements(candidate: Candidate): DescribeElement {
   const { schedule } = candidate;
   const { execution, entries } = traceUntilHeal(candidate);
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the world';
-  const { originUs = 0 } = execution.director;
+  const { originUs = 0 } = execution.phases;
   const sentenceOf = new Map<string, string>();
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
     const actEntries = entries.filter(

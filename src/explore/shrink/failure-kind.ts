@@ -3,8 +3,8 @@
  * break the same clause on the same kind of node. Errors in the protocol's code also have the same message and place.
  */
 import { isProbe } from '../../contract/index.ts';
+import type { FailureViolation } from '../../failures/failure.ts';
 import type { Execution, RunResult } from '../../run/index.ts';
-import type { FailureViolation } from '../failures/failure.ts';
 
 /** Equal for failures of one kind. */
 export function kindOfFailure({ signature, kind, nodes, related, where, error = '' }: FailureViolation): string {
@@ -20,8 +20,8 @@ export function kindOfFailure({ signature, kind, nodes, related, where, error = 
  * run failed without waiting.
  */
 export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
-  const { simulator, budget, director, chaosEndUs, scenario } = execution;
-  if (stuck === null && virtualUs < (director.originUs ?? 0) + chaosEndUs + scenario.heal.withinUs) return undefined;
+  const { simulator, budget, phases, chaosEndUs, scenario } = execution;
+  if (stuck === null && virtualUs < (phases.originUs ?? 0) + chaosEndUs + scenario.heal.withinUs) return undefined;
   const program = simulator.nodes.find((node) => node?.name === stuck?.nodes[0])?.spec.program;
   const hasEnded = stuck?.cause === 'crash-loop' || stuck?.cause === 'exited';
   const error = hasEnded ? withoutValues(program?.exitReason ?? '') : '';

@@ -2,8 +2,9 @@
  * Looks for the same failure with other seeds, and in the same scenario with fewer operations. A run that fails early
  * has fewer elements, and they depend less on each other, so it shrinks better.
  */
+
+import type { PreparedScenario } from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
-import type { PreparedScenario } from '../loader/prepare.ts';
 import { Shrinker } from './best.ts';
 import { fewerBroadcasts, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-world.ts';
 import type { Candidate, FailingCandidate, TrialRunner, Trials } from './trials.ts';

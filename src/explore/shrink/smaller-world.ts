@@ -4,6 +4,7 @@
  */
 
 import { nameOfRoom, type RoomSpec } from '../../contract/index.ts';
+import { type PreparedScenario, prepareWith } from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import {
   type LatencyPlan,
@@ -13,7 +14,6 @@ import {
   type WorkloadPlan,
 } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
-import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
 import type { Shrinker } from './best.ts';
 import type { FailingCandidate, Trials } from './trials.ts';
 

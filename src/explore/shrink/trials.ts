@@ -4,6 +4,8 @@
  * another bug. Caches the results.
  */
 import { createHash } from 'node:crypto';
+import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../../failures/failure.ts';
+import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
 import type { Schedule } from '../../random/index.ts';
 import {
   type Execution,
@@ -13,8 +15,6 @@ import {
   SetupError,
   signatureOf,
 } from '../../run/index.ts';
-import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failures/failure.ts';
-import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
 import { elementOf, operationName } from './elements.ts';
 import { causeOfWaiting, isAboutProbe, kindOfFailure } from './failure-kind.ts';
 
@@ -239,10 +239,10 @@ function membersOf({ simulator }: Execution): FailingCandidate['members'] {
 }
 
 function timesOf(
-  { simulator, nemesis, director }: Execution,
+  { simulator, nemesis, phases }: Execution,
   { operations = [] }: Schedule,
 ): ReadonlyMap<string, number> {
-  const { originUs = 0 } = director;
+  const { originUs = 0 } = phases;
   const timesUs = new Map(operations.map((timed) => [operationName(timed), timed.atUs]));
   for (const { fault, atUs } of nemesis.injectedFaults) timesUs.set(fault, atUs - originUs);
   for (const { decisionId, pattern = decisionId, atUs } of simulator.decisions.recorded ?? []) {

@@ -2,6 +2,33 @@
  * The tasks of an exploration, in a worker thread or in the main thread. Worker threads load scenarios and protocols
  * themselves, so only text and results pass between threads. Errors are results too.
  */
+
+import {
+  type CompactCheckpoints,
+  compressCheckpoints,
+  type Failure,
+  firstDifference,
+  recordFailure,
+} from '../../failures/failure.ts';
+import {
+  asRegressionResult,
+  prepareRegression,
+  type Regression,
+  readRegression,
+  setupErrorIn,
+} from '../../failures/file.ts';
+import { replayOptionsOf } from '../../failures/replay.ts';
+import {
+  asScenarioError,
+  type ChosenProtocol,
+  chooseProtocol,
+  type PreparedScenario,
+  prepare,
+  prepareWith,
+  runOptionsOf,
+  runWithCheckpoints,
+  type ScenarioInput,
+} from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import {
   type FailureReport,
@@ -15,33 +42,7 @@ import {
 } from '../../run/index.ts';
 import type { CheckedResult, NonDeterminism } from '../../run/self-check.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
-import {
-  type CompactCheckpoints,
-  compressCheckpoints,
-  type Failure,
-  firstDifference,
-  recordFailure,
-} from '../failures/failure.ts';
-import {
-  asRegressionResult,
-  prepareRegression,
-  type Regression,
-  readRegression,
-  setupErrorIn,
-} from '../failures/file.ts';
-import { replayOptionsOf } from '../failures/replay.ts';
-import {
-  asScenarioError,
-  type ChosenProtocol,
-  chooseProtocol,
-  type PreparedScenario,
-  prepare,
-  prepareWith,
-  runOptionsOf,
-  runWithCheckpoints,
-  type ScenarioInput,
-} from '../loader/prepare.ts';
-import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../search/branch.ts';
+import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 import { type ShrinkProgress, shrink } from '../shrink/index.ts';
 
 /** What to run. Worker threads load scenarios and protocols from text; only the main thread takes prepared ones. */

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { prepareScenario } from '../../../src/explore/api/inputs.ts';
-import { drawnFor } from '../../../src/explore/loader/prepare.ts';
+import { prepareScenario } from '../../../src/api/inputs.ts';
 import { LayoutError, type Protocol, type Scenario, scheduleOfSeed } from '../../../src/index.ts';
+import { drawnFor } from '../../../src/loader/prepare.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
 

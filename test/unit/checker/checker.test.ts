@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { commonProperties } from '../../../src/checker/index.ts';
 import type { ObservationName, Property, PropertyContext, PropertyFactory } from '../../../src/contract/index.ts';
-import { checkScript } from '../../reference/history-script.ts';
-import { modestProperties } from '../../reference/property-suite.ts';
+import { checkScript } from '../../support/history-script.ts';
+import { modestProperties } from '../../support/property-suite.ts';
 
 /** A property that keeps its context. */
 function listening(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { kindOfClause } from '../../../src/checker/findings.ts';
 import { commonProperties } from '../../../src/checker/index.ts';
-import { checkScript } from '../../reference/history-script.ts';
+import { checkScript } from '../../support/history-script.ts';
 
 const applied = 'c1 broadcasts a b; s1 applies a b at 1; c1 learns a accepted; c1 learns b accepted';
 const shared = `${applied}; c1 c3 deliver a b at 1`;

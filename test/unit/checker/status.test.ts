@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../src/contract/index.ts';
-import { type HistoryOptions, statusAfter } from '../../reference/history-script.ts';
-import { modestProperties } from '../../reference/property-suite.ts';
+import { type HistoryOptions, statusAfter } from '../../support/history-script.ts';
+import { modestProperties } from '../../support/property-suite.ts';
 
 const statusOf = (history: string, options: Partial<HistoryOptions> = {}) =>
   statusAfter(history, { properties: modestProperties, ...options });

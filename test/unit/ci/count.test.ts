@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 interface CountedFile {
   readonly passed: number;

@@ -2,10 +2,10 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runCommandLine } from '../../../src/cli/program.ts';
-import { twoPeople } from '../../reference/failures.ts';
-import { fakeTerminal } from '../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { runCommandLine } from '../../../src/cli/commands.ts';
+import { twoPeople } from '../../support/failures.ts';
+import { fakeTerminal } from '../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 async function told(...words: readonly string[]) {
   const { terminal, printed, logged } = fakeTerminal();

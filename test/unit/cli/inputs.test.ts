@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findScenarioFiles, planScenarios } from '../../../src/cli/inputs.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('scenario files', () => {
   it('of a folder come before those of its subfolders; single files keep their order', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { OutputFolder } from '../../../src/cli/output-folder.ts';
 import type { ScenarioError } from '../../../src/scenario/index.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function openFolder(folder: string) {
   const told: ScenarioError[] = [];

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
 import { planScenarios } from '../../../src/cli/inputs.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 it("loads a scenario's protocol file from the scenario's folder", () => {
   const folder = temporaryFolder({

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runScenarios } from '../../../src/cli/commands/run.ts';
-import type { Failure } from '../../../src/explore/failures/failure.ts';
-import { failureText } from '../../../src/explore/failures/file.ts';
-import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../reference/failures.ts';
-import { fakeTerminal } from '../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import type { Failure } from '../../../src/failures/failure.ts';
+import { failureText } from '../../../src/failures/file.ts';
+import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../support/failures.ts';
+import { fakeTerminal } from '../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** What a mutant broke, as the sound protocol is asked for it. */
 function mended(): Failure {

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { OutputFolder, saveFailure } from '../../../src/cli/output-folder.ts';
-import { failureText } from '../../../src/explore/failures/file.ts';
-import { caughtAt, failingAt } from '../../reference/findings.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { failureText } from '../../../src/failures/file.ts';
+import { caughtAt, failingAt } from '../../support/findings.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const ran = failingAt(0, 'ordered/gap', 9);
 const { failure: fresh } = caughtAt(ran);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { evaluateCanary, isMissed, planCanaries } from '../../../src/explore/canary.ts';
 import { registry } from '../../../src/index.ts';
-import { planOf } from '../../reference/exploration.ts';
-import { resultWith, violationOf } from '../../reference/results.ts';
+import { planOf } from '../../support/exploration.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
 
 function planned(texts: Readonly<Record<string, string>>) {
   const scenarios = planOf(texts).scenarios;

@@ -4,9 +4,9 @@ import type { Findings } from '../../../src/explore/findings.ts';
 import { mergeShards } from '../../../src/explore/shards.ts';
 import { eventsToFailure, summarize } from '../../../src/explore/summary.ts';
 import type { Task, TaskResult } from '../../../src/explore/workers/tasks.ts';
-import { optionsWith, planOf, runExploration } from '../../reference/exploration.ts';
-import { failing, forgets } from '../../reference/failures.ts';
-import { resultWith, violationOf } from '../../reference/results.ts';
+import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
+import { failing, forgets } from '../../support/failures.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
 
 /** What is said of the runs of some tests in place of running them. */
 const stand = vi.hoisted((): { in: ((task: Task) => TaskResult) | undefined } => ({ in: undefined }));

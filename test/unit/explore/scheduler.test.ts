@@ -4,7 +4,7 @@ import { SeedScheduler } from '../../../src/explore/scheduler.ts';
 import { groupFailures } from '../../../src/explore/summary.ts';
 import type { Pool, Reply } from '../../../src/explore/workers/pool.ts';
 import type { Task } from '../../../src/explore/workers/tasks.ts';
-import { caughtAt, failingAt, ranAt, subjectWith } from '../../reference/findings.ts';
+import { caughtAt, failingAt, ranAt, subjectWith } from '../../support/findings.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Findings } from '../../../src/explore/findings.ts';
 import { blobLines, blobName, mergeShards, readBlob } from '../../../src/explore/shards.ts';
-import { caughtAt, failingAt, findingsWith, ranAt } from '../../reference/findings.ts';
+import { caughtAt, failingAt, findingsWith, ranAt } from '../../support/findings.ts';
 
 const ran = failingAt(0, 'persisted/lost', 9);
 

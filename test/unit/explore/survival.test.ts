@@ -7,8 +7,8 @@ import { survivalOf } from '../../../src/explore/survival.ts';
 import type { RunResult } from '../../../src/index.ts';
 import { colorsAt, survivalText } from '../../../src/report/index.ts';
 import { type FaultClass, faultClasses } from '../../../src/scenario/index.ts';
-import { subjectWith } from '../../reference/findings.ts';
-import { resultWith, violationOf } from '../../reference/results.ts';
+import { subjectWith } from '../../support/findings.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
 
 const subject = subjectWith({ name: 'chat', file: 'chat.yaml', faultClasses });
 

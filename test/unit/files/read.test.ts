@@ -2,7 +2,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { kindOf, readCompleteLines, readLines, readText } from '../../../src/files/read.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('the lines of a file', () => {
   it.each([

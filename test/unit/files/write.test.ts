@@ -2,7 +2,7 @@ import { chmodSync, lstatSync, readdirSync, readFileSync, symlinkSync } from 'no
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createFolder, requireWritable, writeWhole } from '../../../src/files/write.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('writing a whole file', () => {
   it('replaces the old one, and leaves nothing else', () => {

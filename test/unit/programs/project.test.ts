@@ -1,11 +1,11 @@
 import { chmodSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { missingPartOf } from '../../../src/explore/loader/program-files.ts';
+import { missingPartOf } from '../../../src/loader/program-files.ts';
 import { locate } from '../../../src/programs/project.ts';
 import { programsSchema } from '../../../src/scenario/programs.ts';
 import { describeLinux } from '../../linux/compare.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const planOf = (server: object) => programsSchema.parse({ server })[0]!;
 

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { simulatedProgram } from '../../reference/simulated-program.ts';
-import { temporaryFolder } from '../../reference/temporary-folder.ts';
+import { simulatedProgram } from '../../support/simulated-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** What the program did wrong, each with its line: `12: sentence`. */
 function breachesOf(source: string, handlerMs = 1_000): readonly string[] {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Explanation } from '../../../src/explore/explain/index.ts';
-import type { Failure } from '../../../src/explore/failures/failure.ts';
+import type { Failure } from '../../../src/failures/failure.ts';
 import { colorsAt, explainText } from '../../../src/report/index.ts';
-import { resultWith, violationOf } from '../../reference/results.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
 
 const failure: Failure = {
   format: 2,

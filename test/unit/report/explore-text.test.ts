@@ -12,8 +12,8 @@ import {
   RunProgress,
   reportSchema,
 } from '../../../src/report/index.ts';
-import { caughtAt, failingAt, findingsWith, ranAt, subjectWith } from '../../reference/findings.ts';
-import { resultWith } from '../../reference/results.ts';
+import { caughtAt, failingAt, findingsWith, ranAt, subjectWith } from '../../support/findings.ts';
+import { resultWith } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
 const canary = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { joinLines, reportChunks, reportOf } from '../../../src/report/index.ts';
 import { evaluateBatch } from '../../../src/run/index.ts';
-import { resultWith, scenarioWith } from '../../reference/results.ts';
+import { resultWith, scenarioWith } from '../../support/results.ts';
 
 describe('chunks', () => {
   it.each([0, 1, 3])('of a report with %i runs join to the report', (count) => {

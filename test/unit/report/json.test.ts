@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { reportJsonSchema, reportOf, reportSchema } from '../../../src/report/index.ts';
 import { evaluateBatch, type SelfCheck } from '../../../src/run/index.ts';
-import { resultWith, scenarioWith, violationOf } from '../../reference/results.ts';
+import { resultWith, scenarioWith, violationOf } from '../../support/results.ts';
 
 const held = scenarioWith({ kind: 'held' });
 const base = { tool: 'tutti 0.1.0', exitCode: 0, interrupted: false, errors: [], batches: [] };

@@ -10,7 +10,7 @@ import type { Findings } from '../../../src/explore/findings.ts';
 import { mergeShards } from '../../../src/explore/shards.ts';
 import { summarize } from '../../../src/explore/summary.ts';
 import { junitText } from '../../../src/report/index.ts';
-import { caughtAt, failingAt, findingsWith, ranAt, subjectWith } from '../../reference/findings.ts';
+import { caughtAt, failingAt, findingsWith, ranAt, subjectWith } from '../../support/findings.ts';
 
 const require = createRequire(import.meta.url);
 const schema = readFileSync(require.resolve('mocha-junit-reporter/test/resources/jenkins-junit.xsd'), 'utf8');

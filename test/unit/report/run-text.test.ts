@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { batchesSummary, batchText, batchWidths, colorsAt } from '../../../src/report/index.ts';
 import { type Batch, evaluateBatch, type RunResult } from '../../../src/run/index.ts';
-import { resultWith, scenarioWith, violationOf } from '../../reference/results.ts';
+import { resultWith, scenarioWith, violationOf } from '../../support/results.ts';
 
 const held = scenarioWith({ kind: 'held' });
 const caught = scenarioWith({ kind: 'violated', names: ['exactly-once'] });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Failure } from '../../../src/explore/failures/failure.ts';
+import type { Failure } from '../../../src/failures/failure.ts';
 import { makeMessage } from '../../../src/index.ts';
 import { testSnippet } from '../../../src/report/index.ts';
 

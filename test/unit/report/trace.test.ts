@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from '../../../src/report/index.ts';
-import { resultWith } from '../../reference/results.ts';
+import { resultWith } from '../../support/results.ts';
 
 const entry: TraceEntry = { event: 7, cause: 3, atUs: 1_500, node: 1, what: 'receive', other: 2, name: '' };
 const nameOf = (node: number) => ['the world', 's1', 'c1'][node] ?? '?';

@@ -3,8 +3,8 @@ import { run, scheduleOfSeed } from '../../../src/index.ts';
 import { evaluateBatch } from '../../../src/run/batch.ts';
 import type { UnmetExpectation } from '../../../src/run/result.ts';
 import { describeNonDeterminism } from '../../../src/run/self-check.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
-import { resultWith, scenarioWith, violationOf } from '../../reference/results.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
+import { resultWith, scenarioWith, violationOf } from '../../support/results.ts';
 
 const held = scenarioWith({ kind: 'held' });
 const caught = scenarioWith({ kind: 'violated', names: ['persisted'] });

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { scheduleOfSeed } from '../../../src/random/index.ts';
 import { createChecker } from '../../../src/run/checker.ts';
 import { run } from '../../../src/run/index.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 describe('the checker of a run', () => {
   it('is told about a sync after the disk reader has every change of it', () => {

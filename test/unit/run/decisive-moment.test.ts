@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { newFailure } from '../../../src/explore/failures/failure.ts';
-import { replay } from '../../../src/explore/failures/replay.ts';
+import { newFailure } from '../../../src/failures/failure.ts';
+import { replay } from '../../../src/failures/replay.ts';
 import { type Protocol, simulate } from '../../../src/index.ts';
-import { forgetfulServer, inlineScenario } from '../../reference/inline-scenario.ts';
+import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
 function replayed(keys: string, seed = '1') {
   const prepared = inlineScenario(keys);

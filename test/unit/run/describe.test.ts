@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../src/contract/index.ts';
 import { describeEvent } from '../../../src/run/describe.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
-import { type Boot, testSimulator } from '../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 const silent: Boot = () => ({ receive: () => undefined });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { AnyPacket, DiskReader, DurableMessage, Protocol } from '../../../src/contract/index.ts';
 import { scheduleOfSeed } from '../../../src/random/index.ts';
 import { run } from '../../../src/run/index.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const { scenario: few, protocol: sound } = inlineScenario(
   'protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 8 }',

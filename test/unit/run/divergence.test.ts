@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { execute, type RunOptions } from '../../../src/run/execution.ts';
 import { divergenceView, type Execute } from '../../../src/run/self-check.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 // A run of more than 4096 events has a checkpoint for each second event, or fewer.
 const { scenario, protocol } = inlineScenario(

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { Topology } from '../../../src/contract/index.ts';
 import { run, scheduleOfSeed } from '../../../src/index.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 /** The latest time limit. */
 const limit = vi.hoisted(() => ({ ms: 0 }));

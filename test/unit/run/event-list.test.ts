@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { eventListOf } from '../../../src/run/event-list.ts';
-import { forgetfulServer, inlineScenario } from '../../reference/inline-scenario.ts';
+import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
 const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1') };
 /** The server gives the place of c1-7, which it has lost, to c1-13. */

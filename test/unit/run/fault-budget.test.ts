@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { scheduleOfSeed } from '../../../src/random/index.ts';
 import { Budget } from '../../../src/run/fault-budget.ts';
 import { run } from '../../../src/run/index.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const nodes = [
   ...[1, 1, 1, 2, 2, 2].map((shard) => ({ role: 'replica', shard }) as const),

@@ -9,7 +9,7 @@ import {
 import { SafeDiskReader } from '../../../src/run/checker.ts';
 import { checkCommands, checkNodeNames, layOut, SetupError } from '../../../src/run/layout.ts';
 import type { FaultRule, Target } from '../../../src/scenario/index.ts';
-import { scenarioWith } from '../../reference/results.ts';
+import { scenarioWith } from '../../support/results.ts';
 
 const topology = { shards: 1, replicas: 1, gateways: 0, clients: 1, rooms: [], retention: 1, settings: {} };
 const boot = () => ({ receive: () => undefined });

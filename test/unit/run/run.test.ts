@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { causesOf, runWithDetails } from '../../../src/run/index.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
-import { resultWith, violationOf } from '../../reference/results.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
 
 const forgetful = inlineScenario(
   `protocol: chat-server, mutant: ack-before-sync, topology: { clients: 2 }, workload: { broadcasts: 20 },

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { loadProtocol } from '../../../src/explore/loader/load.ts';
 import { type AnyPacket, type NodeSpec, type Protocol, run, scheduleOfSeed } from '../../../src/index.ts';
+import { loadProtocol } from '../../../src/loader/load.ts';
 import type { RunOptions } from '../../../src/run/index.ts';
 import { describeNonDeterminism, selfCheck } from '../../../src/run/self-check.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const few = 'topology: { clients: 3 }, workload: { broadcasts: 8, every: 20ms }';
 const harsh = `${few}, network: { loss: 3% }, faults: [

@@ -4,7 +4,7 @@ import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms, roomsWith } from '../../../src/protocols/rooms/index.ts';
 import { soundRules } from '../../../src/protocols/rooms/state/rules.ts';
 import { type Packet, relay } from '../../fixtures/protocols/relay.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const few = 'topology: { gateways: 1, clients: 3 }, workload: { broadcasts: 20, every: 20ms }';
 

@@ -1,14 +1,14 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { AnyPacket, Process, Protocol } from '../../../src/contract/index.ts';
 import { explain } from '../../../src/explore/explain/index.ts';
-import { failureOf } from '../../../src/explore/failures/failure.ts';
-import { replay } from '../../../src/explore/failures/replay.ts';
 import { shrink } from '../../../src/explore/shrink/index.ts';
+import { failureOf } from '../../../src/failures/failure.ts';
+import { replay } from '../../../src/failures/replay.ts';
 import { run, scheduleOfSeed } from '../../../src/index.ts';
 import { selfCheck } from '../../../src/run/self-check.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { runUnguarded } from '../../../src/simulator/sandbox/guard.ts';
-import { forgetfulServer, inlineScenario } from '../../reference/inline-scenario.ts';
+import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
 /** As a stopped process or a sleeping machine: real time passes, and no processor time. */
 function sleep(ms: number): void {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { loadScenario } from '../../../src/index.ts';
 import { describeUnmet, unmetByOneRun, unmetExpectations } from '../../../src/run/verdict.ts';
-import { scenarioWith } from '../../reference/results.ts';
+import { scenarioWith } from '../../support/results.ts';
 
 describe('unmet expectations', () => {
   const shown = {

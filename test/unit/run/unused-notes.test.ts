@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { unusedNotes } from '../../../src/run/checker.ts';
 import { topologyOf } from '../../../src/run/config.ts';
 import { layOut } from '../../../src/run/layout.ts';
-import { prepareText } from '../../reference/failures.ts';
+import { prepareText } from '../../support/failures.ts';
 
 /** `other` replaces the protocol of the scenario. */
 function notes(protocol: string, rest: string, other?: string): readonly string[] {

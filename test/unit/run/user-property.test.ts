@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Property, type PropertyFactory, run, SetupError, scheduleOfSeed } from '../../../src/index.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const { scenario, protocol } = inlineScenario(
   'protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 4 }',

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { run, scheduleOfSeed } from '../../../src/index.ts';
 import type { FaultAct, FaultRule, Target } from '../../../src/scenario/types.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const nobody: Target = { kind: 'one', role: 'gateway' };
 const replica: Target = { kind: 'one', role: 'replica' };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { registry } from '../../../src/explore/loader/registry.ts';
+import { registry } from '../../../src/loader/registry.ts';
 import { knownNamesOf } from '../../../src/run/index.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
 

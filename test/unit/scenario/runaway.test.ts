@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { run, scheduleOfSeed } from '../../../src/index.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
-import { inlineScenario } from '../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
 import { head, names } from './known-names.ts';
 
 function errorsOf(text: string): readonly string[] {

@@ -6,7 +6,7 @@ import { shareSchemas } from '../../../src/cli/commands/schema.ts';
 import { diskLatencies, linkLatencies } from '../../../src/scenario/environment.ts';
 import { parseScenario, scenarioSchema } from '../../../src/scenario/index.ts';
 import { latencyPresetNames } from '../../../src/simulator/engine/latency.ts';
-import { shippedFiles } from '../../reference/shipped.ts';
+import { shippedFiles } from '../../support/shipped.ts';
 import { breaches, type JsonSchema, understood, within, writtenOut } from './json-schema.ts';
 import { head, names } from './known-names.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host, Process } from '../../../src/contract/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
-import { type Boot, testSimulator } from '../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 /** A simulator that calls `onEntry` for each trace entry, before the event is handled. */
 function worldWith(boots: readonly Boot[], onEntry: (entry: TraceEntry, crash: (id: number) => void) => void) {

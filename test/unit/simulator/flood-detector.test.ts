@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Boot, testSimulator } from '../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 const limits = { events: 1_000_000, virtualUs: 60_000_000, handlerMs: 2_000 };
 

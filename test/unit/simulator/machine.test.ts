@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { NodeControl, ProgramStatus, SimNodeSpec } from '../../../src/simulator/index.ts';
-import { testSimulator } from '../../reference/test-simulator.ts';
+import { testSimulator } from '../../support/test-simulator.ts';
 
 /**
  * At 100 ms a kernel's timer sends a packet to itself, and writes to its disk. The timer and the packet each give the

@@ -1,7 +1,7 @@
 /** Nodes that are gone for good, as they are: heal passes them by. */
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, NodeId } from '../../../src/contract/index.ts';
-import { type Boot, testSimulator } from '../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 const silent: Boot = () => ({ receive: () => undefined });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host } from '../../../src/contract/index.ts';
 import { Decisions, scheduleOfSeed } from '../../../src/random/index.ts';
 import { latencyDistribution, retryIfStarved } from '../../../src/simulator/index.ts';
-import { type Boot, testSimulator } from '../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 type Log = string[];
 

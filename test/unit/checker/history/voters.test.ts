@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { QuorumDurability, Voters } from '../../../../src/checker/history/durability.ts';
 import { Broadcasts, RoomRecord } from '../../../../src/checker/history/room.ts';
 import { makeMessage } from '../../../../src/contract/index.ts';
-import { FakeDiskReader } from '../../../reference/fake-disk-reader.ts';
+import { FakeDiskReader } from '../../../support/fake-disk-reader.ts';
 
 /** Two shards of one replica each, 1 and 2. */
 function scene() {

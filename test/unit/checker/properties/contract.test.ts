@@ -1,5 +1,5 @@
 import { contract } from '../../../../src/checker/index.ts';
-import { accepts, describeProperty, rejects } from '../../../reference/property-suite.ts';
+import { accepts, describeProperty, rejects } from '../../../support/property-suite.ts';
 
 describeProperty(
   contract,

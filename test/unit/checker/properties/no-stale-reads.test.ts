@@ -1,5 +1,5 @@
 import { noStaleReads } from '../../../../src/checker/index.ts';
-import { accepts, describeProperty, rejects } from '../../../reference/property-suite.ts';
+import { accepts, describeProperty, rejects } from '../../../support/property-suite.ts';
 
 /** Two messages that every client has delivered. */
 const two = `

@@ -2,13 +2,13 @@ import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { InputError } from '../../../../src/api/inputs.ts';
 import { compareRuns, type DiffRequest } from '../../../../src/cli/commands/diff.ts';
 import { runScenarios } from '../../../../src/cli/commands/run.ts';
-import { InputError } from '../../../../src/explore/api/inputs.ts';
-import { failureText } from '../../../../src/explore/failures/file.ts';
-import { ackBeforeSync, failing, forgets, powerLoss, twoPeople } from '../../../reference/failures.ts';
-import { fakeTerminal } from '../../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../../reference/temporary-folder.ts';
+import { failureText } from '../../../../src/failures/file.ts';
+import { ackBeforeSync, failing, forgets, powerLoss, twoPeople } from '../../../support/failures.ts';
+import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 async function diffed(a: string, b: string, options: DiffRequest = {}) {
   const { terminal, printed } = fakeTerminal();

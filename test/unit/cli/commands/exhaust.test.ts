@@ -1,12 +1,12 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { InputError } from '../../../../src/api/inputs.ts';
 import { type ExhaustRequest, searchScenario } from '../../../../src/cli/commands/exhaust.ts';
 import { replayFailure } from '../../../../src/cli/commands/replay.ts';
-import { InputError } from '../../../../src/explore/api/inputs.ts';
 import { reportSchema } from '../../../../src/report/index.ts';
-import { fakeTerminal } from '../../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../../reference/temporary-folder.ts';
+import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const sound =
   'summary: One word.\nprotocol: chat-server\ntopology: { clients: 1, rooms: 1 }\nworkload: { broadcasts: 1 }\n';

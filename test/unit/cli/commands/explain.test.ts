@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type ExplainRequest, explainFailure } from '../../../../src/cli/commands/explain.ts';
 import { tool } from '../../../../src/cli/terminal.ts';
-import type { Failure } from '../../../../src/explore/failures/failure.ts';
-import { failureText } from '../../../../src/explore/failures/file.ts';
 import { shrink } from '../../../../src/explore/shrink/index.ts';
-import { ackBeforeSync, failing, powerLoss } from '../../../reference/failures.ts';
-import { fakeTerminal } from '../../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../../reference/temporary-folder.ts';
+import type { Failure } from '../../../../src/failures/failure.ts';
+import { failureText } from '../../../../src/failures/file.ts';
+import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
+import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const found = failing(powerLoss, '1', ackBeforeSync);
 const story = shrink(found.prepared, found.failure) as Failure;

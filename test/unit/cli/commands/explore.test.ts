@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { type ExploreRequest, exploreScenarios } from '../../../../src/cli/commands/explore.ts';
 import { mergeReports } from '../../../../src/cli/commands/merge.ts';
 import { type Report, reportSchema } from '../../../../src/report/index.ts';
-import { fakeTerminal } from '../../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../../reference/temporary-folder.ts';
+import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const small = `
 summary: A few words.

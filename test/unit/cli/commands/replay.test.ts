@@ -1,16 +1,16 @@
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
+import { InputError } from '../../../../src/api/inputs.ts';
 import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/replay.ts';
 import { tool } from '../../../../src/cli/terminal.ts';
-import { InputError } from '../../../../src/explore/api/inputs.ts';
-import type { Failure } from '../../../../src/explore/failures/failure.ts';
-import { failureText } from '../../../../src/explore/failures/file.ts';
+import type { Failure } from '../../../../src/failures/failure.ts';
+import { failureText } from '../../../../src/failures/file.ts';
 import { materialize, simulate } from '../../../../src/index.ts';
 import { formatError } from '../../../../src/scenario/index.ts';
 import soundRelay from '../../../fixtures/protocols/sound-relay.ts';
-import { ackBeforeSync, failing, powerLoss } from '../../../reference/failures.ts';
-import { fakeTerminal } from '../../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../../reference/temporary-folder.ts';
+import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
+import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const found = failing(powerLoss, '1', { protocol: 'chat-server', ...ackBeforeSync });
 const failure: Failure = { ...found.failure, tool };

@@ -2,12 +2,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { InputError } from '../../../../src/api/inputs.ts';
 import { type RunRequest, runScenarios } from '../../../../src/cli/commands/run.ts';
-import { InputError } from '../../../../src/explore/api/inputs.ts';
 import { type Report, reportSchema } from '../../../../src/report/index.ts';
-import { forgets, powerLoss } from '../../../reference/failures.ts';
-import { fakeTerminal } from '../../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../../reference/temporary-folder.ts';
+import { forgets, powerLoss } from '../../../support/failures.ts';
+import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const small = `
 summary: A few words.

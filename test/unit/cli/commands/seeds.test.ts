@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { InputError } from '../../../../src/api/inputs.ts';
 import { batchSeeds } from '../../../../src/cli/commands/run.ts';
-import { InputError } from '../../../../src/explore/api/inputs.ts';
 
 describe('the seeds of a batch', () => {
   it.each([

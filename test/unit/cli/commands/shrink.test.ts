@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ShrinkRequest, shrinkFailure } from '../../../../src/cli/commands/shrink.ts';
 import { tool } from '../../../../src/cli/terminal.ts';
-import type { Failure } from '../../../../src/explore/failures/failure.ts';
-import { failureText } from '../../../../src/explore/failures/file.ts';
 import { shrinkInWorker } from '../../../../src/explore/shrink/in-worker.ts';
 import { shrink } from '../../../../src/explore/shrink/index.ts';
-import { ackBeforeSync, failing, powerLoss } from '../../../reference/failures.ts';
-import { fakeTerminal } from '../../../reference/fake-terminal.ts';
-import { temporaryFolder } from '../../../reference/temporary-folder.ts';
+import type { Failure } from '../../../../src/failures/failure.ts';
+import { failureText } from '../../../../src/failures/file.ts';
+import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
+import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 // Worker threads need the build. These tests cover what the command does with the result.
 vi.mock('../../../../src/explore/shrink/in-worker.ts', () => ({ shrinkInWorker: vi.fn() }));

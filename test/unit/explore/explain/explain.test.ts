@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { explain } from '../../../../src/explore/explain/index.ts';
-import { prepareWith } from '../../../../src/explore/loader/prepare.ts';
 import { shrink } from '../../../../src/explore/shrink/index.ts';
-import { failing, forgets } from '../../../reference/failures.ts';
+import { prepareWith } from '../../../../src/loader/prepare.ts';
+import { failing, forgets } from '../../../support/failures.ts';
 
 const found = failing(forgets, '1');
 const story = shrink(found.prepared, found.failure);

@@ -1,10 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import { explain } from '../../../../src/explore/explain/index.ts';
-import { failureOf } from '../../../../src/explore/failures/failure.ts';
-import { loadProtocol } from '../../../../src/explore/loader/load.ts';
-import { prepare } from '../../../../src/explore/loader/prepare.ts';
 import { shrink } from '../../../../src/explore/shrink/index.ts';
+import { failureOf } from '../../../../src/failures/failure.ts';
 import { scheduleOfSeed } from '../../../../src/index.ts';
+import { loadProtocol } from '../../../../src/loader/load.ts';
+import { prepare } from '../../../../src/loader/prepare.ts';
 
 /** Time limits that ended a handler, in milliseconds. The test waits for a tenth of each. */
 const limitsMs = vi.hoisted((): number[] => []);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { FailureViolation } from '../../../../src/explore/failures/failure.ts';
 import { isAboutProbe, kindOfFailure } from '../../../../src/explore/shrink/failure-kind.ts';
+import type { FailureViolation } from '../../../../src/failures/failure.ts';
 
 const threw: FailureViolation = {
   property: 'contract',

@@ -1,10 +1,10 @@
 /** What a failure does not need is found although chance is never the same twice. */
 import { describe, expect, it } from 'vitest';
-import { failureOf } from '../../../../src/explore/failures/failure.ts';
-import { prepare } from '../../../../src/explore/loader/prepare.ts';
 import { elementsOf } from '../../../../src/explore/shrink/elements.ts';
 import { ResampledTrials, shrinkWithNewSeeds } from '../../../../src/explore/shrink/new-seeds.ts';
 import { type FailingCandidate, Trials } from '../../../../src/explore/shrink/trials.ts';
+import { failureOf } from '../../../../src/failures/failure.ts';
+import { prepare } from '../../../../src/loader/prepare.ts';
 import { type Schedule, scheduleOfSeed } from '../../../../src/random/index.ts';
 import { relay } from '../../../fixtures/protocols/relay.ts';
 

@@ -6,7 +6,7 @@ import {
   noNetworkFaults,
   smallerWindows,
 } from '../../../../src/explore/shrink/smaller-world.ts';
-import { preparedOf } from '../../../reference/failures.ts';
+import { preparedOf } from '../../../support/failures.ts';
 
 const crowd = preparedOf('room-100k', { set: ['settings.window=64'] });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { openFlags } from '../../../../src/programs/machine/files/calls.ts';
 import type { DiskFaults } from '../../../../src/simulator/index.ts';
-import { TestFileSystem } from '../../../reference/test-file-system.ts';
+import { TestFileSystem } from '../../../support/test-file-system.ts';
 import { bytes } from '../../simulator/fake-disk-context.ts';
 
 const { O_WRONLY, O_TRUNC, O_DSYNC } = openFlags;

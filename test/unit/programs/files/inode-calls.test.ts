@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TestFileSystem } from '../../../reference/test-file-system.ts';
+import { TestFileSystem } from '../../../support/test-file-system.ts';
 import { bytes } from '../../simulator/fake-disk-context.ts';
 
 /** The possible texts of `/tmp/a` after a power loss. */

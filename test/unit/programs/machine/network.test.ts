@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { isFailure } from '../../../../src/programs/machine/failure.ts';
 import type { SocketOptions } from '../../../../src/programs/machine/network/calls.ts';
 import type { NetworkStack } from '../../../../src/programs/machine/network/index.ts';
-import { connect, listen, succeeded, TestNetwork } from '../../../reference/test-network.ts';
+import { connect, listen, succeeded, TestNetwork } from '../../../support/test-network.ts';
 
 const secondUs = 1_000_000;
 const keepAlive = { idleUs: 5 * secondUs, intervalUs: secondUs, probes: 10 };

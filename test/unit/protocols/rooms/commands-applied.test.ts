@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeSpec, Operation, Protocol } from '../../../../src/contract/index.ts';
 import { run, scheduleOfSeed } from '../../../../src/index.ts';
-import { inlineScenario } from '../../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../../support/inline-scenario.ts';
 
 type Command = Extract<Operation, { kind: 'command' }>;
 

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { run, scheduleOfSeed } from '../../../../src/index.ts';
 import type { EntryBody } from '../../../../src/protocols/rooms/state/entry.ts';
-import { entries, gateway, heartbeatUs, Subject } from '../../../paper/subject.ts';
-import { inlineScenario } from '../../../reference/inline-scenario.ts';
+import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { entries, gateway, heartbeatUs, Subject } from '../raft-paper/subject.ts';
 import { said } from './entries.ts';
 
 const open = { kind: 'openSession', room: 'general', client: 7, nonce: 5, previousSession: 0 } as const;

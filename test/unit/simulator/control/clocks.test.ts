@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Decisions } from '../../../../src/random/index.ts';
 import type { Simulator, SimulatorOptions } from '../../../../src/simulator/index.ts';
-import { type Boot, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 /** 2026-01-01T00:00:00Z. */
 const startUs = 1_767_225_600_000_000;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host, Process } from '../../../../src/contract/index.ts';
 import { type Schedule, scheduleOfSeed } from '../../../../src/random/index.ts';
 import { latencyDistribution, type TraceEntry } from '../../../../src/simulator/index.ts';
-import { testSimulator } from '../../../reference/test-simulator.ts';
+import { testSimulator } from '../../../support/test-simulator.ts';
 
 const ms = 1_000;
 const latency = latencyDistribution({ minUs: 10, p50Us: 10, p90Us: 10, p99Us: 10, maxUs: 10 });

@@ -6,7 +6,7 @@ import {
   type NodeSpec,
   type ObservationName,
 } from '../../../../src/contract/index.ts';
-import { type Boot, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 type Act = (host: Host<AnyPacket>) => void;
 type Disks = readonly (ReadonlyMap<string, Uint8Array> | undefined)[];

@@ -6,7 +6,7 @@
 import { describe, expect, it } from 'vitest';
 import { Decisions, type Schedule, scheduleOfSeed } from '../../../../src/random/index.ts';
 import type { SimulatorOptions } from '../../../../src/simulator/index.ts';
-import { type Boot, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 const seeds = Array.from({ length: 40 }, (_, nth) => scheduleOfSeed(String(nth)));
 const plain: Schedule = { base: 'defaults', overrides: [] };

@@ -4,7 +4,7 @@ import { type Schedule, scheduleOfSeed } from '../../../../src/random/index.ts';
 import { type LinkModel, latencyDistribution } from '../../../../src/simulator/index.ts';
 import { LinkQueues, LinkTable } from '../../../../src/simulator/network/packet-fate.ts';
 import { estimatedBytes } from '../../../../src/simulator/network/transport.ts';
-import { type Boot, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 const second = 1_000_000;
 

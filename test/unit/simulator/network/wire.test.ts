@@ -3,7 +3,7 @@ import { readFrame, writeFrame } from '../../../../src/bytes/index.ts';
 import type { AnyPacket, Codec } from '../../../../src/contract/index.ts';
 import { scheduleOfSeed } from '../../../../src/random/index.ts';
 import { EncodedPacket } from '../../../../src/simulator/network/transport.ts';
-import { type Boot, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 interface Say extends AnyPacket {
   readonly n: number;

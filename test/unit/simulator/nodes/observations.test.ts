@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type NodeSpec, type Observer } from '../../../../src/contract/index.ts';
 import type { SimulatorOptions } from '../../../../src/simulator/index.ts';
-import { testSimulator } from '../../../reference/test-simulator.ts';
+import { testSimulator } from '../../../support/test-simulator.ts';
 
 const hello = makeMessage('a', 'hello');
 

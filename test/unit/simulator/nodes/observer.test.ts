@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkOutage } from '../../../../src/contract/index.ts';
 import type { RunObserver } from '../../../../src/simulator/index.ts';
-import { type Boot, ObserverLog, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, ObserverLog, testSimulator } from '../../../support/test-simulator.ts';
 
 const silent: Boot = () => ({ receive: () => undefined });
 

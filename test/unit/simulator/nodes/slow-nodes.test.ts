@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Simulator } from '../../../../src/simulator/index.ts';
-import { type Boot, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 /** Node 1 sends packets p20, p30 … to node 2 at these times, to land 10 us later. */
 function sender(...atUs: readonly number[]): Boot {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { runUserCode } from '../../../../src/simulator/index.ts';
-import { type Boot, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 /** The contract breaches of a process that does this on a `connect` operation, and what ended the run. */
 function outcomeOf(act: () => void) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host } from '../../../../src/contract/index.ts';
 import { runUserCode } from '../../../../src/simulator/index.ts';
-import { type Boot, testSimulator } from '../../../reference/test-simulator.ts';
+import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 /** The contract breaches of a process that does this on a `connect` operation. */
 function breachesOf(act: (host: Host<AnyPacket>) => void) {

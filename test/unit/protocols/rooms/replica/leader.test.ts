@@ -1,6 +1,6 @@
 /** When a leader sends what. */
 import { describe, expect, it } from 'vitest';
-import { batchUs, entries, gateway, heartbeatUs, Subject } from '../../../../paper/subject.ts';
+import { batchUs, entries, gateway, heartbeatUs, Subject } from '../../raft-paper/subject.ts';
 
 const open = (client: number) =>
   ({ kind: 'openSession', client, nonce: 5, room: 'general', previousSession: 0 }) as const;

@@ -1,0 +1,172 @@
+/** `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. */
+
+import { subjectOf } from '../explore/findings.ts';
+import { SeedScheduler } from '../explore/scheduler.ts';
+import { openPool } from '../explore/workers/pool.ts';
+import type { SubjectSource } from '../explore/workers/tasks.ts';
+import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
+import { tool } from '../loader/version.ts';
+import { scheduleOfSeed } from '../random/index.ts';
+import { type Batch, evaluateBatch, signatureOf } from '../run/index.ts';
+import {
+  InputError,
+  type LoadOptions,
+  parseSeed,
+  prepareScenario,
+  rejectUnknownOptions,
+  resolveProtocol,
+  type ScenarioSource,
+} from './inputs.ts';
+import { asRun, type Run } from './simulate.ts';
+import { currentTimeLimit, exploreShare } from './time-limit.ts';
+
+export interface ExploreOptions extends LoadOptions {
+  readonly mutant?: string | undefined;
+  /** How many seeds each scenario gets, counted from 1, or a list of seeds. Default: 100. */
+  readonly seeds?: number | readonly (string | number)[] | undefined;
+  /**
+   * Number of worker threads. Default: 0, which runs everything in this thread and lets timers fire between runs.
+   * Worker threads load protocols from files, so a protocol that is passed as a value needs 0. What protocol code
+   * prints in a worker thread is dropped.
+   */
+  readonly workers?: number | undefined;
+  /** Aborting it ends the exploration after the runs under way. Their results are returned. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const optionNames: Readonly<Record<keyof ExploreOptions, true>> = {
+  mutant: true,
+  protocol: true,
+  seeds: true,
+  set: true,
+  signal: true,
+  workers: true,
+};
+
+/** The results do not depend on the number of workers. */
+export interface Exploration {
+  /** Whether every scenario had its expected result, and every run was made. */
+  readonly asExpected: boolean;
+  /** Whether the signal, or the timeout of the vitest test, ended the exploration before all runs were made. */
+  readonly isInterrupted: boolean;
+  /** One for each scenario with at least one run, in the given order. */
+  readonly batches: readonly Batch[];
+  /** For each scenario and each violated clause, the run that fails after the fewest events. */
+  readonly failing: readonly Run[];
+  /** Runs without a result, because their thread ran out of memory or did not answer for a minute. */
+  readonly lost: readonly { readonly scenario: string; readonly seed: string; readonly why: string }[];
+}
+
+const defaultSeeds = 100;
+
+/** A worker thread that is silent for longer is ended. */
+const heartbeatTimeoutMs = 60_000;
+
+/**
+ * Runs scenarios with many seeds. The first seed of each scenario is run twice. If the two runs differ, the
+ * scenario's batch reports it. With `tutti/vitest`, it ends before the timeout of the test that calls it.
+ *
+ * @throws InputError for a wrong scenario, protocol or option.
+ */
+export async function explore(
+  scenarios: ScenarioSource | readonly ScenarioSource[],
+  options: ExploreOptions = {},
+): Promise<Exploration> {
+  rejectUnknownOptions('explore', options, optionNames);
+  const { seeds = defaultSeeds, set, mutant, workers = 0, signal } = options;
+  const timeLimit = currentTimeLimit();
+  const protocol = options.protocol === undefined ? undefined : resolveProtocol(options.protocol);
+  const prepared = (isList(scenarios) ? scenarios : [scenarios]).map((scenario) =>
+    prepareScenario(scenario, { protocol, set, mutant }),
+  );
+  const seedList = seedsOf(seeds);
+  const requests = prepared.flatMap((_, subject) => seedList.map((seed, seedIndex) => ({ subject, seed, seedIndex })));
+  const ignore = () => undefined;
+  const pool = openPool(sourcesFor(prepared, workers), {
+    workers,
+    heartbeatTimeoutMs,
+    memoryMb: undefined,
+    onShrinkStatus: ignore,
+    onOutput: ignore,
+  });
+  const subjects = prepared.map((one) => subjectOf(one, set ?? []));
+  const scheduler = new SeedScheduler(subjects, pool, {
+    tool,
+    // Any share above 0 includes the first seed.
+    selfCheckPpm: seedList.length > 1 ? 1 : 0,
+    stopOnFirst: false,
+    recordsFailures: false,
+    isInterrupted: () => signal?.aborted === true || (timeLimit?.usedShare() ?? 0) >= exploreShare,
+    listener: {},
+  });
+  try {
+    await scheduler.run(requests.values());
+  } finally {
+    await pool.close();
+  }
+  if (scheduler.setupErrors.size > 0) throw new InputError([...scheduler.setupErrors.values()]);
+  if (scheduler.bug !== undefined) throw Object.assign(new Error(scheduler.bug.message), scheduler.bug);
+  return explorationOf(prepared, scheduler, seedList.length);
+}
+
+function explorationOf(prepared: readonly PreparedScenario[], scheduler: SeedScheduler, seeds: number): Exploration {
+  const { runs, lost } = scheduler;
+  const isInterrupted = runs.length + lost.length < prepared.length * seeds;
+  const explored = prepared.flatMap((one, place) => {
+    const records = runs.filter(({ subject }) => subject === place);
+    if (records.length === 0) return [];
+    const scenarioRuns = records.map(({ result }) => asRun(one, scheduleOfSeed(result.seed), result));
+    const selfChecks = records.flatMap(({ selfCheck }) => selfCheck ?? []);
+    const unfinished = isInterrupted && records.length < seeds;
+    const batch = evaluateBatch(one.scenario, scenarioRuns, { unfinished, selfChecks });
+    return [{ batch, failing: earliestFailures(scenarioRuns) }];
+  });
+  return {
+    asExpected: !isInterrupted && lost.length === 0 && explored.every(({ batch }) => batch.asExpected),
+    isInterrupted,
+    batches: explored.map(({ batch }) => batch),
+    failing: explored.flatMap(({ failing }) => failing),
+    lost: lost.map(({ subject, seed, why }) => ({ scenario: prepared[subject]?.scenario.name ?? '', seed, why })),
+  };
+}
+
+/** For each signature the run that fails after the fewest events. */
+function earliestFailures(runs: readonly Run[]): readonly Run[] {
+  const bySignature = new Map<string, Run>();
+  const lengthOf = ({ violations, events }: Run) => violations[0]?.event ?? events;
+  for (const run of runs) {
+    const signature = signatureOf(run);
+    const known = signature === undefined ? undefined : bySignature.get(signature);
+    if (signature === undefined || (known !== undefined && lengthOf(known) <= lengthOf(run))) continue;
+    bySignature.set(signature, run);
+  }
+  return [...bySignature.values()];
+}
+
+function isList(scenarios: ScenarioSource | readonly ScenarioSource[]): scenarios is readonly ScenarioSource[] {
+  return Array.isArray(scenarios);
+}
+
+function seedsOf(seeds: number | readonly (string | number)[]): readonly string[] {
+  if (typeof seeds !== 'number') {
+    if (seeds.length > 0) return seeds.map((seed) => parseSeed('seeds', seed));
+  } else if (Number.isSafeInteger(seeds) && seeds > 0) {
+    return Array.from({ length: seeds }, (_, index) => String(index + 1));
+  }
+  throw InputError.of('seeds', `expected a number or a list of seeds, found ${JSON.stringify(seeds)}`);
+}
+
+type Subject = PreparedScenario & { readonly input: ScenarioInput };
+
+/** @throws InputError if a subject cannot be sent to a worker thread. */
+function sourcesFor(subjects: readonly Subject[], workers: number): readonly SubjectSource[] {
+  if (!Number.isSafeInteger(workers) || workers < 0) {
+    throw InputError.of('workers', `expected a number of threads, or 0, found ${workers}`);
+  }
+  if (workers === 0) return subjects.map((prepared) => ({ kind: 'prepared', prepared }));
+  return subjects.map(({ input, protocolSpecifier, fingerprint }) => {
+    if (fingerprint !== '') return { kind: 'scenario', input, protocolSpecifier };
+    const message = `${protocolSpecifier} is a value, which cannot be sent to worker threads`;
+    throw InputError.of('protocol', message, 'give its file, or workers: 0');
+  });
+}

@@ -1,0 +1,92 @@
+/** Failures for programs and tests: load, replay, shrink and save them. */
+import { dirname, join } from 'node:path';
+import { type ShrinkOptions, shrink as shrunk } from '../explore/shrink/index.ts';
+import { type Failure, failureFileName } from '../failures/failure.ts';
+import { failureText, findFolder, readFailure } from '../failures/file.ts';
+import { type Replay, replay as replayOf } from '../failures/replay.ts';
+import { createFolder, writeWhole } from '../files/write.ts';
+import { isProtocolFile, type PreparedScenario, prepare } from '../loader/prepare.ts';
+import { registry } from '../loader/registry.ts';
+import {
+  InputError,
+  type ProtocolSource,
+  readText,
+  rejectUnknownOptions,
+  resolveProtocol,
+  withInputErrors,
+} from './inputs.ts';
+import type { Run } from './simulate.ts';
+
+export interface FailureOptions {
+  /** Needed if the failure's protocol does not come with tutti. */
+  readonly protocol?: ProtocolSource | undefined;
+}
+
+/** @throws InputError if the file cannot be read or is no failure file. */
+export function loadFailure(file: string | URL): Failure {
+  const { file: path, text } = readText(file);
+  const failure = readFailure(text, path);
+  if ('schedule' in failure) {
+    const folder = findFolder(failure, path);
+    return folder === undefined ? failure : { ...failure, folder };
+  }
+  throw new InputError([failure]);
+}
+
+/**
+ * Repeats the run of a failure. `outcome` tells whether it fails in the same way.
+ *
+ * @throws InputError if the protocol is missing, or scenario, protocol and schedule no longer fit each other.
+ */
+export function replay(failure: Failure | string | URL, options: FailureOptions = {}): Replay {
+  rejectUnknownOptions('replay', options, { protocol: true });
+  const loaded = typeof failure === 'string' || failure instanceof URL ? loadFailure(failure) : failure;
+  const prepared = prepareFailure(loaded, options);
+  return withInputErrors(prepared, () => replayOf(loaded, prepared));
+}
+
+/**
+ * Reduces a failure to the faults and operations that it needs. Takes hundreds of runs, by default at most 6,000.
+ *
+ * @throws InputError as `replay` does, and if the run does not fail.
+ */
+export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkOptions = {}): Failure {
+  rejectUnknownOptions('shrink', options, { protocol: true, runs: true, progress: true, isStopped: true });
+  const failure = 'violation' in failing ? failing : failing.failure();
+  if (failure === undefined) throw InputError.of('shrink', 'the run did not fail, so there is nothing to shrink');
+  const prepared = 'prepared' in failing ? failing.prepared : prepareFailure(failing, options);
+  const shrunkFailure = withInputErrors(prepared, () => shrunk(prepared, failure, options));
+  if (shrunkFailure !== undefined) return shrunkFailure;
+  const remedy = 'replay it to see where the run differs';
+  throw InputError.of('shrink', `the run does not violate ${failure.violation.signature} any more`, remedy);
+}
+
+/** Writes a failure file. Creates the folder if necessary. Returns the path. @throws FileError */
+export function keepFailure(failure: Failure, { folder, protocol, as = failure }: KeepOptions): string {
+  const file = join(folder, failureFileName(as, protocol));
+  createFolder(dirname(file));
+  writeWhole(file, [failureText(failure)]);
+  return file.replaceAll('\\', '/');
+}
+
+interface KeepOptions {
+  readonly folder: string;
+  readonly protocol: string;
+  /** The failure that gives the file its name. For a shrunk failure, this is the original one. */
+  readonly as?: Failure;
+}
+
+function prepareFailure(failure: Failure, { protocol = failure.protocol }: FailureOptions): PreparedScenario {
+  const input = { file: 'failure.scenario', text: JSON.stringify(failure.scenario, undefined, 2) };
+  const prepared = prepare({ ...input, mutant: failure.mutant, folder: failure.folder }, protocolFor(protocol));
+  if ('errors' in prepared) throw new InputError(prepared.errors);
+  return prepared;
+}
+
+function protocolFor(protocol: ProtocolSource | undefined) {
+  if (typeof protocol !== 'string' || registry.has(protocol) || isProtocolFile(protocol)) {
+    return protocol === undefined ? undefined : resolveProtocol(protocol);
+  }
+  const message = `${protocol} does not come with tutti`;
+  throw InputError.of('failure.protocol', message, 'pass its file or its value as an option: { protocol }');
+}

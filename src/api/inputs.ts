@@ -1,0 +1,199 @@
+/** Scenarios, protocols and options as programs and tests pass them, and errors about them. */
+import { fileURLToPath } from 'node:url';
+import type { Protocol } from '../contract/index.ts';
+import { FileError } from '../files/file-error.ts';
+import { readText as readFile } from '../files/read.ts';
+import { loadOwnProtocol, scenarioTextOf } from '../loader/own-protocol.ts';
+import {
+  asScenarioError,
+  type ChosenProtocol,
+  chooseProtocol,
+  type PreparedScenario,
+  prepare,
+  type ScenarioInput,
+} from '../loader/prepare.ts';
+import { registry } from '../loader/registry.ts';
+import { ProtocolFileError, validateProtocol } from '../loader/shape.ts';
+import { ScheduleError, SetupError } from '../run/index.ts';
+import { InputError } from '../scenario/errors.ts';
+import { type Scenario, type ScenarioError, seedError } from '../scenario/index.ts';
+import { didYouMean, quoteValue } from '../scenario/wording.ts';
+import { displayPath } from '../simulator/sandbox/stack-trace.ts';
+
+export { InputError };
+
+/** The content of a scenario file as data. */
+export type ScenarioData = Readonly<Record<string, unknown>>;
+
+/** A scenario: a path relative to the current folder, a text with several lines, data, or a loaded scenario. */
+export type ScenarioSource = string | URL | ScenarioData | LoadedScenario;
+
+/** A protocol with its file, so that its failures can be replayed from the command line. */
+export type LoadedProtocol = ChosenProtocol;
+
+/**
+ * A protocol: the name of one that comes with tutti, the path or URL of a file, a loaded protocol, or a value. Each use
+ * of a path loads the file again.
+ */
+export type ProtocolSource = string | URL | Protocol | LoadedProtocol;
+
+export interface LoadOptions {
+  /** Used instead of the protocol that the scenario names. */
+  readonly protocol?: ProtocolSource | undefined;
+  /** Changes the scenario like `--set`: `network.loss=5%`. */
+  readonly set?: readonly string[] | undefined;
+}
+
+/** A valid scenario. */
+export class LoadedScenario {
+  /** With all defaults. Times are microseconds, shares are parts per million. */
+  readonly scenario: Scenario;
+  readonly input: ScenarioInput;
+  readonly protocol: ProtocolSource | undefined;
+
+  constructor(
+    { scenario }: Pick<PreparedScenario, 'scenario'>,
+    input: ScenarioInput,
+    protocol: ProtocolSource | undefined,
+  ) {
+    this.scenario = scenario;
+    this.input = input;
+    this.protocol = protocol;
+  }
+}
+
+/** @throws InputError with every mistake in the scenario, by file, line and column. */
+export function loadScenario(scenario: ScenarioSource, options: LoadOptions = {}): LoadedScenario {
+  rejectUnknownOptions('loadScenario', options, { protocol: true, set: true });
+  const loaded = prepareScenario(scenario, options);
+  return new LoadedScenario(loaded, loaded.input, loaded.chosen);
+}
+
+/**
+ * Loads the default export of a TypeScript or JavaScript file. A path is relative to the current folder. In a test, use
+ * `new URL('./my-protocol.ts', import.meta.url)`. Variables of the module are reset for each run.
+ *
+ * @throws InputError if the file exports no valid protocol.
+ */
+export function loadProtocol(file: string | URL): LoadedProtocol {
+  try {
+    return chooseProtocol(pathOf(file));
+  } catch (error) {
+    throw error instanceof InputError ? new InputError(error.errors.map(asPropertyError)) : error;
+  }
+}
+
+/** @throws InputError if there is no such protocol. */
+export function resolveProtocol(protocol: ProtocolSource): ChosenProtocol {
+  if (typeof protocol === 'string' || protocol instanceof URL) return loadProtocol(protocol);
+  if (typeof protocol === 'object' && protocol !== null && 'protocolSpecifier' in protocol) return protocol;
+  const { name } = requireProtocol(protocol);
+  const isBuiltIn = registry.get(name) === protocol;
+  return { protocolSpecifier: name, protocol, breaches: [], ...(!isBuiltIn && { fingerprint: '' }) };
+}
+
+interface PrepareOptions extends LoadOptions {
+  readonly mutant?: string | undefined;
+}
+
+/** `input` is for worker threads. @throws InputError for a wrong scenario, protocol or option. */
+export function prepareScenario(
+  scenario: ScenarioSource,
+  options: PrepareOptions,
+): PreparedScenario & { readonly input: ScenarioInput } {
+  const { input: given, protocol } = combineInputs(scenario, options);
+  const { input, chosen } =
+    protocol === undefined ? loadOwnProtocol(given) : { input: given, chosen: resolveProtocol(protocol) };
+  const prepared = prepare(input, chosen);
+  if ('errors' in prepared) throw new InputError(prepared.errors.map(asPropertyError));
+  return { ...prepared, input };
+}
+
+/** Turns a SetupError into an InputError. */
+export function withInputErrors<Value>(prepared: PreparedScenario, act: () => Value): Value {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof ScheduleError) throw InputError.of(`schedule.${error.at.join('.')}`, error.message);
+    if (error instanceof SetupError) throw new InputError([asScenarioError(error, prepared)]);
+    throw error;
+  }
+}
+
+/** @throws InputError for a wrong seed. */
+export function parseSeed(option: string, seed: string | number): string {
+  const problem = seedError(String(seed));
+  if (problem !== undefined) throw InputError.of(option, problem);
+  return String(seed);
+}
+
+/** @throws InputError if the file cannot be read. */
+export function readText(file: string | URL): Pick<ScenarioInput, 'file' | 'text'> {
+  const path = pathOf(file);
+  try {
+    return { file: path, text: readFile(path) };
+  } catch (error) {
+    throw error instanceof FileError ? InputError.of(path, error.description) : error;
+  }
+}
+
+/** For callers without a type checker. @throws InputError for a value that is no protocol. */
+function requireProtocol(value: Protocol): Protocol {
+  try {
+    return validateProtocol(value, 'protocol');
+  } catch (error) {
+    if (!(error instanceof ProtocolFileError)) throw error;
+    const { location, message, remedy } = error;
+    throw InputError.of(location, message.slice(`${location}: `.length), remedy);
+  }
+}
+
+/** New values of `set` come after those of a loaded scenario, so they win. */
+function combineInputs(scenario: ScenarioSource, { protocol, set = [], mutant }: PrepareOptions) {
+  if (!Array.isArray(set)) {
+    throw InputError.of('set', `expected a list, found ${quoteValue(set)}`, "write it as set: ['network.loss=5%']");
+  }
+  if (!(scenario instanceof LoadedScenario)) return { input: { ...readScenario(scenario), set, mutant }, protocol };
+  const { input } = scenario;
+  return { input: { ...input, set: [...(input.set ?? []), ...set], mutant }, protocol: protocol ?? scenario.protocol };
+}
+
+function readScenario(scenario: Exclude<ScenarioSource, LoadedScenario>): Pick<ScenarioInput, 'file' | 'text'> {
+  if (scenario instanceof URL) return readScenarioFile(scenario);
+  if (typeof scenario === 'object') return { file: 'scenario', text: JSON.stringify(scenario, undefined, 2) };
+  if (typeof scenario !== 'string') {
+    throw InputError.of('scenario', `expected the path of a file, its text or its data, found ${quoteValue(scenario)}`);
+  }
+  return scenario.includes('\n') ? { file: 'scenario', text: scenario } : readScenarioFile(scenario);
+}
+
+function readScenarioFile(path: string | URL): Pick<ScenarioInput, 'file' | 'text'> {
+  const { file, text } = readText(path);
+  return { file, text: scenarioTextOf(file, text) };
+}
+
+function pathOf(file: string | URL): string {
+  return typeof file === 'string' ? file : displayPath(fileURLToPath(file));
+}
+
+/** Renames options in errors: `--protocol` is `protocol` for a program. */
+function asPropertyError(error: ScenarioError): ScenarioError {
+  return error.line === 0 ? { ...error, file: error.file.replace(/^--(?=protocol$|mutant$|set )/, '') } : error;
+}
+
+/** @throws InputError for a misspelled option, which would otherwise be ignored. */
+export function rejectUnknownOptions<Options extends object>(
+  functionName: string,
+  options: Options,
+  /** A record, so that a missing name does not compile. */
+  known: Readonly<Record<keyof Options, true>>,
+): void {
+  if (typeof options !== 'object' || options === null) {
+    throw InputError.of(functionName, `expected its options as an object, found ${JSON.stringify(options)}`);
+  }
+  const names = Object.keys(known);
+  const unknown = Object.keys(options).find((name) => !names.includes(name));
+  if (unknown === undefined) return;
+  const message = `there is no option "${unknown}"${didYouMean(unknown, names)}`;
+  throw InputError.of(functionName, message, `options are ${names.sort().join(', ')}`);
+}

@@ -1,0 +1,67 @@
+import { type Failure, failureOf } from '../failures/failure.ts';
+import { type PreparedScenario, runPrepared } from '../loader/prepare.ts';
+import { tool } from '../loader/version.ts';
+import { type Schedule, scheduleOfSeed } from '../random/index.ts';
+import type { RunResult } from '../run/index.ts';
+import {
+  InputError,
+  type LoadOptions,
+  parseSeed,
+  prepareScenario,
+  rejectUnknownOptions,
+  type ScenarioSource,
+  withInputErrors,
+} from './inputs.ts';
+
+export interface SimulateOptions extends LoadOptions {
+  /** Default: the scenario's own. */
+  readonly seed?: string | number | undefined;
+  /** Random decisions as data, instead of a seed. */
+  readonly schedule?: Schedule | undefined;
+  /** A variant of the protocol with a known bug. */
+  readonly mutant?: string | undefined;
+  /** Continues after a violation and collects all. Default: true for mutants and scenarios that expect a violation. */
+  readonly keepGoing?: boolean | undefined;
+}
+
+const optionNames: Readonly<Record<keyof SimulateOptions, true>> = {
+  keepGoing: true,
+  mutant: true,
+  protocol: true,
+  schedule: true,
+  seed: true,
+  set: true,
+};
+
+/** The result of a run, with what is needed to repeat it. */
+export interface Run extends RunResult {
+  readonly schedule: Schedule;
+  readonly prepared: PreparedScenario;
+  /** The failure as data. Undefined if the run did not fail. Runs the schedule again, up to the first violation. */
+  failure(): Failure | undefined;
+}
+
+/**
+ * Runs a scenario once, in this thread. The result depends only on code, scenario and seed, except for `wallMs`.
+ *
+ * @throws InputError for a wrong scenario, protocol or option.
+ */
+export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}): Run {
+  rejectUnknownOptions('simulate', options, optionNames);
+  const { seed, schedule: givenSchedule, keepGoing } = options;
+  if (seed !== undefined && givenSchedule !== undefined) {
+    throw InputError.of('seed', 'cannot go with a schedule, which replaces the seed', 'leave one of them out');
+  }
+  const prepared = prepareScenario(scenario, options);
+  const schedule =
+    givenSchedule ?? scheduleOfSeed(seed === undefined ? prepared.scenario.seed : parseSeed('seed', seed));
+  return asRun(
+    prepared,
+    schedule,
+    withInputErrors(prepared, () => runPrepared(prepared, schedule, { keepGoing })),
+  );
+}
+
+export function asRun(prepared: PreparedScenario, schedule: Schedule, result: RunResult): Run {
+  return { ...result, schedule, prepared, failure: () => failureOf(prepared, schedule, tool) };
+}

@@ -1,0 +1,270 @@
+/**
+ * Extends one run of the search by every possible further deviation. A run is abandoned when it reaches a state that
+ * another run reached with as many deviations or fewer, because everything later is covered there.
+ */
+
+import type { NodeId } from '../../contract/index.ts';
+import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
+import { mix32 } from '../../random/index.ts';
+import { isEvent } from '../../run/event-list.ts';
+import { type Execution, execute } from '../../run/execution.ts';
+import { signatureOf } from '../../run/index.ts';
+import type { Simulator, TraceEntry, Tracer } from '../../simulator/index.ts';
+import { retryIfStarved, runWithSharedTimeLimit } from '../../simulator/sandbox/time-limit.ts';
+import {
+  comparePositions,
+  type Deviation,
+  endOfRun,
+  PossibleDeviations,
+  type RunPosition,
+  scheduleOf,
+  startOfRun,
+} from './deviations.ts';
+
+/** A run, given by its deviations. Further deviations are tried up to `until`. */
+export interface Branch {
+  readonly deviations: readonly Deviation[];
+  readonly until: RunPosition;
+}
+
+export interface BranchOptions {
+  readonly healAtUs: number;
+  /** States that earlier runs have reached. Undefined: runs are never abandoned, and states not collected. */
+  readonly knownStates: KnownStates | undefined;
+  /** Whether the search continues after a failing run. */
+  readonly keepsGoing: boolean;
+}
+
+export interface FailingRun {
+  readonly deviations: readonly Deviation[];
+  readonly signature: string;
+}
+
+/** The results of all runs with one more deviation. */
+export interface Expansion {
+  readonly runs: number;
+  /** Of all runs together. */
+  readonly events: number;
+  /** New states. */
+  readonly states: Float64Array;
+  /** Each run, ready to be extended. */
+  readonly branches: readonly Branch[];
+  /** At most one, unless the search continues after failures. */
+  readonly failing: readonly FailingRun[];
+}
+
+/** Number of runs that share one time limit: setting a limit for each would cost too much. */
+const runsPerTimeLimit = 16;
+
+/** Makes every run that deviates once more than the branch. */
+export function expandBranch(prepared: PreparedScenario, branch: Branch, options: BranchOptions): Expansion {
+  const lastPosition = branch.deviations.at(-1)?.position ?? startOfRun;
+  const deviations = retryIfStarved(() => possibleDeviationsOf(prepared, branch, options)).filter(
+    ({ position }) => comparePositions(position, lastPosition) > 0 && comparePositions(position, branch.until) <= 0,
+  );
+  const all = deviations.map((opening) => [...branch.deviations, opening]);
+  return executeAll(prepared, all, options);
+}
+
+/** Makes the runs in order. */
+export function executeAll(
+  prepared: PreparedScenario,
+  all: readonly (readonly Deviation[])[],
+  options: BranchOptions,
+): Expansion {
+  const states = new Set<number>();
+  const branches: Branch[] = [];
+  const failing: FailingRun[] = [];
+  let events = 0;
+  const executeNext = () => {
+    const deviations = all[branches.length] as readonly Deviation[];
+    const { signature, until, newStates, ...tried } = retryIfStarved(() =>
+      executeOne(prepared, deviations, states, options),
+    );
+    events += tried.events;
+    for (const state of newStates) states.add(state);
+    if (signature !== undefined) failing.push({ deviations, signature });
+    branches.push({ deviations, until });
+  };
+  const { handlerMs } = prepared.scenario.limits;
+  const isOver = () => failing.length > 0 && !options.keepsGoing;
+  while (branches.length < all.length && !isOver()) {
+    const end = Math.min(all.length, branches.length + runsPerTimeLimit);
+    const executeBatch = () => {
+      while (branches.length < end && !isOver()) executeNext();
+    };
+    // The run that exceeded the shared limit runs again with a limit of its own.
+    if (!runWithSharedTimeLimit(executeBatch, handlerMs)) executeNext();
+  }
+  return { runs: branches.length, events, states: Float64Array.from(states), branches, failing };
+}
+
+interface DeviatedRun {
+  /** Undefined if the run did not fail. */
+  readonly signature: string | undefined;
+  /** Where the run reached a known state. */
+  readonly until: RunPosition;
+  readonly newStates: readonly number[];
+  readonly events: number;
+}
+
+function executeOne(
+  prepared: PreparedScenario,
+  deviations: readonly Deviation[],
+  states: ReadonlySet<number>,
+  options: BranchOptions,
+): DeviatedRun {
+  const { healAtUs, knownStates } = options;
+  const newStates: number[] = [];
+  let until = endOfRun;
+  const afterEvent = (place: RunPosition) => {
+    if (knownStates === undefined) return true;
+    const { state } = tracer;
+    if (states.has(state) || isKnownState(state, knownStates)) {
+      until = place;
+      return false;
+    }
+    newStates.push(state);
+    return true;
+  };
+  const tracer = new StateTracer({ afterEvent }, deviations.at(-1)?.position ?? startOfRun);
+  const execution = executeDeviations(prepared, deviations, healAtUs, tracer);
+  if (tracer.isAbandoned && execution.checker.hasViolation) {
+    // The run was going on only to name its violation, and needs its end for that.
+    return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
+  }
+  const signature = tracer.isAbandoned ? undefined : signatureOfExecution(execution);
+  return { signature, until, newStates, events: execution.simulator.events };
+}
+
+/** Every possible deviation in the run of a branch. */
+function possibleDeviationsOf(
+  prepared: PreparedScenario,
+  { deviations }: Branch,
+  { healAtUs }: BranchOptions,
+): readonly Deviation[] {
+  let possible: PossibleDeviations | undefined;
+  const probe: StateProbe = {
+    onStart(simulator) {
+      possible = new PossibleDeviations(simulator, healAtUs);
+      simulator.schedule(healAtUs, () => simulator.stop());
+    },
+    onEntry: (entry, nth) => possible?.onEntry(entry, nth),
+    afterEvent(_, node) {
+      if (node !== 0) possible?.afterEvent(node);
+      return true;
+    },
+  };
+  executeDeviations(prepared, deviations, healAtUs, new StateTracer(probe, startOfRun));
+  return possible?.all ?? [];
+}
+
+export function executeDeviations(
+  prepared: PreparedScenario,
+  deviations: readonly Deviation[],
+  healAtUs: number,
+  tracer: StateTracer,
+): Execution {
+  const options = { ...runOptionsOf(prepared, scheduleOf(deviations, healAtUs)), keepGoing: false };
+  return execute(options, { tracer, histories: true, onStart: ({ simulator }) => tracer.started(simulator) });
+}
+
+/** Undefined if the run did not fail. */
+export function signatureOfExecution({ end, checker, phases }: Execution): string | undefined {
+  const { violations } = checker.findings(phases.isFinished);
+  const unmetProperty = phases.stuck?.undecidedClause ?? null;
+  if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedClause: unmetProperty });
+  const isStuck = unmetProperty !== null || end === 'events' || end === 'virtual-time';
+  return signatureOf({ verdict: isStuck ? 'stuck' : 'held', violations, undecidedClause: unmetProperty });
+}
+
+/** Inspects a run after each event, until faults end. */
+interface StateProbe {
+  onStart?(simulator: Simulator): void;
+  /** The nth entry of the trace. */
+  onEntry?(entry: TraceEntry, nth: number): void;
+  /** Called after each event. `node` is 0 for events of the environment. Returns whether the run continues. */
+  afterEvent(place: RunPosition, node: NodeId): boolean;
+}
+
+/** Calls the probe from a position on, until faults end. */
+export class StateTracer implements Tracer {
+  /** Whether the probe ended the run. */
+  isAbandoned = false;
+  readonly #probe: StateProbe;
+  readonly #start: RunPosition;
+  #simulator: Simulator | undefined;
+  #entries = 0;
+  #isOver = false;
+  #syncs = 0;
+  /** Computed after `#eventsAtState` events. */
+  #state = 0;
+  #eventsAtState = 0;
+
+  constructor(probe: StateProbe, start: RunPosition) {
+    this.#probe = probe;
+    this.#start = start;
+  }
+
+  started(simulator: Simulator): void {
+    this.#simulator = simulator;
+    this.#probe.onStart?.(simulator);
+  }
+
+  /** A digest of the current state. It includes the order of disk syncs, because durability checks depend on it. */
+  get state(): number {
+    const { events = 0, stateHasher } = this.#simulator ?? {};
+    if (events !== this.#eventsAtState) {
+      this.#eventsAtState = events;
+      this.#state = stateHasher?.digest(this.#syncs) ?? 0;
+    }
+    return this.#state;
+  }
+
+  record(entry: TraceEntry): void {
+    const { what, name, atUs, node } = entry;
+    this.#entries++;
+    if (what === 'disk' && name === 'sync') this.#syncs = mix32(this.#syncs ^ node);
+    if (what === 'heal') this.#isOver = true;
+    if (this.#isOver) return;
+    this.#probe.onEntry?.(entry, this.#entries);
+    if (!isEvent(entry) || comparePositions([atUs, 1, this.#entries], this.#start) < 0) return;
+    this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
+  }
+
+  #afterEvent(node: NodeId): void {
+    const simulator = this.#simulator;
+    if (simulator === undefined || this.#isOver) return;
+    if (this.#probe.afterEvent([simulator.nowUs, 1, this.#entries], node)) return;
+    this.isAbandoned = true;
+    this.#isOver = true;
+    simulator.stop();
+  }
+}
+
+/** The most states to remember. Forgetting a state costs time, but misses no run. */
+export const maxStates = 8_000_000;
+
+/** Sorted digests in memory that worker threads share and never write. */
+export type KnownStates = Float64Array<SharedArrayBuffer>;
+
+export function shareStates(states: ReadonlySet<number>): KnownStates {
+  const known = new Float64Array(new SharedArrayBuffer(8 * states.size));
+  let at = 0;
+  for (const state of states) known[at++] = state;
+  return known.sort();
+}
+
+/** Binary search. */
+function isKnownState(state: number, known: KnownStates): boolean {
+  let from = 0;
+  let to = known.length;
+  while (from < to) {
+    const middle = (from + to) >>> 1;
+    const found = known[middle] as number;
+    if (found === state) return true;
+    if (found < state) from = middle + 1;
+    else to = middle;
+  }
+  return false;
+}

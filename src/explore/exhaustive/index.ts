@@ -1,0 +1,281 @@
+/**
+ * Systematic search of a tiny scenario: first the default order of events, then every run with one deviation from it,
+ * then every run with two, up to a bound (Emmi, Qadeer & Rakamaric, Delay-bounded scheduling, POPL 2011). Each run
+ * starts from the beginning. If two runs reach the same state (see `StateHasher`), only one is continued.
+ *
+ * Assumptions: the state of a process depends only on its inputs since it booted, which the guard enforces; 53-bit
+ * digests do not collide; and no deadline expires in only one of two merged runs, because the checker's record of
+ * times is not part of the state.
+ */
+
+import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
+import { type PreparedScenario, runOptionsOf, runPrepared } from '../../loader/prepare.ts';
+import { execute } from '../../run/execution.ts';
+import { signatureOf } from '../../run/index.ts';
+import { InputError } from '../../scenario/errors.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
+import { describeElements } from '../shrink/best.ts';
+import { elementOf } from '../shrink/elements.ts';
+import { openPool, type Pool, type PoolOptions } from '../workers/pool.ts';
+import {
+  type Branch,
+  type BranchOptions,
+  type Expansion,
+  executeAll,
+  type KnownStates,
+  maxStates,
+  shareStates,
+} from './branch.ts';
+import { type Deviation, type NodeOutage, scheduleOf, withFaultsFor } from './deviations.ts';
+
+export interface SearchOptions extends PoolOptions {
+  /** The most deviations in one run. */
+  readonly deviations: number;
+  /** Whether the search continues after a failure. */
+  readonly keepsGoing: boolean;
+  /** Whether runs that reach the same state are merged. Default: true. */
+  readonly prunes?: boolean;
+  /** Name and version of tutti, for the failure file. */
+  readonly tool: string;
+  /** Ends the search early and keeps its results. */
+  readonly signal: AbortSignal | undefined;
+  readonly onProgress: (progress: SearchProgress) => void;
+}
+
+/** `done` of `branches` runs with one deviation less have been extended. */
+export interface SearchProgress {
+  readonly deviations: number;
+  readonly branches: number;
+  readonly done: number;
+  readonly runs: number;
+  readonly states: number;
+}
+
+/** Does not depend on the number of workers, unless the search was interrupted. */
+export interface SearchResult {
+  /** Number of runs with no deviation, with one, … */
+  readonly runs: readonly number[];
+  /** Of all runs together. */
+  readonly events: number;
+  /** Number of distinct states. */
+  readonly states: number;
+  /** Whether there were more states than can be remembered. */
+  readonly hasMoreStates: boolean;
+  /** Whether the search covered every run within the bound. */
+  readonly isComplete: boolean;
+  readonly isInterrupted: boolean;
+  /** Whether the default order delivers no message. */
+  readonly isEmpty: boolean;
+  /** For each signature, a failure with the fewest deviations, and its scenario. */
+  readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
+  /** For each branch whose worker died, the reason. */
+  readonly lost: readonly string[];
+}
+
+/** @throws SetupError if scenario and protocol do not fit each other. */
+export async function exhaust(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
+  const { keepsGoing, prunes = true, signal, tool } = options;
+  rejectStartOrder(prepared);
+  const { nodes, lastEffectUs: healAtUs, isEmpty } = defaultOrder(withFaultsFor(prepared, []));
+  const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
+  const searched = withFaultsFor(prepared, allOutages);
+  const counts = new SearchCounts();
+  const isStopped = () => signal?.aborted === true;
+  const isOver = () => isStopped() || (counts.failing.size > 0 && !keepsGoing);
+  const branchOptions = () => ({ healAtUs, knownStates: prunes ? counts.knownStates() : undefined, keepsGoing });
+  const input = { file: searched.file, text: JSON.stringify(searched.data), mutant: searched.mutant };
+  const pool = openPool([{ kind: 'scenario', input, protocolSpecifier: searched.protocolSpecifier }], options);
+  try {
+    counts.startLevel();
+    const defaultRun = executeAll(searched, [[]], branchOptions());
+    counts.add(defaultRun);
+    let { branches } = defaultRun;
+    for (let deviations = 1; deviations <= options.deviations && !isOver(); deviations++) {
+      counts.startLevel();
+      const next: Branch[] = [];
+      const total = branches.length;
+      let done = 0;
+      const addExpansion = (expansion: Expansion | string) => {
+        if (typeof expansion === 'string') counts.lost.push(expansion);
+        else {
+          counts.add(expansion);
+          if (deviations < options.deviations) next.push(...expansion.branches);
+        }
+        done++;
+        options.onProgress({ deviations, branches: total, done, runs: totalOf(counts.runs), states: counts.states });
+        return !isOver();
+      };
+      await searchInParallel(pool, branches, branchOptions(), { take: addExpansion, isStopped });
+      branches = next;
+    }
+  } finally {
+    await pool.close();
+  }
+  const { runs, events, states, lost, failing } = counts;
+  const found = [...failing.values()].map((deviations) =>
+    failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), tool }),
+  );
+  const [isInterrupted, isComplete] = [isStopped(), lost.length === 0 && !isOver()];
+  return { runs, events, states, hasMoreStates: states >= maxStates, isComplete, isInterrupted, isEmpty, found, lost };
+}
+
+class SearchCounts {
+  /** Number of runs with no deviation, with one, … */
+  readonly runs: number[] = [];
+  events = 0;
+  /** By signature, the deviations of the first run that failed. */
+  readonly failing = new Map<string, readonly Deviation[]>();
+  /** Why workers died. */
+  readonly lost: string[] = [];
+  readonly #states = new Set<number>();
+
+  /** Number of distinct states, at most `maxStates`. */
+  get states(): number {
+    return this.#states.size;
+  }
+
+  /** Begins to count runs with one more deviation. */
+  startLevel(): void {
+    this.runs.push(0);
+  }
+
+  add({ runs, events, states, failing }: Expansion): void {
+    this.runs.push((this.runs.pop() ?? 0) + runs);
+    this.events += events;
+    for (const state of states) if (this.#states.size < maxStates) this.#states.add(state);
+    for (const { signature, deviations } of failing) {
+      if (!this.failing.has(signature)) this.failing.set(signature, deviations);
+    }
+  }
+
+  knownStates(): KnownStates {
+    return shareStates(this.#states);
+  }
+}
+
+function totalOf(runs: readonly number[]): number {
+  return runs.reduce((sum, count) => sum + count, 0);
+}
+
+/** Turns a failing run into a failure whose counterexample is the deviations. `runs`: how many the search took. */
+function failureOfDeviations(
+  prepared: PreparedScenario,
+  deviations: readonly Deviation[],
+  { healAtUs, runs, tool }: { readonly healAtUs: number; readonly runs: number; readonly tool: string },
+): { readonly failure: Failure; readonly prepared: PreparedScenario } {
+  const outages = deviations.flatMap(({ outage }) => outage ?? []);
+  const searched = withFaultsFor(prepared, outages);
+  const schedule = scheduleOf(deviations, healAtUs);
+  const failure = failureOf(searched, schedule, tool);
+  if (failure === undefined) throw new Error(`a run that failed does not fail again: ${JSON.stringify(schedule)}`);
+  const describe = describeElements({ prepared: searched, schedule });
+  const faults = (schedule.faults ?? []).values();
+  const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
+    const others = deviations.filter((_, other) => other !== nth);
+    const resultWithout = signatureOf(runPrepared(searched, scheduleOf(others, healAtUs))) ?? 'held';
+    const element = elementOf(
+      outage === undefined ? (first?.decision ?? '') : `fault ${faults.next().value?.fault} lasts`,
+    );
+    const description = element === undefined ? '' : describe(element);
+    return {
+      kind: 'fault',
+      description: outage === undefined ? description : `${description}${describeOutageEnd(outage)}`,
+      resultWithout,
+    };
+  });
+  const isMinimal = elements.every(({ resultWithout }) => resultWithout !== failure.violation.signature);
+  const counterexample = { elements, elementsBefore: elements.length, runs, isMinimal };
+  return { failure: deviations.length === 0 ? failure : { ...failure, counterexample }, prepared: searched };
+}
+
+function describeOutageEnd({ verb, lastsUs }: NodeOutage): string {
+  const lost = verb === 'crash' ? '' : ', and what it has not synced with it';
+  return `${lost}; it is back after ${formatDuration(lastsUs)}`;
+}
+
+/**
+ * Searches branches on all workers. `take` gets the results in the order of the branches, so the result does not
+ * depend on which worker is faster. It gets a string if a worker died, and returns false to end the search.
+ */
+async function searchInParallel(
+  pool: Pool,
+  branches: readonly Branch[],
+  options: BranchOptions,
+  { take, isStopped }: { readonly take: (expansion: Expansion | string) => boolean; readonly isStopped: () => boolean },
+): Promise<void> {
+  const finished = new Map<number, Expansion | string>();
+  let startedCount = 0;
+  let takenCount = 0;
+  let isOver = false;
+  const work = async (_: unknown, worker: number) => {
+    while (!isOver && !isStopped() && startedCount < branches.length) {
+      const index = startedCount++;
+      const branch = branches[index] as Branch;
+      const reply = await pool.run({ kind: 'expand', subject: 0, branch, options }, worker);
+      if (reply.kind === 'bug') throw Object.assign(new Error(reply.message), { stack: reply.stack });
+      if (reply.kind !== 'expanded' && reply.kind !== 'lost')
+        throw new Error(`a branch is not answered by ${reply.kind}`);
+      finished.set(index, reply.kind === 'expanded' ? reply.expansion : reply.why);
+      for (
+        let expansion = finished.get(takenCount);
+        expansion !== undefined && !isOver;
+        expansion = finished.get(takenCount)
+      ) {
+        finished.delete(takenCount++);
+        isOver = !take(expansion);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: pool.size }, work));
+}
+
+/** The run without deviations. */
+export interface DefaultOrder {
+  readonly nodes: readonly string[];
+  /** When the last effect of an operation happened. Deviations after this time are not tried. */
+  readonly lastEffectUs: number;
+  /** Whether no message is delivered. */
+  readonly isEmpty: boolean;
+}
+
+/** Effects are expected within this time after the last operation. */
+const afterLastOperationUs = 1_000_000;
+
+/** Observations and disk operations that count as effects. */
+const effects: ReadonlySet<string | undefined> = new Set([
+  'applied',
+  'delivered',
+  'outcome',
+  'readReturned',
+  'sync',
+  'syncDirectory',
+]);
+
+/** @throws SetupError if scenario and protocol do not fit each other. */
+export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
+  const subject = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
+  const { operations, statistics } = execute({ ...subject, keepGoing: false }, {});
+  const lastUs = operations.at(-1)?.atUs ?? 0;
+  let lastEffectUs = lastUs;
+  let isHealed = false;
+  const record = ({ what, name, atUs }: TraceEntry) => {
+    if (what === 'heal') isHealed = true;
+    else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs);
+  };
+  const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
+  const { simulator } = execute({ ...subject, schedule, keepGoing: false }, { tracer: { record } });
+  return {
+    nodes: simulator.nodes.flatMap((node) => node?.name ?? []),
+    lastEffectUs: lastEffectUs + 1,
+    isEmpty: statistics.deliveries === 0,
+  };
+}
+
+/** Deviations have absolute times, and `after` moves the origin of a schedule. */
+function rejectStartOrder({ scenario, errorAt }: PreparedScenario): void {
+  const program = scenario.programs?.find(({ after }) => after.length > 0);
+  if (program === undefined) return;
+  const message = 'an exhaustive search does not support `after`';
+  throw new InputError([errorAt(['programs', program.name, 'after'], message, 'use tutti explore')]);
+}

@@ -1,9 +1,0 @@
-import { readFileSync } from 'node:fs';
-
-const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
-  version: string;
-};
-
-/** Name and version, as reports, traces and failure files carry them. */
-export const tool = `tutti ${version}`;
-export { version };

@@ -1,0 +1,287 @@
+/**
+ * A failure as data: everything needed to repeat it on any machine, and what went wrong. It contains no wall-clock
+ * time and no absolute paths, so the same failure always gives the same file.
+ */
+
+import { isAbsolute, relative } from 'node:path';
+import type { Finding, Role } from '../contract/index.ts';
+import { binaryBuilds } from '../loader/fingerprint.ts';
+import { aboutFinding, drawnFor, type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
+import { hashText, type Schedule, scheduleOfSeed } from '../random/index.ts';
+import {
+  type FailureReport,
+  failureReportOf,
+  type RunOptions,
+  type RunResult,
+  runWithCauses,
+  runWithDetails,
+  signatureOf,
+} from '../run/index.ts';
+import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
+
+/** Raised when the format changes. */
+export const failureFormat = 2;
+
+/** `nodes` are names. */
+export interface FailureViolation extends Omit<Finding, 'nodes'> {
+  readonly property: string;
+  /** `property/clause`. Failures with the same signature count as the same failure. */
+  readonly signature: string;
+  /** The violating event; for a stuck run, the last one. */
+  readonly event: number;
+  readonly atUs: number;
+  readonly nodes: readonly string[];
+}
+
+export interface Failure {
+  readonly format: number;
+  /** Name and version of tutti. */
+  readonly tool: string;
+  /** The data of the scenario file. */
+  readonly scenario: Readonly<Record<string, unknown>>;
+  /** The value of `--protocol`. A path is relative to the folder where tutti ran. */
+  readonly protocol?: string;
+  /** For programs: the folder of the scenario, where their paths start. Relative to the folder where tutti ran. */
+  readonly folder?: string;
+  readonly mutant?: string;
+  /** A hash of the protocol's code; empty for a protocol that was passed as a value. */
+  readonly fingerprint: string;
+  /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
+  readonly binaries?: Readonly<Record<string, string>>;
+  readonly schedule: Schedule;
+  readonly violation: FailureViolation;
+  /** Number of nodes of each role. Undefined if the file does not have it. */
+  readonly world?: World;
+  /** The length of the run, if it went on after the violating event to find out what happened to a message. */
+  readonly events?: number;
+  /** Of the whole run. Undefined if a time limit ended the run. */
+  readonly digest?: string;
+  /** Set once the bug is fixed. The file is then a regression test. */
+  readonly expect?: 'held';
+  /** Set by shrinking. */
+  readonly counterexample?: Counterexample;
+  /** Set by shrinking: the failure as it was found. */
+  readonly found?: FailureAsFound;
+  /** Digests during the run, to find where another run first differs. */
+  readonly checkpoints?: CompactCheckpoints;
+}
+
+export type World = Readonly<Partial<Record<Role, number>>>;
+
+export type FailureAsFound = Pick<Failure, 'scenario' | 'schedule' | 'violation' | 'world' | 'events' | 'digest'>;
+
+/** The last event of the recorded run. */
+export function lastEventOf({ events, violation }: Failure): number {
+  return events ?? violation.event;
+}
+
+/** What a shrunk failure was before. The failure itself if it was not shrunk. */
+export function asFound(failure: Failure): Failure {
+  const { found, counterexample: _, checkpoints, events, digest, ...rest } = failure;
+  return found === undefined ? failure : { ...rest, ...found };
+}
+
+/** Runs the schedule until its first finding is decided. Undefined if there is none. */
+export function failureOf(
+  given: PreparedScenario,
+  schedule: Schedule,
+  tool: string,
+  onProgress?: RunOptions['onProgress'],
+): Failure | undefined {
+  const prepared = drawnFor(given, schedule);
+  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
+  return failureOfRun(prepared, schedule, tool, runWithDetails(options, { checkpoints: { every: 1 } }));
+}
+
+/** Repeats a seed that has failed, once for both its file and its report. Undefined if it holds now. */
+export function recordFailure(
+  given: PreparedScenario,
+  { seed, violations: [first] }: Pick<RunResult, 'seed' | 'violations'>,
+  tool: string,
+  onProgress?: RunOptions['onProgress'],
+): { readonly failure: Failure; readonly report: FailureReport } | undefined {
+  const schedule = scheduleOfSeed(seed);
+  const prepared = aboutFinding(drawnFor(given, schedule), first);
+  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
+  const ran = runWithCauses(options, first ?? {}, { checkpoints: { every: 1 } });
+  const failure = failureOfRun(prepared, schedule, tool, ran);
+  return failure && { failure, report: failureReportOf(ran.result) };
+}
+
+function failureOfRun(
+  prepared: PreparedScenario,
+  schedule: Schedule,
+  tool: string,
+  { result, execution }: ReturnType<typeof runWithDetails>,
+): Failure | undefined {
+  const violation = violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'world');
+  if (violation === undefined) return undefined;
+  const { protocolSpecifier, mutant, fingerprint, data, folder, scenario } = prepared;
+  const binaries = binaryBuilds(scenario.programs ?? [], folder);
+  const isTimeout = violation.signature === 'contract/endless';
+  return {
+    format: failureFormat,
+    tool,
+    scenario: data,
+    ...(protocolSpecifier !== undefined && { protocol: relativeToFolder(protocolSpecifier) }),
+    ...(scenario.programs !== undefined && { folder: relativeToFolder(folder) || '.' }),
+    ...(mutant !== undefined && { mutant }),
+    fingerprint,
+    ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
+    schedule,
+    violation,
+    world: worldOf(execution.simulator),
+    ...(result.events > violation.event && { events: result.events }),
+    ...(!isTimeout && {
+      digest: result.digest,
+      checkpoints: compressCheckpoints(execution.simulator.digest.checkpoints()),
+    }),
+  };
+}
+
+function worldOf({ nodes }: Simulator): World {
+  const world: Partial<Record<Role, number>> = {};
+  for (const node of nodes)
+    if (node !== undefined && !node.spec.isSpare) world[node.spec.role] = (world[node.spec.role] ?? 0) + 1;
+  return world;
+}
+
+/** The input that a shrunk failure was found with. */
+export interface FailureOrigin {
+  readonly inputHash: string;
+  /** For failures of `exhaust`, which uses no seeds, the violated clause. */
+  readonly seed: string;
+}
+
+/** Such as `power-loss-rooms-lost-7-0c9a1f.json`. A hash of the input keeps different scenarios apart. */
+export function failureFileName(
+  { scenario, protocol: protocolSpecifier, schedule: { base }, violation, mutant }: Failure,
+  protocol: string,
+  {
+    inputHash = inputHashOf(scenario, protocolSpecifier),
+    seed = base === 'defaults' ? 'schedule' : base.seed,
+  }: Partial<FailureOrigin> = {},
+): string {
+  const protocolLabel = mutant === undefined ? protocol : `${protocol}+${mutant}`;
+  return `${String(scenario.name)}-${protocolLabel}-${violation.kind ?? violation.property}-${seedInFileName(seed)}-${inputHash}.json`;
+}
+
+/** Six hex digits. Distinguishes scenarios of the same name that `--set` has changed, and protocol files. */
+export function inputHashOf(scenario: Failure['scenario'], protocolSpecifier: string | undefined): string {
+  return shortHash(
+    JSON.stringify([scenario, protocolSpecifier === undefined ? null : relativeToFolder(protocolSpecifier)]),
+  ).slice(0, 6);
+}
+
+export function newFailure(
+  prepared: PreparedScenario,
+  seed: string,
+  tool: string,
+  watch?: RunOptions['onProgress'],
+): Failure | undefined {
+  return failureOf(prepared, scheduleOfSeed(seed), tool, watch);
+}
+
+/** Undefined if the run did not fail. */
+export function violationOf(result: RunResult, nameOf: (id: number) => string): FailureViolation | undefined {
+  const signature = signatureOf(result);
+  if (signature === undefined) return undefined;
+  const [first] = result.violations;
+  if (first === undefined) {
+    const [property = 'stuck'] = signature.split('/');
+    const { reason, events, virtualUs } = result;
+    return {
+      property,
+      signature,
+      kind: 'stuck',
+      description: reason ?? result.verdict,
+      event: events,
+      atUs: virtualUs,
+      nodes: [],
+    };
+  }
+  const { property, description, event, atUs, nodes, room, position, token, kind, related, affected, where, error } =
+    first;
+  return {
+    property,
+    signature,
+    ...(kind !== undefined && { kind }),
+    description,
+    event,
+    atUs,
+    nodes: nodes.map(nameOf),
+    ...(room !== undefined && { room }),
+    ...(position !== undefined && { position }),
+    ...(token !== undefined && { token }),
+    ...(related !== undefined && { related }),
+    ...(affected !== undefined && { affected }),
+    ...(where !== undefined && { where }),
+    ...(error !== undefined && { error }),
+  };
+}
+
+/** The seed if it can be part of a file name, else its hash. */
+function seedInFileName(seed: string): string {
+  return /^[a-z0-9-]{1,32}$/.test(seed) ? seed : shortHash(seed);
+}
+
+/** Eight hex digits. */
+function shortHash(text: string): string {
+  return (hashText(text) >>> 0).toString(16).padStart(8, '0');
+}
+
+/** Makes absolute paths relative, so that the file fits other machines. */
+function relativeToFolder(path: string): string {
+  return isAbsolute(path) ? relative('.', path) : path;
+}
+
+/** One fault, operation, latency or random value that the failure needs. */
+export interface CounterexampleElement {
+  readonly kind: 'fault' | 'operation' | 'chance';
+  /** In a sentence: `c2 is asked to broadcast c2-1 in general`. */
+  readonly description: string;
+  /** The result of the run without this element: a verdict or another signature. Undefined if it was not tried. */
+  readonly resultWithout?: string;
+}
+
+/** What a shrunk failure consists of. */
+export interface Counterexample {
+  readonly elements: readonly CounterexampleElement[];
+  /** Number of elements before shrinking. */
+  readonly elementsBefore: number;
+  /** Number of runs that shrinking took. */
+  readonly runs: number;
+  /** Whether the failure needs every element. False if shrinking was interrupted. */
+  readonly isMinimal: boolean;
+}
+
+/** One half of the digest after each `every` events: 32-bit words, low byte first, as base64. */
+export interface CompactCheckpoints {
+  readonly every: number;
+  readonly digests: string;
+}
+
+export function compressCheckpoints({ every, items: checkpoints }: Checkpoints): CompactCheckpoints {
+  const bytes = Buffer.alloc(4 * checkpoints.length);
+  for (const [place, { a }] of checkpoints.entries()) bytes.writeInt32LE(a, 4 * place);
+  return { every, digests: bytes.toString('base64') };
+}
+
+/** Where two runs first differ. Undefined if they are equal as far as both go. */
+export function firstDifference(one: CompactCheckpoints, other: CompactCheckpoints): DivergenceWindow | undefined {
+  return findDivergence(expandCheckpoints(one), expandCheckpoints(other));
+}
+
+/** Number of events that the checkpoints cover. */
+export function eventCount({ every, digests }: CompactCheckpoints): number {
+  return every * Math.floor(Buffer.from(digests, 'base64').length / 4);
+}
+
+function expandCheckpoints({ every, digests }: CompactCheckpoints): Checkpoints {
+  const bytes = Buffer.from(digests, 'base64');
+  const count = Math.floor(bytes.length / 4);
+  return {
+    every,
+    items: Array.from({ length: count }, (_, n) => ({ event: every * (n + 1), a: bytes.readInt32LE(4 * n), b: 0 })),
+  };
+}

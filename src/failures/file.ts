@@ -1,0 +1,442 @@
+/** Failure files: their schema, writing, reading, and what it takes to run them again. */
+
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { z } from 'zod';
+import { findingKinds, makeMessage, type Operation, roles } from '../contract/index.ts';
+import {
+  type ChosenProtocol,
+  chooseProtocol,
+  isProtocolFile,
+  type PreparedScenario,
+  prepare,
+} from '../loader/prepare.ts';
+import type { Schedule } from '../random/index.ts';
+import { type RunResult, ScheduleError, type SetupError, signatureOf } from '../run/index.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
+import type { Expectation, InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
+import { didYouMean, quoteValue } from '../scenario/wording.ts';
+import { type Failure, failureFormat } from './failure.ts';
+
+const countSchema = z.int().nonnegative();
+const integerSchema = z.int();
+
+const faultTimeSchema = z.union([
+  z.strictObject({ atUs: countSchema }),
+  z.strictObject({ after: z.string(), delayUs: countSchema }),
+]);
+
+/** A message is stored as its token and the rest of its text. */
+const operationSchema = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.literal('broadcast'), room: z.string(), token: z.string(), body: z.string() }),
+  z.strictObject({ kind: z.literal('join'), room: z.string(), request: z.string() }),
+  z.strictObject({ kind: z.literal('leave'), room: z.string(), request: z.string() }),
+  z.strictObject({ kind: z.literal('connect') }),
+  z.strictObject({ kind: z.literal('disconnect'), isSilent: z.literal(true).exactOptional() }),
+  z.strictObject({
+    kind: z.literal('read'),
+    read: countSchema,
+    room: z.string(),
+    from: integerSchema,
+    limit: integerSchema,
+  }),
+  z.strictObject({ kind: z.enum(['typing', 'presence']), room: z.string() }),
+  z.strictObject({
+    kind: z.literal('command'),
+    name: z.string(),
+    arguments: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
+  }),
+]);
+
+const scheduleSchema = z.strictObject({
+  base: z.union([z.literal('defaults'), z.strictObject({ seed: z.string() })]),
+  overrides: z.array(z.strictObject({ decision: z.string(), value: z.union([integerSchema, z.string()]) })),
+  operations: z.array(z.strictObject({ atUs: countSchema, node: z.string(), operation: operationSchema })).optional(),
+  faults: z.array(z.strictObject({ fault: z.string(), when: faultTimeSchema })).optional(),
+  healAtUs: countSchema.optional(),
+});
+
+const violationSchema = z.strictObject({
+  property: z.string(),
+  signature: z.string(),
+  kind: z.enum(findingKinds).optional(),
+  description: z.string(),
+  event: countSchema,
+  atUs: countSchema,
+  nodes: z.array(z.string()),
+  room: z.string().optional(),
+  position: countSchema.optional(),
+  token: z.string().optional().describe('the message that the finding is about'),
+  related: z.string().optional().describe('the message that overtook or replaced it'),
+  affected: z.array(z.string()).optional().describe('all messages with the same violation'),
+  where: z.string().optional().describe('file:line:column in user code'),
+  error: z.string().optional().describe('the exception or failed assertion of user code'),
+});
+
+const counterexampleSchema = z.strictObject({
+  elements: z.array(
+    z.strictObject({
+      kind: z.enum(['fault', 'operation', 'chance']),
+      description: z.string(),
+      resultWithout: z.string().optional(),
+    }),
+  ),
+  elementsBefore: countSchema,
+  runs: countSchema,
+  isMinimal: z.boolean(),
+});
+
+const worldSchema = z.partialRecord(z.enum([...roles, 'server']), countSchema).describe('number of nodes of each role');
+const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
+const digestSchema = z.string().describe('hash of the run: 16 hex digits');
+
+export const failureSchema = z.strictObject({
+  format: z.literal(failureFormat).describe('version of this format'),
+  tool: z.string().describe('name and version of tutti'),
+  scenario: z.record(z.string(), z.unknown()).describe('the data of the scenario file'),
+  protocol: z.string().optional().describe('value of --protocol: a name or a file'),
+  folder: z.string().optional().describe('for programs: the folder of the scenario, seen from where tutti ran'),
+  mutant: z.string().optional(),
+  fingerprint: z.string().describe("hash of the protocol's code: 16 hex digits; empty if the protocol was not a file"),
+  binaries: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('hash or version of each binary of the programs, by name'),
+  schedule: scheduleSchema.describe('all random decisions'),
+  violation: violationSchema,
+  world: worldSchema.optional(),
+  events: eventsSchema.optional(),
+  digest: digestSchema.optional(),
+  expect: z
+    .literal('held', { error: ({ input }) => `expected held, found ${quoteValue(input)}` })
+    .optional()
+    .describe('set it once the bug is fixed; the file is then a regression test'),
+  counterexample: counterexampleSchema.optional(),
+  found: z
+    .strictObject({
+      scenario: z.record(z.string(), z.unknown()),
+      schedule: scheduleSchema,
+      violation: violationSchema,
+      world: worldSchema.optional(),
+      events: eventsSchema.optional(),
+      digest: digestSchema.optional(),
+    })
+    .optional()
+    .describe('the failure before it was shrunk'),
+  checkpoints: z.strictObject({ every: countSchema.min(1), digests: z.base64() }).optional(),
+});
+
+export function failureJsonSchema(): object {
+  return { title: 'A failure found by tutti', ...z.toJSONSchema(failureSchema) };
+}
+
+export function failureText(failure: Failure): string {
+  const { found } = failure;
+  const json = {
+    ...failure,
+    schedule: scheduleToJson(failure.schedule),
+    ...(found && { found: { ...found, schedule: scheduleToJson(found.schedule) } }),
+  };
+  return `${JSON.stringify(json, undefined, 2)}\n`;
+}
+
+function scheduleToJson({ operations, ...rest }: Schedule): object {
+  return { ...rest, ...(operations && { operations: operations.map(operationToJson) }) };
+}
+
+/** The failure in a file, or the mistake in it. Never throws. */
+export function readFailure(text: string, file: string): Failure | ScenarioError {
+  const fileError = (message: string, remedy?: string) => errorAt({ file, line: 1, column: 1 }, message, remedy);
+  let data: unknown;
+  try {
+    data = JSON.parse(text);
+  } catch (error) {
+    return jsonSyntaxError(error, text, file);
+  }
+  if (typeof data !== 'object' || data === null || !('format' in data) || !('schedule' in data)) {
+    return fileError('is not a failure file', 'tutti explore writes failure files');
+  }
+  const { format } = data;
+  if (typeof format === 'number' && format !== failureFormat) {
+    return fileError(
+      `is of format ${format}, but this version of tutti reads format ${failureFormat}`,
+      format > failureFormat ? 'update tutti' : 'find the failure again',
+    );
+  }
+  const parsed = failureSchema.safeParse(data);
+  if (!parsed.success) {
+    return schemaError(parsed.error.issues, text, file);
+  }
+  try {
+    return failureFromJson(parsed.data);
+  } catch (error) {
+    return fileError(`invalid message in the schedule: ${(error as Error).message}`);
+  }
+}
+
+/** Prefers unknown keys to missing ones: often a key is misspelled. */
+function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: string): ScenarioError {
+  const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
+  const path = (issue?.path ?? []).map((step) => (typeof step === 'symbol' ? String(step) : step));
+  const remedy = 'use the file as tutti wrote it';
+  if (issue?.code !== 'unrecognized_keys') {
+    return errorAt(placeOfValue(text, file, path), `${path.join('.') || 'the file'}: ${issue?.message}`, remedy);
+  }
+  const [key = ''] = issue.keys;
+  const missing = issues.flatMap(({ path: other }) => (other.length === path.length + 1 ? String(other.at(-1)) : []));
+  return errorAt(placeOfValue(text, file, [...path, key]), `unknown key "${key}"${didYouMean(key, missing)}`, remedy);
+}
+
+type FileData = z.infer<typeof failureSchema>;
+type ScheduleJson = FileData['schedule'];
+type OperationJson = NonNullable<ScheduleJson['operations']>[number];
+
+function failureFromJson(data: FileData): Failure {
+  const { found } = data;
+  // The schema allows undefined for optional keys, and the type does not. JSON has no undefined.
+  return {
+    ...data,
+    schedule: scheduleFromJson(data.schedule),
+    ...(found && { found: { ...found, schedule: scheduleFromJson(found.schedule) } }),
+  } as Failure;
+}
+
+function scheduleFromJson({ operations, ...rest }: ScheduleJson): Schedule {
+  const scheduled = operations?.map(({ operation, ...when }) => ({ ...when, operation: operationFromJson(operation) }));
+  return { ...rest, ...(scheduled && { operations: scheduled }) } as Schedule;
+}
+
+function operationFromJson(json: OperationJson['operation']): Operation {
+  if (json.kind !== 'broadcast') return json;
+  return { kind: 'broadcast', room: json.room, message: makeMessage(json.token, json.body) };
+}
+
+const decoder = new TextDecoder();
+
+function operationToJson({
+  operation,
+  ...when
+}: NonNullable<Failure['schedule']['operations']>[number]): OperationJson {
+  if (operation.kind !== 'broadcast') return { ...when, operation };
+  const { kind, room, message } = operation;
+  const body = decoder.decode(message.bytes).slice(message.token.length + 1);
+  return { ...when, operation: { kind, room, token: message.token, body } };
+}
+
+/** The position is as exact as the engine's message. */
+function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioError {
+  const { message } = error as Error;
+  const at = Number(/position (\d+)/.exec(message)?.[1] ?? (/end of JSON/.test(message) ? text.length : 0));
+  const before = text.slice(0, at).split('\n');
+  const place = { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
+  const isTruncated = /end of JSON|Unterminated/.test(message) || at >= text.trimEnd().length;
+  const problem = isTruncated ? 'the file is incomplete' : 'is not JSON';
+  return errorAt(place, problem, 'use the file as tutti wrote it');
+}
+
+/** From the root: keys of objects, indices of lists. */
+type JsonPath = readonly (string | number)[];
+
+/** Offsets of a value's first character and of the character after its last. */
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The position of the value at a path, or of the nearest enclosing value that exists. The text must be valid JSON. */
+export function placeOfValue(text: string, file: string, path: JsonPath): SourceLocation {
+  let span = rootSpan(text);
+  for (const step of path) {
+    const inner = childrenOf(text, span).findLast(([key]) => key === step);
+    if (inner === undefined) break;
+    span = inner[1];
+  }
+  const before = text.slice(0, span.from).split('\n');
+  return { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
+}
+
+/** Replaces everything but the value of one top-level key with spaces, so that line numbers stay right. */
+export function blankAllButValue(text: string, key: string): string {
+  const { from, to } = childrenOf(text, rootSpan(text)).findLast(([name]) => name === key)?.[1] ?? { from: 0, to: 0 };
+  const blank = (part: string) => part.replace(/[^\r\n]/g, ' ');
+  return blank(text.slice(0, from)) + text.slice(from, to) + blank(text.slice(to));
+}
+
+function rootSpan(text: string): Span {
+  const from = skipSpace(text, 0);
+  return { from, to: endOfValue(text, from) };
+}
+
+/** The members of an object or a list by key or index; empty for other values. */
+function childrenOf(text: string, { from, to }: Span): (readonly [string | number, Span])[] {
+  const isObject = text[from] === '{';
+  if (!isObject && text[from] !== '[') return [];
+  const children: (readonly [string | number, Span])[] = [];
+  let at = skipSpace(text, from + 1);
+  while (at < to - 1) {
+    let key: string | number = children.length;
+    if (isObject) {
+      const end = endOfValue(text, at);
+      key = JSON.parse(text.slice(at, end)) as string;
+      at = skipSpace(text, skipSpace(text, end) + 1);
+    }
+    const end = endOfValue(text, at);
+    children.push([key, { from: at, to: end }]);
+    at = skipSpace(text, skipSpace(text, end) + 1);
+  }
+  return children;
+}
+
+function skipSpace(text: string, at: number): number {
+  return matchEnd(/[ \t\r\n]*/y, text, at);
+}
+
+const stringPattern = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
+const scalarPattern = new RegExp(`${stringPattern}|[^\\s,:\\]}]+`, 'y');
+const tokenPattern = new RegExp(String.raw`${stringPattern}|[{}[\]]|[^"{}[\]]+`, 'y');
+
+/** The offset after the value that starts at `from`. */
+function endOfValue(text: string, from: number): number {
+  if (text[from] !== '{' && text[from] !== '[') return matchEnd(scalarPattern, text, from);
+  let depth = 0;
+  let at = from;
+  do {
+    if (text[at] === '{' || text[at] === '[') depth++;
+    else if (text[at] === '}' || text[at] === ']') depth--;
+    at = matchEnd(tokenPattern, text, at);
+  } while (depth > 0);
+  return at;
+}
+
+function matchEnd(pattern: RegExp, text: string, at: number): number {
+  pattern.lastIndex = at;
+  if (!pattern.test(text)) throw new Error(`JSON goes on at offset ${at}: ${text.slice(at, at + 20)}`);
+  return pattern.lastIndex;
+}
+
+/** A failure with its file, for errors that name a line. */
+export interface FailureFile {
+  readonly file: string;
+  readonly text: string;
+  readonly failure: Failure;
+}
+
+/**
+ * Loads the scenario and the protocol of a failure. Fails if they no longer exist. `protocol` replaces the protocol
+ * that the failure names.
+ */
+export function prepareFailure(failureFile: FailureFile, protocol?: string): PreparedScenario | InvalidScenario {
+  const { file, text, failure } = failureFile;
+  try {
+    const chosen = protocol === undefined ? protocolOfFailure(failureFile) : chooseProtocol(protocol);
+    const folder = findFolder(failure, file);
+    // Large messages in the schedule must not count against the size limit of a scenario.
+    const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder };
+    const prepared = prepare(input, chosen);
+    return 'errors' in prepared
+      ? { errors: prepared.errors.map((error) => errorInFailureFile(error, failureFile)) }
+      : prepared;
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    const { errors } = error;
+    return { errors: protocol === undefined ? errors.map((each) => errorInFailureFile(each, failureFile)) : errors };
+  }
+}
+
+/** The error with its position in the file. Undefined if it concerns the protocol's code. */
+export function setupErrorIn({ file, text }: FailureFile, error: SetupError): ScenarioError | undefined {
+  const path = error instanceof ScheduleError ? ['schedule', ...error.at] : ['scenario', ...error.path];
+  return path.length === 1 ? undefined : errorAt(placeOfValue(text, file, path), error.message);
+}
+
+function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined {
+  const { protocol, fingerprint } = failureFile.failure;
+  if (protocol === undefined) return undefined;
+  if (fingerprint !== '') return findProtocolFile(failureFile, protocol);
+  const message = `${protocol} was passed as a value when this failure was found, so its file is unknown`;
+  throw new InputError([
+    errorAt(placeOfValue(failureFile.text, failureFile.file, ['protocol']), message, 'name the file: --protocol FILE'),
+  ]);
+}
+
+function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string): ChosenProtocol {
+  if (!isProtocolFile(protocolSpecifier)) return chooseProtocol(protocolSpecifier);
+  const base = findBase(file, protocolSpecifier);
+  if (base !== undefined) return chooseProtocol(base === '.' ? protocolSpecifier : join(base, protocolSpecifier));
+  throw new InputError([
+    errorAt(
+      placeOfValue(text, file, ['protocol']),
+      `there is no protocol file ${protocolSpecifier}, neither in the current folder nor in one above the failure file`,
+      'run tutti in the folder where the failure was found, or correct the path',
+    ),
+  ]);
+}
+
+/** Where the paths of a failure's programs start, seen from the current folder. */
+export function findFolder({ folder, scenario }: Failure, file: string): string | undefined {
+  if (folder === undefined) return undefined;
+  const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
+  return join(findBase(file, join(folder, programs.find((program) => program?.run)?.run ?? '')) ?? '.', folder);
+}
+
+/** Paths in a failure file start in the folder where tutti ran: the current folder, or one above the file. */
+function findBase(file: string, path: string): string | undefined {
+  const folders = ['.'];
+  for (let folder = resolve(dirname(file)); folder !== dirname(folder); folder = dirname(folder)) {
+    folders.push(relative('.', folder) || '.');
+  }
+  return folders.find((folder) => existsSync(join(folder, path)));
+}
+
+/** Turns errors about the options `--protocol` and `--mutant` into errors about values of the file. */
+function errorInFailureFile(error: ScenarioError, { file, text }: FailureFile): ScenarioError {
+  const path: JsonPath | undefined = { '--protocol': ['protocol'], '--mutant': ['mutant'] }[error.file];
+  return path === undefined ? error : errorAt(placeOfValue(text, file, path), error.message, error.remedy);
+}
+
+/** The failure file of a fixed bug. Its run is checked for violations only, not for what it exercises. */
+export interface Regression {
+  /** The name of its file without `.json`. */
+  readonly name: string;
+  readonly failureFile: FailureFile;
+  readonly prepared: PreparedScenario;
+}
+
+export const regressionExpectation: { readonly expect: Expectation; readonly seed: string } = {
+  expect: { kind: 'held' },
+  seed: '',
+};
+
+/** Distinguishes failure files from scenarios in JSON. */
+export function isFailureText(text: string): boolean {
+  try {
+    const data: unknown = JSON.parse(text);
+    return typeof data === 'object' && data !== null && 'format' in data && 'schedule' in data;
+  } catch {
+    return false;
+  }
+}
+
+/** Fails for a failure without `expect: held`, which is no regression. */
+export function readRegression(text: string, file: string): FailureFile | ScenarioError {
+  const failure = readFailure(text, file);
+  if (!('schedule' in failure)) return failure;
+  if (failure.expect === 'held') return { file, text, failure };
+  return errorAt(
+    { file, line: 1, column: 1 },
+    'is the failure of a bug that is not marked as fixed, so it is no regression test',
+    `once tutti replay no longer fails, add "expect": "held" to the file`,
+  );
+}
+
+export function prepareRegression(failureFile: FailureFile): Regression | InvalidScenario {
+  const prepared = prepareFailure(failureFile);
+  return 'errors' in prepared ? prepared : { name: basename(failureFile.file, '.json'), failureFile, prepared };
+}
+
+/** The result under the regression's name: `held` unless there is a violation. */
+export function asRegressionResult(result: RunResult, scenario: string): RunResult {
+  const held = { ...result, scenario, unmet: [] };
+  if (signatureOf(result) !== undefined) return { ...held, asExpected: false };
+  return { ...held, verdict: 'held', reason: null, asExpected: true };
+}

@@ -1,0 +1,196 @@
+/**
+ * Replays a failure: runs its schedule up to the first finding and compares the run with the recorded one. If they
+ * differ, the recorded checkpoints tell where.
+ */
+
+import { binaryBuilds } from '../loader/fingerprint.ts';
+import { aboutFinding, type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
+import { type Decisions, patternOf } from '../random/index.ts';
+import { stepOf } from '../run/event-list.ts';
+import { type Execution, execute, type RunOptions } from '../run/execution.ts';
+import { causesOf, type PathStep, type RunResult, runWithDetails, signatureOf } from '../run/index.ts';
+import type { TraceEntry } from '../simulator/index.ts';
+import {
+  compressCheckpoints,
+  eventCount,
+  type Failure,
+  type FailureViolation,
+  firstDifference,
+  lastEventOf,
+  violationOf,
+} from './failure.ts';
+
+/**
+ * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run. `not-reproduced`: no
+ * such violation. A regression, which expects no violation, `holds` or `fails`. Other binaries give another run, so
+ * with them the same violation counts as `reproduced`.
+ */
+export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'holds' | 'fails';
+
+export interface Replay {
+  readonly outcome: ReplayOutcome;
+  readonly failure: Failure;
+  /** The result of the new run. If the recorded violation is among its violations, it comes first. */
+  readonly result: RunResult;
+  /** The violation of the new run. */
+  readonly violation: FailureViolation | undefined;
+  /** Where the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
+  readonly divergence: ReplayDivergence | undefined;
+  /** Whether the protocol's code has changed since the file was written. */
+  readonly isChanged: boolean;
+  /** The binaries that differ from those in the file, by name. */
+  readonly changedBinaries: readonly string[];
+  /** Decisions and faults in the file that this run never used. */
+  readonly unusedDecisions: readonly string[];
+}
+
+/** Both runs are the same up to and including event `after`, and differ after event `by`. */
+export interface ReplayDivergence {
+  readonly after: number;
+  readonly by: number;
+  /** Whether the recorded run ended before `by`. */
+  readonly hadEnded: boolean;
+  /** What the new run does in event `by`, if `by` is `after + 1`. Empty if the run has ended. */
+  readonly steps: readonly PathStep[];
+}
+
+export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
+  return { ...runOptionsOf(aboutFinding(prepared, violation), schedule), keepGoing: false };
+}
+
+/** @throws SetupError if scenario, protocol and schedule no longer fit each other. */
+export function replay(failure: Failure, prepared: PreparedScenario): Replay {
+  const options = replayOptionsOf(failure, prepared);
+  // Checkpoints get sparser the longer they are taken. Ending with the recorded run keeps both equally dense.
+  const checkpointOptions = { every: 1, until: lastEventOf(failure) };
+  const { result, execution } = runWithDetails(options, {
+    checkpoints: checkpointOptions,
+    recordDecisions: failure.schedule.overrides.length > 0,
+  });
+  const names = execution.simulator.nodes.map((node) => node?.name ?? 'world');
+  const reordered = withViolationFirst(result, failure.violation.signature);
+  const violation = violationOf(reordered, (id) => names[id] ?? 'world');
+  const checkpoints = compressCheckpoints(execution.simulator.digest.checkpoints());
+  const isSameRun =
+    failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
+  const divergenceRange = isSameRun
+    ? undefined
+    : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
+  const changedBinaries = changedBinariesOf(failure, prepared);
+  const isExact = isSameRun && violation?.event === failure.violation.event;
+  return {
+    outcome: outcomeOf(failure, violation, isExact || changedBinaries.length > 0),
+    failure,
+    result: { ...reordered, ...causesOf(options, reordered) },
+    violation,
+    divergence: divergenceRange && { ...divergenceRange, steps: stepsAt(options, divergenceRange, violation?.event) },
+    isChanged: isProtocolChanged(failure, prepared),
+    changedBinaries,
+    unusedDecisions: unusedDecisionsIn(options, execution),
+  };
+}
+
+/** False for a protocol that was passed as a value, whose code is unknown. */
+export function isProtocolChanged({ fingerprint: was }: Failure, { fingerprint: is }: PreparedScenario): boolean {
+  return was !== is && was !== '' && is !== '';
+}
+
+export function changedBinariesOf(
+  { binaries = {} }: Failure,
+  { scenario, folder }: PreparedScenario,
+): readonly string[] {
+  const builds = binaryBuilds(scenario.programs ?? [], folder);
+  return Object.keys(binaries).filter((name) => binaries[name] !== builds.get(name));
+}
+
+function outcomeOf({ expect, violation }: Failure, found: Replay['violation'], isExpectedRun: boolean): ReplayOutcome {
+  if (expect === 'held') return found === undefined ? 'holds' : 'fails';
+  if (found?.signature !== violation.signature) return 'not-reproduced';
+  return isExpectedRun ? 'reproduced' : 'diverged';
+}
+
+/** For runs that a time limit ended, which have no digest. The description names node and packet. */
+function isSameViolation(found: Replay['violation'], { signature, description }: FailureViolation): boolean {
+  return found?.signature === signature && found.description === description;
+}
+
+/** Several violations may happen in one event; moves the expected one to the front. */
+function withViolationFirst(result: RunResult, signature: string): RunResult {
+  const expected = result.violations.find((each) => `${each.property}/${each.clause}` === signature);
+  if (expected === undefined || signatureOf(result) === signature) return result;
+  return { ...result, violations: [expected, ...result.violations.filter((each) => each !== expected)] };
+}
+
+type DivergenceRange = Omit<ReplayDivergence, 'steps'>;
+type CheckpointedRun = { readonly events: number; readonly checkpoints: NonNullable<Failure['checkpoints']> };
+
+/** Where a run with another digest first differs from the recorded one. */
+function divergenceRangeOf(
+  options: RunOptions,
+  failure: Failure,
+  { events, checkpoints }: CheckpointedRun,
+): DivergenceRange | undefined {
+  if (failure.checkpoints === undefined || failure.digest === undefined) return undefined;
+  const difference = firstDifference(failure.checkpoints, checkpoints);
+  if (difference !== undefined) return { ...difference, hadEnded: false };
+  const ended = lastEventOf(failure);
+  if (events > ended && digestAt(options, ended) === failure.digest) {
+    return { after: ended, by: ended + 1, hadEnded: true };
+  }
+  // All common checkpoints are equal, so the runs differ after the last of them.
+  const every = Math.max(failure.checkpoints.every, checkpoints.every);
+  const comparedEvents = Math.min(eventCount(failure.checkpoints), eventCount(checkpoints));
+  const after = comparedEvents - (comparedEvents % every);
+  const by = events < ended ? events + 1 : ended;
+  return after < by ? { after, by, hadEnded: false } : undefined;
+}
+
+/** The digest after this event. */
+function digestAt(options: RunOptions, event: number): string {
+  const { digest } = execute(options, { checkpoints: { every: event, until: event } }).simulator;
+  const [checkpoint] = digest.checkpoints().items;
+  return [checkpoint?.a ?? 0, checkpoint?.b ?? 0].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('');
+}
+
+function stepsAt(
+  options: RunOptions,
+  { after, by }: DivergenceRange,
+  violating: number | undefined,
+): readonly PathStep[] {
+  if (by - after > 1) return [];
+  const entries: TraceEntry[] = [];
+  const record = (entry: TraceEntry) => {
+    if (entry.event === by) entries.push(entry);
+  };
+  const { nodes } = execute(options, { tracer: { record } }).simulator;
+  return entries.map((entry) => stepOf(entry, (id) => nodes[id]?.name ?? 'the world', violating));
+}
+
+/**
+ * Decisions of the schedule that made no difference in this run, and faults that hit nobody. They show that the code
+ * has changed since the failure was recorded. The execution must have recorded its decisions.
+ */
+function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Execution): readonly string[] {
+  const { schedule } = options;
+  const { faults = [], base, overrides } = schedule;
+  const made = recordedDecisionIds(simulator.decisions);
+  const unmatched = overrides.filter(({ decision }) => !made.has(decision));
+  const injectedFaults = new Set(nemesis.injectedFaults.map(({ fault }) => fault));
+  const unusedFaults = faults.map(({ fault }) => fault).filter((fault) => !injectedFaults.has(fault));
+  if (unmatched.length === 0 || base === 'defaults')
+    return [...unmatched.map(({ decision }) => decision), ...unusedFaults];
+  // An override may restore the default where the seed draws something else. Only a run without it shows that.
+  const scheduleWithout = { ...schedule, overrides: overrides.filter((override) => !unmatched.includes(override)) };
+  const madeWithout = recordedDecisionIds(
+    execute({ ...options, schedule: scheduleWithout }, { recordDecisions: true }).simulator.decisions,
+  );
+  return [
+    ...unmatched.map(({ decision }) => decision).filter((decision) => !madeWithout.has(decision)),
+    ...unusedFaults,
+  ];
+}
+
+/** Ids and patterns of all decisions that did not have their default value. */
+function recordedDecisionIds({ recorded = [], determined = [] }: Decisions): ReadonlySet<string> {
+  return new Set([...recorded, ...determined].flatMap(({ decisionId }) => [decisionId, patternOf(decisionId)]));
+}

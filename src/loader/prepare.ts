@@ -1,0 +1,300 @@
+/** Turns the text of a scenario and the name or file of a protocol into something that can run. */
+import { existsSync } from 'node:fs';
+import { basename, dirname, extname } from 'node:path';
+import { drawScenario } from '../chaos/index.ts';
+import type { ContractBreach, FindingKind, Protocol } from '../contract/index.ts';
+import { programSystem, SetupFailure } from '../programs/index.ts';
+import type { Schedule } from '../random/index.ts';
+import { knownNamesOf, type RunOptions, type RunResult, run, type SetupError } from '../run/index.ts';
+import { errorAt as atPlace, errorAt, InputError } from '../scenario/errors.ts';
+import {
+  type InvalidScenario,
+  type ParsedScenario,
+  type ProgramPlan,
+  parseScenario,
+  type ScenarioError,
+} from '../scenario/index.ts';
+import { didYouMean } from '../scenario/wording.ts';
+import type { Checkpoints, SystemUnderTest } from '../simulator/index.ts';
+import { builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
+import { loadProtocol } from './load.ts';
+import { missingPartOf } from './program-files.ts';
+import { registry } from './registry.ts';
+import { ProtocolFileError } from './shape.ts';
+
+/** A protocol that replaces the one that the scenario names. */
+export interface ChosenProtocol {
+  /** The name or path as the user wrote it. */
+  readonly protocolSpecifier: string;
+  readonly protocol: Protocol;
+  readonly reload?: () => Protocol;
+  /** Banned calls while its module was loaded. */
+  readonly breaches: readonly ContractBreach[];
+  /** A hash of its code. Undefined for a protocol that comes with tutti, empty if the code is unknown. */
+  readonly fingerprint?: string;
+}
+
+export interface ScenarioInput {
+  /** For error messages. */
+  readonly file: string;
+  readonly text: string;
+  /** Values of `--set`: `key=value`. */
+  readonly set?: readonly string[] | undefined;
+  readonly mutant?: string | undefined;
+  /** Where paths of programs start. Default: the folder of `file`. */
+  readonly folder?: string | undefined;
+}
+
+/** A scenario with its protocol, ready to run. */
+export interface PreparedScenario extends ParsedScenario {
+  readonly file: string;
+  /** Where paths of programs start. */
+  readonly folder: string;
+  readonly protocol: SystemUnderTest;
+  /** Undefined if the scenario names its protocol, or has programs. */
+  readonly chosen: ChosenProtocol | undefined;
+  readonly reload: (() => Protocol) | undefined;
+  readonly breaches: readonly ContractBreach[];
+  readonly mutant: string | undefined;
+  /** The value of `--protocol`. */
+  readonly protocolSpecifier: string | undefined;
+  /** A hash of the protocol's code: 16 hex digits. */
+  readonly fingerprint: string;
+  /** A shorter time limit for handlers than the scenario's. Shrinking uses it, and repeats the last run without it. */
+  readonly handlerMs?: number;
+  /** The kind of finding that a failure is about, if its run has several. */
+  readonly leadingKind?: FindingKind | undefined;
+  /** Whether `chaos` drew this scenario. */
+  readonly isDrawn?: true;
+}
+
+/**
+ * Finds a protocol by name or loads it from a file. A word without dots and slashes is a name.
+ *
+ * @throws InputError if it does not exist or cannot be loaded.
+ */
+export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
+  const known = registry.get(protocolSpecifier);
+  if (known !== undefined) return { protocolSpecifier, protocol: known, breaches: [] };
+  if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
+  try {
+    const { protocol, reload, fingerprint, breaches } = loadProtocol(protocolSpecifier);
+    return protocol === undefined
+      ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, breaches }
+      : { protocolSpecifier, protocol, reload, fingerprint, breaches };
+  } catch (error) {
+    if (!(error instanceof ProtocolFileError)) throw error;
+    const { location, message, remedy } = error;
+    const [, file = location, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(location) ?? [];
+    const place = { file, line: Number(line), column: Number(column) };
+    throw new InputError([errorAt(place, message.slice(location.length + 2), remedy)]);
+  }
+}
+
+/** Whether a protocol is given by its file, not by its name. */
+export function isProtocolFile(protocolSpecifier: string): boolean {
+  return /[./\\]/.test(protocolSpecifier);
+}
+
+/** Without `chosen`, the scenario names its protocol. */
+export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): PreparedScenario | InvalidScenario {
+  const { file, folder = dirname(file) } = input;
+  const protocols = new Map(registry);
+  if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
+  const options = { protocol: chosen?.protocol.name, set: input.set };
+  const parsed = parseScenario(input.text, file, knownNamesOf(protocols.values()), options);
+  if ('errors' in parsed) return parsed;
+  const { scenario } = parsed;
+  const system =
+    scenario.programs === undefined
+      ? loadedProtocol(protocols.get(scenario.protocol)!, chosen)
+      : loadedPrograms(scenario.programs, { ...parsed, file, folder }, chosen);
+  if ('errors' in system) return system;
+  const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, system.protocol);
+  if (errors.length > 0) return { errors };
+  const { protocolSpecifier, reload, breaches = [] } = chosen ?? {};
+  const mutant = input.mutant ?? scenario.mutant;
+  return { ...parsed, ...system, file, folder, chosen, reload, breaches, mutant, protocolSpecifier };
+}
+
+type LoadedSystem = Pick<PreparedScenario, 'protocol' | 'fingerprint'>;
+type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'folder'>;
+
+function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
+  return { protocol, fingerprint: chosen?.fingerprint ?? builtInProtocolFingerprint(protocol.name) };
+}
+
+function loadedPrograms(
+  programs: readonly ProgramPlan[],
+  source: ScenarioFile,
+  chosen: ChosenProtocol | undefined,
+): LoadedSystem | InvalidScenario {
+  const errors = programErrors(programs, source, chosen);
+  if (errors.length > 0) return { errors };
+  try {
+    return {
+      protocol: programSystem(programs, source.folder),
+      fingerprint: programsFingerprint(programs, source.folder),
+    };
+  } catch (error) {
+    if (!(error instanceof SetupFailure)) throw error;
+    const remedy = 'the command runs alone on its machine, and must end with exit code 0';
+    return { errors: [source.errorAt(['programs', error.program, 'setup'], error.message, remedy)] };
+  }
+}
+
+/** Files that do not exist, and a protocol that was chosen for a scenario of programs. */
+function programErrors(
+  programs: readonly ProgramPlan[],
+  { errorAt: errorAtPath, file, folder }: ScenarioFile,
+  chosen: ChosenProtocol | undefined,
+): readonly ScenarioError[] {
+  if (chosen !== undefined) {
+    const message = `${file} runs programs, and no protocol can replace them`;
+    return [atPlace({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario')];
+  }
+  return programs.flatMap((program) => {
+    const missing = missingPartOf(program, folder);
+    return missing === undefined
+      ? []
+      : errorAtPath(['programs', program.name, missing.key], missing.message, missing.remedy);
+  });
+}
+
+/** The same with another scenario. Undefined if the data is not a valid scenario. */
+export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['data']): PreparedScenario | undefined {
+  const { file, folder, mutant, handlerMs, leadingKind } = prepared;
+  const changed = prepare({ file, folder, text: JSON.stringify(data), mutant }, prepared.chosen);
+  return 'errors' in changed ? undefined : { ...changed, leadingKind, ...(handlerMs !== undefined && { handlerMs }) };
+}
+
+/**
+ * The scenario that a schedule runs in. With `chaos` its seed draws one; any other scenario stays as it is. A mutant gets
+ * the same scenario as its protocol.
+ *
+ * @throws SetupError if the scenario does not fit its protocol.
+ */
+export function drawnFor(
+  prepared: PreparedScenario,
+  { base }: Schedule,
+  onProgress?: RunOptions['onProgress'],
+): PreparedScenario {
+  const { scenario, protocol, reload, breaches, data, file } = prepared;
+  if (scenario.chaos === undefined) return prepared;
+  const seed = base === 'defaults' ? scenario.seed : base.seed;
+  const names = knownNamesOf([...registry.values(), protocol]);
+  const options = { protocol: prepared.chosen?.protocol.name };
+  const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, names, options);
+  const parse = (changed: unknown) => {
+    const parsed = read(changed);
+    return 'errors' in parsed ? undefined : parsed.scenario;
+  };
+  const drawn = read(drawScenario({ scenario, protocol, reload, breaches, data, parse, onProgress }, seed));
+  if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
+  return { ...prepared, scenario: drawn.scenario, data: drawn.data, isDrawn: true };
+}
+
+/** A run of programs goes on after a finding, and may have several. A failure is about one of them. */
+export function aboutFinding(
+  prepared: PreparedScenario,
+  finding: { readonly kind?: FindingKind | undefined } = {},
+): PreparedScenario {
+  return prepared.scenario.programs === undefined ? prepared : { ...prepared, leadingKind: finding.kind };
+}
+
+/** Every run with an endless handler takes this long. */
+const handlerMs = 400;
+
+/** For repeating a run with an endless handler many times. */
+export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario {
+  return { ...prepared, handlerMs };
+}
+
+export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOptions {
+  const prepared = drawnFor(given, schedule);
+  const { scenario: original, protocol, reload, mutant, breaches, handlerMs = Number.POSITIVE_INFINITY } = prepared;
+  const { limits } = original;
+  const isShorter = handlerMs < limits.handlerMs;
+  const scenario = isShorter ? { ...original, limits: { ...limits, handlerMs } } : original;
+  return { scenario, protocol, reload, mutant, breaches, schedule, leadingKind: prepared.leadingKind };
+}
+
+function unknownProtocolError(protocolSpecifier: string): ScenarioError {
+  const names = [...registry.keys()];
+  const file = ['ts', 'mts', 'js', 'mjs']
+    .map((extension) => `${protocolSpecifier}.${extension}`)
+    .find((each) => existsSync(each));
+  const nearest = file === undefined ? didYouMean(protocolSpecifier, names) : `; did you mean the file "./${file}"?`;
+  return errorAt(
+    { file: '--protocol', line: 0, column: 0 },
+    `there is no protocol "${protocolSpecifier}"${nearest}`,
+    `protocols are ${names.join(', ')}, or a file: ./my-protocol.ts`,
+  );
+}
+
+/** Replaces a protocol whose module threw after a banned call. The run then reports that call. */
+function placeholderProtocol(file: string): Protocol {
+  const name = basename(file, extname(file))
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-');
+  return { name, summary: 'threw while it was loaded', layout: () => [] };
+}
+
+function unknownMutantErrors(
+  name: string,
+  { name: protocol, mutants = {} }: SystemUnderTest,
+): readonly ScenarioError[] {
+  if (Object.hasOwn(mutants, name)) return [];
+  const place = { file: '--mutant', line: 0, column: 0 };
+  const known = Object.keys(mutants).sort();
+  if (known.length === 0) return [errorAt(place, `${protocol} has no mutants`)];
+  const message = `${protocol} has no mutant "${name}"${didYouMean(name, known)}`;
+  return [errorAt(place, message, `mutants are ${known.join(', ')}`)];
+}
+
+/** The error with its position: in the scenario file, or in the protocol's code. */
+export function asScenarioError(
+  { path, where, message }: SetupError,
+  { errorAt, file, protocolSpecifier }: Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>,
+): ScenarioError {
+  if (path.length > 0) return errorAt(path, message);
+  if (where === undefined) return atPlace({ file: protocolSpecifier ?? file, line: 0, column: 0 }, message);
+  const [, place = where, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(where) ?? [];
+  return atPlace({ file: place, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
+}
+
+export type ExtraRunOptions = Pick<
+  RunOptions,
+  'tracer' | 'keepGoing' | 'onCheckpoints' | 'onProgress' | 'onResult' | 'skipsCauses'
+>;
+
+/** Runs a schedule. The result's notes name settings of the scenario that the protocol ignores. */
+export function runPrepared(
+  given: PreparedScenario,
+  schedule: Schedule,
+  extraOptions: ExtraRunOptions = {},
+): RunResult {
+  // Programs have one calm run, which may be long.
+  const prepared = drawnFor(given, schedule, given.scenario.programs && extraOptions.onProgress);
+  const { ignored, protocol } = prepared;
+  const drawn = prepared.isDrawn ? prepared.data : null;
+  const unused = ignored.map((name) => `${protocol.name} ignores ${name}`);
+  const withNotes = (result: RunResult) => ({ ...result, drawn, notes: [...result.notes, ...unused] });
+  const onResult = extraOptions.onResult && ((result: RunResult) => extraOptions.onResult?.(withNotes(result)));
+  return withNotes(
+    run({ ...runOptionsOf(prepared, schedule), ...extraOptions, onResult, stopwatch: () => performance.now() }),
+  );
+}
+
+/** Also returns digests taken during the run. */
+export function runWithCheckpoints(
+  prepared: PreparedScenario,
+  schedule: Schedule,
+  extraOptions: ExtraRunOptions = {},
+): { readonly result: RunResult; readonly checkpoints: Checkpoints } {
+  let checkpoints: Checkpoints = { every: 1, items: [] };
+  const onCheckpoints = (given: Checkpoints) => {
+    checkpoints = given;
+  };
+  return { result: runPrepared(prepared, schedule, { ...extraOptions, onCheckpoints }), checkpoints };
+}

@@ -1,0 +1,12 @@
+import { BannedCall, HostMisuse } from '../simulator/sandbox/guard.ts';
+
+/**
+ * Keeps rejected promises of protocol code from ending the process. The guard causes them when it throws inside
+ * asynchronous code, and has recorded the banned call by then. Any other rejection is a bug in tutti and ends the
+ * process as usual.
+ */
+export function ignoreReportedRejections(): void {
+  process.on('unhandledRejection', (reason) => {
+    if (!(reason instanceof BannedCall) && !(reason instanceof HostMisuse)) throw reason;
+  });
+}

@@ -1,0 +1,408 @@
+/**
+ * Drives a run through its phases: chaos, heal, read-back, rest. Also decides which replicas heal
+ * leaves out, and whether the run is stuck.
+ */
+
+import type { ClusterStatus } from '../checker/index.ts';
+import type { NodeId } from '../contract/index.ts';
+import type { Nemesis } from '../faults/index.ts';
+import { type TimedOperation, uniformBelow } from '../random/index.ts';
+import { formatDuration } from '../scenario/index.ts';
+import type { Simulator, SystemUnderTest } from '../simulator/index.ts';
+import type { PostHealOptions } from '../workload/index.ts';
+import type { Budget } from './fault-budget.ts';
+import { FinalRead, type FinalReadPlan } from './final-read.ts';
+import { type PostHealContext, type Probes, probeGapUs, SingleProbes } from './probes.ts';
+import { ProgressWatch } from './progress.ts';
+import { RestWatch } from './quiescence.ts';
+import { RepeatedProbes, withoutRound } from './repeated-probes.ts';
+import type { Requests } from './requests.ts';
+import { awaitStartup, waitingNodes } from './startup.ts';
+import { StuckDiagnosis, type StuckReason, type Symptom } from './stuck.ts';
+
+/** How often the run checks whether everything due has arrived. */
+const pollIntervalUs = 50_000;
+const restPollIntervalUs = 10_000;
+
+/** A skipped message has this long to come late, if `heal.within` is longer. */
+const settledUs = 30_000_000;
+
+/** A system has at least this many quiet stretches of time to come to rest: a late timer may have work left. */
+const stretchesToRest = 4;
+
+export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
+  readonly nemesis: Nemesis;
+  readonly operations: readonly TimedOperation[];
+  readonly probing: Omit<PostHealOptions, 'performed' | 'isNextMessageDue'>;
+  readonly chaosEndUs: number;
+  /** For a baseline: repeats this final read of another run, and sends no probes. */
+  readonly repeatsRead?: FinalReadPlan | undefined;
+  /** Whether the protocol reports reads. */
+  readonly canReadBack: boolean;
+  readonly protocol: Pick<SystemUnderTest, 'heartbeats' | 'neverRests'>;
+}
+
+/**
+ * The phases of a run.
+ *
+ * 1. Chaos: operations and faults. It begins when all nodes have started.
+ * 2. Heal: everything broken is mended, except retired nodes. In core mode only a quorum of each
+ * shard is healed. When the last packet in flight has landed, clients send probes. Everything due
+ * must then arrive. Time runs out when nothing due has come for `heal.within`.
+ * 3. Read-back: every room is read once, from its oldest message.
+ * 4. Rest: if nothing is broken, disks must stop growing and packets must fall to heartbeats.
+ */
+export class RunPhases {
+  /** Defined once the run is stuck. */
+  stuck: StuckReason | undefined;
+  /** The start of the workload. Times of scenarios and schedules count from it. Undefined while programs start up. */
+  originUs: number | undefined;
+  /** Whether everything owed has come, or has had its time. */
+  isFinished = false;
+  readonly #options: RunPhasesOptions;
+  readonly #progress: ProgressWatch;
+  readonly #requests: Requests;
+  readonly #probes: Probes;
+  readonly #finalRead: FinalRead;
+  readonly #diagnosis: StuckDiagnosis;
+  #isOverdue = false;
+  /** The start of the phase, or the latest progress in it. */
+  #advancedUs = 0;
+
+  constructor(options: RunPhasesOptions) {
+    this.#options = options;
+    const { simulator, checker, status, probing, requests } = options;
+    const membership: PostHealOptions = {
+      ...probing,
+      performed: requests.performed,
+      isNextMessageDue: (room, client) => checker.isNextMessageDue(room, client),
+    };
+    const context = { ...options, membership };
+    const probes = checker.usesCursors ? new SingleProbes(context) : new RepeatedProbes(context);
+    // While probes repeat, they must not extend their own time limit.
+    const identify = (token: string) =>
+      token !== withoutRound(token) && probes.isPending ? withoutRound(token) : token;
+    this.#requests = requests;
+    this.#probes = probes;
+    this.#finalRead = new FinalRead(context);
+    this.#diagnosis = new StuckDiagnosis(simulator);
+    this.#progress = new ProgressWatch(simulator, status, checker, identify);
+    checker.addObserver(probes);
+    checker.addObserver(this.#finalRead);
+  }
+
+  get finalReadPlan(): FinalReadPlan | undefined {
+    return this.#finalRead.plan;
+  }
+
+  /** The operations that reached a running node, in order. */
+  get performedOperations(): readonly TimedOperation[] {
+    return this.#requests.performed;
+  }
+
+  start(): void {
+    const { simulator } = this.#options;
+    if (waitingNodes(simulator).length === 0) {
+      this.#scheduleChaos();
+      return;
+    }
+    // Nothing heals during the startup, so a program that exits on disk errors would count as stuck.
+    const allowDiskFaults = (isAllowed: boolean) => {
+      for (const node of simulator.nodes) node?.disk.allowRandomFaults(isAllowed);
+    };
+    allowDiskFaults(false);
+    simulator.schedule(0, () => {
+      this.#bootNewNodes();
+      this.#afterStartup(() => {
+        allowDiskFaults(true);
+        this.#scheduleChaos();
+      });
+    });
+  }
+
+  #bootNewNodes(): void {
+    const { nodes, nodeControl } = this.#options.simulator;
+    for (const node of nodes) if (node?.incarnation === 0 && !node.spec.isSpare) nodeControl.restart(node.id);
+  }
+
+  #afterStartup(then: () => void): void {
+    const { simulator, heal } = this.#options;
+    awaitStartup(simulator, this.#diagnosis, heal.withinUs, (symptom) =>
+      symptom === undefined ? then() : this.#endStuck(symptom),
+    );
+  }
+
+  #scheduleChaos(): void {
+    const { simulator, nemesis, operations, chaosEndUs } = this.#options;
+    const originUs = simulator.nowUs;
+    this.originUs = originUs;
+    simulator.schedule(originUs, () => {
+      this.#bootNewNodes();
+      nemesis.start(originUs);
+      this.#scheduleFrom(0, originUs);
+    });
+    const lastUs = operations.at(-1)?.atUs ?? 0;
+    simulator.schedule(originUs + Math.max(chaosEndUs, lastUs), () => this.#heal());
+  }
+
+  #scheduleFrom(first: number, originUs: number): void {
+    const { operations, simulator } = this.#options;
+    const timed = operations[first];
+    if (timed === undefined) return;
+    simulator.schedule(originUs + timed.atUs, () => {
+      this.#requests.perform(timed.node, timed.operation);
+      this.#scheduleFrom(first + 1, originUs);
+    });
+  }
+
+  #heal(): void {
+    const { simulator, nemesis, checker, probing } = this.#options;
+    nemesis.freeze();
+    if (this.#options.heal.mode === 'core') this.#excludeFromCore();
+    simulator.heal();
+    for (const client of probing.clients) this.#requests.perform(client, { kind: 'connect' });
+    checker.healed();
+    checker.addObserver(this.#progress);
+    const landedUs = Math.max(simulator.nowUs, simulator.lastArrivalUs);
+    simulator.schedule(landedUs, () => this.#afterStartup(() => this.#sendProbes()));
+  }
+
+  /**
+   * Healthy replicas outside the core crash, so that no node can depend on them. The others stay
+   * broken as they are.
+   */
+  #excludeFromCore(): void {
+    const { simulator, status, budget } = this.#options;
+    const coreOptions = { simulator, status, budget };
+    for (const id of excludedFromCore(coreOptions)) {
+      if (isHealthy(id, coreOptions)) simulator.nodeControl.crash(id);
+      simulator.nodeControl.retire(id);
+    }
+  }
+
+  /**
+   * A replica outside the core may lead for good while a part of the core never hears it. No protocol with a stable
+   * leader repairs that, so the replica crashes. The voters may change after heal, so each poll asks again.
+   */
+  #crashPartlyCutOff(): void {
+    const { simulator, status } = this.#options;
+    for (const node of simulator.nodes) {
+      if (node?.retired && node.state !== 'down' && status.isPartlyCutOff(node.id))
+        simulator.nodeControl.crash(node.id);
+    }
+  }
+
+  #sendProbes(): void {
+    const { simulator, repeatsRead } = this.#options;
+    if (repeatsRead !== undefined) {
+      this.#startFinalRead(repeatsRead.readers);
+      return;
+    }
+    this.#probes.start();
+    this.#advanceTo(simulator.nowUs + probeGapUs);
+    this.#poll();
+  }
+
+  #poll(): void {
+    const { simulator, heal } = this.#options;
+    simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
+      if (heal.mode === 'core') this.#crashPartlyCutOff();
+      if (this.#finalRead.pollReplay()) this.#advanceTo(simulator.nowUs);
+      if (!this.#isPending()) {
+        this.#nextPhase();
+        return;
+      }
+      const stalledUs = this.#stalledUs();
+      this.#probes.repeat(stalledUs);
+      const crashLoop = this.#diagnosis.findCrashLoop(stalledUs);
+      if (crashLoop !== undefined) this.#endStuck(crashLoop);
+      else if (stalledUs >= heal.withinUs || this.#isSettled(stalledUs)) this.#onDeadline();
+      else this.#poll();
+    });
+  }
+
+  /**
+   * Whether more waiting cannot change the verdict: everything works again, and each message that is still owed has been
+   * skipped. If such a message came later, it would be out of order.
+   */
+  #isSettled(stalledUs: number): boolean {
+    const { messages, usesCursors } = this.#options.checker;
+    const isDue = stalledUs >= settledUs && stalledUs - pollIntervalUs < settledUs;
+    if (!isDue || usesCursors || messages === undefined || this.#probes.isPending || this.#finalRead.isPending)
+      return false;
+    const missingCount = (isFinished: boolean) => {
+      const { violated } = messages.checker.verdict(isFinished).counts;
+      return (violated.lost ?? 0) + (violated['not-delivered'] ?? 0);
+    };
+    const skippedCount = missingCount(false);
+    return skippedCount > 0 && skippedCount === missingCount(true);
+  }
+
+  #advanceTo(timeUs: number): void {
+    if (timeUs <= this.#advancedUs) return;
+    this.#advancedUs = timeUs;
+    this.#diagnosis.onProgress();
+  }
+
+  /** For how long nothing due has come. */
+  #stalledUs(): number {
+    const { simulator } = this.#options;
+    this.#advanceTo(this.#progress.poll());
+    return simulator.nowUs - this.#advancedUs;
+  }
+
+  #isPending(): boolean {
+    const { checker, repeatsRead } = this.#options;
+    if (this.#probes.isPending || this.#finalRead.isPending) return true;
+    // A repeated probe may still commit during the final read, and is then owed.
+    const isSettled = checker.usesCursors ? this.finalReadPlan !== undefined : this.#isOverdue;
+    return !isSettled && repeatsRead === undefined && checker.pending() !== undefined;
+  }
+
+  /**
+   * The deadline has passed. The run is stuck if probes or reads do not get through. Otherwise, whatever is
+   * still due is a violation. Neither is reported if damage beyond the fault budget explains it.
+   */
+  #onDeadline(): void {
+    const [ofProbes, ofReads] = [this.#probes.giveUp(), this.#finalRead.giveUp()];
+    const symptom = ofProbes ?? ofReads;
+    this.#isOverdue = true;
+    if (symptom !== undefined && this.#options.checker.usesCursors) {
+      this.#endStuck(symptom);
+      return;
+    }
+    // Lost history may be the reason why clients are stuck, so the final read still follows.
+    if (symptom === undefined) this.#reportOverdue();
+    else this.stuck ??= this.#diagnosis.explain(symptom);
+    this.#nextPhase(symptom?.nodes);
+  }
+
+  #endStuck(symptom: Symptom): void {
+    this.stuck ??= this.#diagnosis.explain(symptom);
+    this.#options.simulator.stop();
+  }
+
+  #nextPhase(stuckNodes: readonly NodeId[] = []): void {
+    this.isFinished = true;
+    if (this.finalReadPlan !== undefined || !this.#options.canReadBack) this.#awaitRest();
+    else this.#startFinalRead(this.#finalRead.chooseReaders(stuckNodes));
+  }
+
+  #startFinalRead(readers: FinalReadPlan['readers']): void {
+    const { simulator, checker } = this.#options;
+    checker.settled();
+    this.#finalRead.start(readers, this.stuck !== undefined);
+    this.#advanceTo(simulator.nowUs);
+    this.#poll();
+  }
+
+  #reportOverdue(): void {
+    const { checker, heal } = this.#options;
+    checker.onDeadline(`the limit after heal is ${formatDuration(heal.withinUs)} (heal.within)`);
+  }
+
+  #awaitRest(): void {
+    const { simulator, checker, status, budget, heal, protocol } = this.#options;
+    const isBroken = checker.hasViolation || budget.isExceeded || simulator.nodes.some((node) => node?.retired);
+    if (isBroken || this.stuck !== undefined || protocol.neverRests === true) {
+      simulator.stop();
+      return;
+    }
+    this.#advancedUs = simulator.nowUs;
+    this.#pollRest(
+      new RestWatch({
+        simulator,
+        heartbeats: status.isRoomAwaited ? undefined : protocol.heartbeats,
+        maxStretchUs: heal.withinUs,
+        logLengthOf: (node) => status.logLengthOf(node),
+      }),
+    );
+  }
+
+  #pollRest(rest: RestWatch): void {
+    const { simulator } = this.#options;
+    simulator.schedule(simulator.nowUs + restPollIntervalUs, () => {
+      if (this.#isRestDecided(rest)) simulator.stop();
+      else this.#pollRest(rest);
+    });
+  }
+
+  /** A command that is still under way may make something due again, or exceed the budget. */
+  #isRestDecided(rest: RestWatch): boolean {
+    const { checker, budget, heal } = this.#options;
+    const activity = rest.poll();
+    if (rest.isAtRest || budget.isExceeded) return true;
+    const limitUs = Math.max(heal.withinUs, stretchesToRest * rest.stretchUs);
+    const isOverdue = this.#stalledUs() >= limitUs;
+    if (activity !== undefined && isOverdue) {
+      const description = `${activity.description}; nothing was requested or broken for ${formatDuration(limitUs)}`;
+      checker.contractBroken(activity.node, { clause: 'not-quiescent', description });
+      return true;
+    }
+    if (rest.areTimersStopped || !rest.isQuiet) return false;
+    if (checker.pending() === undefined) {
+      rest.stopTimers();
+      this.#advancedUs = this.#options.simulator.nowUs;
+      return false;
+    }
+    if (isOverdue) this.#reportOverdue();
+    return isOverdue;
+  }
+}
+
+/** What `excludedFromCore` needs to know. */
+export interface CoreOptions {
+  readonly simulator: Pick<Simulator, 'nodes' | 'decisions' | 'disks'>;
+  readonly status: Pick<ClusterStatus, 'isHealthy' | 'isQuorum'>;
+  readonly budget: Pick<Budget, 'holdsBadCopy'>;
+}
+
+/**
+ * In core mode, heal leaves out all replicas of a shard except a quorum, so that the shard must
+ * work without them. (TigerBeetle's simulator also calls that quorum the core, but lets healthy
+ * replicas outside it run on.) Clients and gateways are always in the core. So is a replica that
+ * the quorum needs: a fixed leader, or the holder of a good copy if others went bad.
+ *
+ * Returns the excluded replicas in layout order, without those already retired; none if no quorum
+ * is left.
+ *
+ * Decision IDs: `heal core of SHARD without`, `… without 2` and so on, one for each excluded node.
+ * If the core needs the drawn node, the next one in layout order is taken. Default: the first
+ * unhealthy replica, else the last healthy one.
+ */
+export function excludedFromCore(options: CoreOptions): readonly NodeId[] {
+  const replicas = options.simulator.nodes.filter((node) => node?.spec.role === 'replica');
+  const shards = new Set(replicas.map((node) => node?.spec.shard ?? 1));
+  return [...shards].flatMap((shard) => excludedFromShard(shard, options)).sort((a, b) => a - b);
+}
+
+function isHealthy(id: NodeId, { simulator, status }: Pick<CoreOptions, 'simulator' | 'status'>): boolean {
+  return status.isHealthy(id) && !simulator.disks.isFull(id);
+}
+
+function excludedFromShard(shard: number, options: CoreOptions): readonly NodeId[] {
+  const { simulator, status, budget } = options;
+  const everyone = simulator.nodes.flatMap((node) =>
+    node?.spec.role === 'replica' && (node.spec.shard ?? 1) === shard ? [node] : [],
+  );
+  const remaining = everyone.filter(({ retired }) => !retired).map(({ id }) => id);
+  let core = remaining.filter((id) => !budget.holdsBadCopy(id));
+  if (!status.isQuorum(core, shard)) return [];
+  const unhealthy = remaining.filter((id) => !isHealthy(id, options));
+  const healthy = remaining.filter((id) => !unhealthy.includes(id)).reverse();
+  for (let nth = 1; ; nth++) {
+    const without = (id: NodeId) => core.filter((each) => each !== id);
+    const isSpare = (id: NodeId) => core.includes(id) && status.isQuorum(without(id), shard);
+    const defaultId = [...unhealthy, ...healthy].find(isSpare);
+    if (defaultId === undefined) return remaining.filter((id) => !core.includes(id));
+    const decisionId = `heal core of ${shard} without${nth === 1 ? '' : ` ${nth}`}`;
+    const drawnId = simulator.decisions.decideNode(
+      decisionId,
+      (word) => everyone[uniformBelow(word, everyone.length)]?.id ?? 0,
+    );
+    const from = everyone.findIndex(({ id }) => id === drawnId);
+    const candidates = [...everyone.slice(from), ...everyone.slice(0, from)].map(({ id }) => id);
+    const chosen = from < 0 ? defaultId : candidates.find(isSpare);
+    core = core.filter((id) => id !== chosen);
+  }
+}

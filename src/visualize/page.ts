@@ -1,0 +1,178 @@
+/**
+ * A report as one HTML file that loads nothing. Without scripts, as in a mail or in print, each run is a small SVG. With
+ * them it is a canvas with all events.
+ */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import type { Survival } from '../explore/survival.ts';
+import type { Counterexample } from '../failures/failure.ts';
+import { countsLine } from '../report/finding.ts';
+import { colorsAt, failureTitle, formatCount, judgedByText, pathLines, pluralize } from '../report/index.ts';
+import { formatCounts, sumCounts } from '../report/sections.ts';
+import { greenCell, passingAdvice, survivalGrid, survivalNotes, survivalTitle } from '../report/survival.ts';
+import { type Batch, type RunResult, signatureOf } from '../run/index.ts';
+import { Markup, markup } from './markup.ts';
+import { pageStyle } from './style.ts';
+import { mainRows, svgOf } from './svg.ts';
+import type { Timeline } from './timeline.ts';
+
+export interface PicturedRun {
+  readonly result: RunResult;
+  readonly timeline: Timeline;
+  readonly counterexample?: Counterexample | undefined;
+  /** The command line that repeats the run. */
+  readonly command?: string | undefined;
+}
+
+/** Many runs, above the pictures. */
+export interface Overview {
+  readonly batches: readonly Batch[];
+  /** Problems that belong to no batch, and failures without a picture. */
+  readonly notes: readonly string[];
+  /** `out` is the folder of failure files. */
+  readonly tables?: { readonly survival: readonly Survival[]; readonly out: string };
+}
+
+export function pageOf(runs: readonly PicturedRun[], overview?: Overview): string {
+  const script = viewerScript();
+  const hash = createHash('sha256').update(script).digest('base64');
+  return markup`<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>tutti: ${overview === undefined ? runs[0]?.result.scenario : 'report'}</title>
+<style>${new Markup(pageStyle)}</style>
+<body>
+${overview && overviewOf(overview, runs)}
+${runs.map(sectionOf)}
+<script type="module">${new Markup(script)}</script>
+</html>
+`.text;
+}
+
+/** The two compiled modules of the browser, joined into one. */
+function viewerScript(): string {
+  return ['diagram.js', 'browser/viewer.js']
+    .map((file) => readFileSync(new URL(`../../dist/visualize/${file}`, import.meta.url), 'utf8'))
+    .join('\n')
+    .replace(/^(import .*|\/\/# sourceMappingURL.*)$/gm, '');
+}
+
+function overviewOf({ batches, notes, tables }: Overview, runs: readonly PicturedRun[]): Markup {
+  const expected = batches.filter(({ asExpected }) => asExpected).length;
+  const links = runs.map(
+    ({ result }, nth) => markup`<li><a href="#run-${nth}">${result.scenario}: ${headlineOf(result)}</a>`,
+  );
+  return markup`<section class="overview">
+<h1>${pluralize(expected, 'scenario')} as expected, ${batches.length - expected} not</h1>
+${notes.map((note) => markup`<p class="omitted">${note}</p>`)}
+${tables?.survival.map((survival) => survivalTable(survival, tables.out, runs))}
+<ul>${links}</ul>
+<table><tr><th>Scenario<th>Verdict<th>Runs<th>Faults exercised</tr>${batches.map(batchRow)}</table>
+</section>`;
+}
+
+/** Each red cell links to the picture of its failure. */
+function survivalTable(survival: Survival, out: string, runs: readonly PicturedRun[]): Markup {
+  const [header = [], ...grid] = survivalGrid(survival, out);
+  const rows = grid.map(([name, count, ...cells], rowIndex) => {
+    const findings = survival.columns.map((column, index) => {
+      const file = survival.rows[rowIndex]?.findings.find(({ kind }) => kind === column)?.file;
+      const nth = file ? runs.findIndex(({ command }) => command?.includes(file)) : -1;
+      const text = nth < 0 ? cells[index] : markup`<a class="bad" href="#run-${nth}">${cells[index]}</a>`;
+      return markup`<td class="${cells[index] === greenCell ? 'good' : 'bad'}">${text}`;
+    });
+    return markup`<tr><td>${name}<td>${count}${findings}</tr>`;
+  });
+  const { sentence, lines } = passingAdvice(survival);
+  return markup`<h2>${survivalTitle(survival)}</h2>
+<table><tr>${header.slice(0, -1).map((title) => markup`<th>${title}`)}</tr>${rows}</table>
+${[...survivalNotes(survival), sentence].map((note) => markup`<p>${note}</p>`)}
+<pre>${lines.join('\n')}</pre>`;
+}
+
+function batchRow(batch: Batch): Markup {
+  const { scenario, verdict, asExpected, problems, runs } = batch;
+  const faults = formatCounts(sumCounts(runs.map((run) => run.faults))).join(', ');
+  return markup`<tr><td>${scenario}<small>${protocolOf(batch)}</small>
+<td class="${asExpected ? 'good' : 'bad'}">${asExpected ? '✓' : '✗'}&nbsp;${verdict}${problems.map(({ description }) => markup`<small>${description}</small>`)}
+<small>judged by ${judgedByText(runs)}</small>
+<td>${formatCount(runs.length)}<td>${faults || 'none'}</tr>`;
+}
+
+const help = [
+  'Blue arrow: a packet. Cross: it is lost.',
+  'Green: a report, such as a delivery.',
+  'Gap in a line: the node is down.',
+  'Thick line: offline, paused or slow.',
+  'Band: links are cut, clogged or lossy.',
+  'probe-…: a message that tutti sends at the end.',
+  '↑ ↓ step, ← go to the sender, v to the violation',
+  'm follow the message, f the node, Esc stop',
+  '/ search, n next match, N previous match',
+  'h show more events',
+];
+
+function sectionOf({ result, timeline, counterexample, command }: PicturedRun, nth: number): Markup {
+  const { scenario, seed, events, verdict } = result;
+  const facts = [
+    signatureOf(result),
+    scenario,
+    protocolOf(result),
+    seed !== 'defaults' && `seed ${seed}`,
+    pluralize(events, 'event'),
+  ];
+  return markup`<section class="run" id="run-${nth}" data-main="${mainRows(timeline).join()}" data-timeline="${gzipSync(JSON.stringify(timeline)).toString('base64')}">
+<header>
+<h1><span class="${verdict === 'held' ? 'good' : 'bad'}">${failureTitle(result)}:</span> ${headlineOf(result)}</h1>
+<small>${facts.filter(Boolean).join(' · ')}</small>
+<p><small>${countsLine(result.counts)} · judged by ${judgedByText([result])}</small></p>
+${command && markup`<code>${command}</code>`}
+${timeline.omitted.length > 0 && markup`<p class="omitted">${timeline.omitted.join(' ')}</p>`}
+</header>
+<form>
+<label>Show <select name="level"><option value="main">main events<option value="news">more events<option value="all">heartbeats, timers too</select></label>
+<label>Message <select name="message"><option value="">all</select></label>
+<label>Node <select name="node"><option value="">all</select></label>
+<input type="search" name="search" aria-label="Search" placeholder="Search, then Enter">
+<button type="button" name="end">Go to ${signatureOf(result) === undefined ? 'end' : 'violation'}</button>
+<output name="status"></output>
+</form>
+<div class="scroller" tabindex="0" role="group" aria-label="Events. Use the arrow keys."><div><canvas></canvas></div></div>
+${svgOf(timeline)}
+<aside>
+${
+  result.path.length > 0 &&
+  markup`<details open><summary>Timeline</summary>${pathLines(result, colorsAt(0))
+    .slice(1)
+    .map((line) => markup`<div><small>${line}</small></div>`)}</details>`
+}
+${counterexample && elementsOf(counterexample)}
+<div class="event"><h2></h2><pre aria-live="polite"></pre>
+<details><summary>Legend and keys</summary><small>${help.map((line) => markup`${line}<br>`)}</small></details></div>
+</aside>
+</section>`;
+}
+
+const maxElements = 30;
+
+function elementsOf({ elements, isMinimal }: Counterexample): Markup {
+  const items = elements
+    .slice(0, maxElements)
+    .map(
+      ({ description, resultWithout }) =>
+        markup`<li>${description}${resultWithout && markup`<small>without this: ${resultWithout}</small>`}`,
+    );
+  return markup`<div><h2>The failure needs ${!isMinimal && 'at most '}${pluralize(elements.length, 'element')}</h2>
+<ol>${items}</ol>${elements.length > maxElements && `and ${formatCount(elements.length - maxElements)} more`}</div>`;
+}
+
+function headlineOf({ violations, reason }: RunResult): string {
+  return violations[0]?.description ?? reason ?? 'every guarantee was kept';
+}
+
+function protocolOf({ protocol, mutant }: Pick<Batch, 'protocol' | 'mutant'>): string {
+  return mutant === null ? protocol : `${protocol}+${mutant}`;
+}

@@ -1,0 +1,62 @@
+/** `chaos: everything` from end to end. `npm run mutants` measures it with all mutants. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { protocolTemplate } from '../../src/cli/commands/init.ts';
+import { replay, type SimulateOptions, shrink, simulate } from '../../src/index.ts';
+import { signatureOf } from '../../src/run/index.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+function firstViolation(scenario: Parameters<typeof simulate>[0], property: string, options: SimulateOptions = {}) {
+  for (let seed = 1; seed <= 20; seed++) {
+    const run = simulate(scenario, { ...options, seed, keepGoing: false });
+    if (signatureOf(run)?.startsWith(property)) return run;
+  }
+  throw new Error(`20 seeds do not violate ${property}`);
+}
+
+it.each(['rooms', 'chat-server'])('%s holds', (protocol) => {
+  const verdicts = Array.from(
+    { length: 15 },
+    (_, seed) => simulate({ protocol, chaos: 'everything' }, { seed }).verdict,
+  );
+  // A run is vacuous if an operator deletes its only room early.
+  expect([[], ['vacuous']]).toContainEqual(verdicts.filter((verdict) => verdict !== 'held'));
+});
+
+it('a failure has the drawn scenario, and shrinking takes its lines away', () => {
+  const run = firstViolation('scenarios/everything.yaml', 'exactly-once', { mutant: 'new-id-on-resend' });
+  expect(run.failure()?.scenario).toEqual(run.drawn);
+  const small = shrink(run);
+  expect(replay(small).outcome).toBe('reproduced');
+  const usedRules = new Set(small.schedule.faults?.map(({ fault }) => fault.split(' ')[0]));
+  expect(small.scenario.faults).toHaveLength(usedRules.size);
+  for (const key of ['chaos', 'atLeast']) expect(small.scenario).not.toHaveProperty(key);
+  expect(Object.keys(small.scenario.settings ?? {}).length).toBeLessThanOrEqual(
+    Object.keys(run.drawn?.settings ?? {}).length / 2,
+  );
+});
+
+it('a protocol file needs no scenario', () => {
+  const file = join(temporaryFolder(), 'planted.ts');
+  // The example fails under many faults, but only the planted bug throws.
+  const bug = "if (heads.size > 1) throw new Error('a second room');";
+  writeFileSync(file, protocolTemplate.replace('heads.set(room, position);', `$& ${bug}`));
+  expect(firstViolation(file, 'contract').violations[0]?.description).toContain('a second room');
+});
+
+it('finds the message that a plain Socket.IO chat loses', () => {
+  const programs = {
+    server: { run: 'scenarios/programs/socketio/plain.js' },
+    client: { run: 'scenarios/programs/socketio/client.js', role: 'client', count: 3 },
+  };
+  expect(firstViolation({ programs, chaos: 'everything' }, 'all-or-nothing').violations[0]?.description).toContain(
+    'never got',
+  );
+});
+
+it('a durable client delivers although its cursors alone exceed storeBytes', () => {
+  const settings = { durable: 1, storeBytes: 64 };
+  const scenario = { summary: 'Many cursors.', protocol: 'rooms', topology: { clients: 1, rooms: 4 }, settings };
+  expect(simulate(scenario).verdict).toBe('held');
+});

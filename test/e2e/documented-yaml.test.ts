@@ -1,0 +1,49 @@
+/** Every YAML block of the documentation is valid: a scenario or a part of one, a server's configuration, or plain YAML. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { knownNamesOf, parseScenario, registry } from '../../src/index.ts';
+import { readConfig } from '../../src/server/config.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const manuals = ['src', 'scenarios']
+  .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
+  .filter((file) => file.endsWith('.md'));
+
+const blocks = ['README.md', ...manuals].flatMap((file) => {
+  const text = readFileSync(file, 'utf8');
+  return Array.from(text.matchAll(/```ya?ml\n(.*?)```/gs), ({ 1: block = '', index }) => ({
+    place: `${file}:${text.slice(0, index).split('\n').length}`,
+    block,
+  }));
+});
+
+/** A part of a scenario may name these programs. */
+const programs = {
+  server: { run: './server.js', count: 2 },
+  db: { run: './db.js' },
+  client: { run: './client.js', role: 'client', count: 3 },
+};
+
+function scenarioErrors(block: string): readonly string[] {
+  const data = parse(block);
+  const whole = 'protocol' in data || 'programs' in data ? block : `${block}\nprograms: ${JSON.stringify(programs)}`;
+  const options = { allowUnknownProtocol: data.protocol?.startsWith('./') };
+  const parsed = parseScenario(whole, 'block.yaml', knownNamesOf(registry.values()), options);
+  return 'errors' in parsed ? parsed.errors.map(({ message }) => message) : [];
+}
+
+it.each(blocks)('the block at $place parses', ({ block }) => {
+  const data = parse(block);
+  const isForOtherTool = 'jobs' in data || 'apiVersion' in data;
+  if ('cluster' in data) {
+    const filled = block.replaceAll('REPLACE', 'a1'.repeat(16));
+    expect(readConfig(join(temporaryFolder({ 'cluster.yaml': filled }), 'cluster.yaml')).cluster).toBe(data.cluster);
+  } else if (!isForOtherTool) expect(scenarioErrors(block)).toEqual([]);
+});
+
+it('finds the blocks, and would notice a wrong one', () => {
+  expect(blocks.length).toBeGreaterThan(8);
+  expect(scenarioErrors('operations: [{ at: 2s, node: server1, command: SIGTERM }]')).not.toEqual([]);
+});

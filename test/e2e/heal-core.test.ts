@@ -1,0 +1,33 @@
+/** With `heal.mode: core`, a replica that stays broken may still be the leader. */
+import { expect, it } from 'vitest';
+import { run, scheduleOfSeed } from '../../src/index.ts';
+import { rooms } from '../../src/protocols/rooms/index.ts';
+import { signatureOf } from '../../src/run/index.ts';
+import { shipped } from '../support/shipped.ts';
+
+/** The faults hit the first leader, last beyond heal, and stay with it. */
+function failureWith(...acts: readonly string[]): string | undefined {
+  const faults = acts.map((act) => `{ every: 1s, until: 1500ms, ${act} }`);
+  const scenario = shipped('core', [
+    'topology={ replicas: 3, gateways: 1, clients: 2, rooms: 1 }',
+    'settings={ cache: 1 }',
+    'network={ latency: zone }',
+    'disk={ latency: ssd }',
+    'workload={ broadcasts: 20, every: 100ms }',
+    'heal.within=20s',
+    `faults=[${faults.join(', ')}]`,
+  ]);
+  const schedule = { ...scheduleOfSeed('1'), overrides: [{ decision: 'heal core of 1 without', value: 's1r1' }] };
+  const result = run({ scenario, protocol: rooms, schedule });
+  expect(result.unmet).toEqual([]);
+  return signatureOf(result);
+}
+
+it('nothing is due to a voter that can never hear a retired leader', () => {
+  const cut = 'partition: { between: [s1r1, s1r2] }, mend: 1m';
+  expect(failureWith(cut, 'slow: s1r1, cost: 10us, recover: 1m')).toBeUndefined();
+});
+
+it('a leader of rooms whose disk stays stuck steps down', () => {
+  expect(failureWith('disk-stall: s1r1, lasts: 1m')).toBeUndefined();
+});

@@ -1,0 +1,69 @@
+/** A run and its exported history get the same findings about messages. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { messageClauses } from '../../src/checker/messages/anomalies.ts';
+import { historyLines } from '../../src/cli/history.ts';
+import type { Finding, Violation } from '../../src/contract/index.ts';
+import { judge } from '../../src/history-files/check.ts';
+import { Recording } from '../../src/history-files/recording.ts';
+import { scheduleOfSeed } from '../../src/index.ts';
+import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
+import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
+import { mutants, pins } from '../support/mutants.ts';
+import { testsAll } from '../support/runs.ts';
+import { portableFiles, shipped } from '../support/shipped.ts';
+
+const essence = ({ kind, token, affected }: Omit<Finding, 'nodes'>) => ({ kind, token, affected });
+
+/** Only the positions of joins and reads show the first violation of these mutants, and a log does not have them. */
+const needPositions = ['read-without-no-op', 'fetch-before-subscribe', 'gateway-numbers-repeat'];
+
+const isAboutDeliveries = ({ clause, kind }: Violation) =>
+  clause in messageClauses && kind !== 'late' && kind !== 'stuck';
+
+function runAndJudge(options: RunOptions) {
+  const { result, execution } = runWithDetails(options, {});
+  const recording = new Recording();
+  recording.read('run.jsonl', historyLines(execution));
+  expect(recording.errors).toEqual([]);
+  return { result, execution, isFinished: recording.options?.unfinished === false, judgement: judge(recording, {}) };
+}
+
+const few = ['chat-server', 'http-chat'];
+const small = [...portableFiles].filter(
+  ([name]) => shipped(name).large !== true && shipped(name).topology.clients <= 50,
+);
+
+it.each(small.filter(([name]) => (testsAll ? !/^postgres/.test(name) : few.includes(name))))('%s', (_name, file) => {
+  const prepared = prepare({ file, text: readFileSync(file, 'utf8') });
+  if ('errors' in prepared) expect.fail('the scenario is invalid');
+  expectSameFindings(runOptionsOf(prepared, scheduleOfSeed(prepared.scenario.seed)));
+});
+
+it.each(mutants.filter(({ protocol }) => testsAll || protocol.name === 'chat-server'))(
+  '$protocol.name with $name',
+  ({ protocol, name }) => {
+    const pin = pins[`${protocol.name} ${name}`]!;
+    expectSameFindings({
+      scenario: shipped(pin.in, pin.set),
+      protocol,
+      schedule: scheduleOfSeed(String(pin.seed)),
+      mutant: name,
+      keepGoing: false,
+    });
+  },
+);
+
+function expectSameFindings(options: RunOptions): void {
+  const { result, execution, isFinished, judgement } = runAndJudge(options);
+  const logged = judgement.violations.map(essence);
+  const direct = execution.checker.messages!.checker.verdict(isFinished);
+  expect([logged, judgement.counts]).toEqual([direct.findings.map(essence), direct.counts]);
+  // A bug of the checker looks like an exception of the protocol, and would skip the comparison below.
+  expect(result.violations.map(({ description }) => description).join()).not.toContain('TypeError');
+  // A log does not show replicas, their disks, or the deadlines of a run.
+  if (result.verdict === 'stuck' || !result.violations.every(isAboutDeliveries)) return;
+  if (needPositions.includes(options.mutant ?? '')) return;
+  // A numbered room reports its first finding, and counts the others.
+  expect(execution.checker.usesCursors ? logged.slice(0, 1) : logged).toEqual(result.violations.map(essence));
+}

@@ -1,0 +1,51 @@
+/** Large scenarios by the build: they get more heap than Node gives by default, and end as others do. */
+import { readFileSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { type CommandOptions, type CommandResult, tutti } from '../support/command.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const large = `
+summary: A few words.
+large: true
+protocol: chat-server
+topology: { clients: 2, rooms: 1 }
+workload: { broadcasts: 4, every: 5ms }
+`;
+
+/** Tells on stderr what Node was started with, and is otherwise a protocol like any other. */
+const telling = `
+import { relay } from '${resolve('test/fixtures/protocols/relay.ts')}';
+console.log('Node', process.execArgv.join(' '));
+export default relay('telling');
+`;
+
+/** Runs `large.yaml`. */
+function run(folder: string, words: readonly string[], watching?: CommandOptions): Promise<CommandResult> {
+  return tutti(folder, ['run', 'large.yaml', ...words], watching);
+}
+
+describe('a large scenario', () => {
+  it('gets more heap, unless the user sets a limit', async () => {
+    const folder = temporaryFolder({ 'large.yaml': large, 'telling.ts': telling });
+    const protocol = ['--protocol', './telling.ts'];
+    // Planning loads the protocol, too.
+    const { code, out, err } = await run(folder, [...protocol, '--json', '--set', 'expect=stuck']);
+    expect(err).toMatch(/^Node \n(Node --max-old-space-size=\d+\n)+$/);
+    // It ends as any other does.
+    expect([code, JSON.parse(out).exitCode]).toEqual([1, 1]);
+    const environment = { NODE_OPTIONS: '--max-old-space-size=1000' };
+    expect((await run(folder, protocol, { environment })).err).toMatch(/^(Node \n)+$/);
+    expect((await run(folder, [...protocol, '--set', 'large=false'])).err).toMatch(/^(Node \n)+$/);
+  });
+
+  it('can be interrupted through its first process', async () => {
+    const folder = temporaryFolder({ 'large.yaml': large.replace('broadcasts: 4', 'broadcasts: 100000') });
+    const trace = join(folder, 'trace');
+    const interruptAt = () => (statSync(trace, { throwIfNoEntry: false })?.size ?? 0) > 0;
+    const { code, out } = await run(folder, ['--trace', trace], { interruptAt });
+    expect(code).toBe(130);
+    expect(out).toMatch(/^interrupted after 0 of 1 run, \S+s of virtual time into the next\n$/);
+    expect(readFileSync(trace, 'utf8')).not.toContain('tutti-trace-end');
+  });
+});

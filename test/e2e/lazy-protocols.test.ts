@@ -1,0 +1,75 @@
+/**
+ * A protocol that does nothing does nothing wrong: safety alone would pass it. Each protocol here
+ * leaves one thing undone, and is caught by the guarantee that asks for it.
+ */
+import { describe, expect, it } from 'vitest';
+import type { AnyPacket, Protocol } from '../../src/contract/index.ts';
+import { scheduleOfSeed } from '../../src/random/index.ts';
+import { knownNamesOf, run } from '../../src/run/index.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
+
+/** One client is frozen for a while; nothing else happens, and a chat without ambition holds. */
+const scenario = `
+summary: A quiet afternoon.
+protocol: chat
+topology:
+  clients: 5
+  rooms: { general: { members: 4 } }
+network: { latency: lan }
+workload: { broadcasts: 60, every: 20ms, reads: 10, membership: 8, senders: [c1, c2] }
+faults:
+  - { at: 300ms, pause: [c5], resume: 500ms }
+`;
+
+function outcomeOf(laziness: Laziness) {
+  const protocol: Protocol<AnyPacket> = chat('chat', laziness);
+  const parsed = parseScenario(scenario, 'afternoon.yaml', knownNamesOf([protocol]));
+  if ('errors' in parsed) throw new Error(parsed.errors.map(({ message }) => message).join('\n'));
+  return run({ scenario: parsed.scenario, protocol, schedule: scheduleOfSeed('1'), keepGoing: true });
+}
+
+/** The clauses that object, that which a stuck run leaves open among them. */
+function clausesOf(laziness: Laziness): readonly string[] {
+  const { violations, undecidedClause } = outcomeOf(laziness);
+  const violated = [...violations, ...(undecidedClause === null ? [] : [undecidedClause])];
+  return [...new Set(violated.map(({ property, clause }) => `${property}/${clause}`))].sort();
+}
+
+describe('a chat that', () => {
+  it('does everything holds', () => {
+    expect(outcomeOf({})).toMatchObject({ verdict: 'held', reason: null, notChecked: expect.any(Array) });
+  });
+
+  it('refuses everything is stuck by liveness', () => {
+    const { verdict, reason, undecidedClause } = outcomeOf({ refuses: true });
+    expect({ verdict, undecidedClause }).toEqual({
+      verdict: 'stuck',
+      undecidedClause: { property: 'liveness', clause: 'probe-unaccepted' },
+    });
+    expect(reason).toMatch(/^liveness is undecided: general accepts nothing within 10s after heal; s1 runs; /);
+  });
+
+  it('answers nothing is caught by liveness', () => {
+    const { verdict, reason } = outcomeOf({ answersNothing: true });
+    expect(verdict).toBe('stuck');
+    expect(reason).toMatch(/c\d-1 has no outcome$/);
+    expect(clausesOf({ answersNothing: true })).toEqual(['liveness/probe-unaccepted']);
+  });
+
+  it('disconnects slow clients for good is caught by bounded-latency', () => {
+    expect(outcomeOf({ patience: 5 }).violations).toMatchObject([
+      { kind: 'not-delivered', consequences: expect.arrayContaining(['bounded-latency']) },
+    ]);
+  });
+
+  it('never reports new members is caught by liveness and by all-or-nothing', () => {
+    expect(outcomeOf({ reportsNoMembers: true }).violations).toMatchObject([
+      { clause: 'delivered-to-non-member', consequences: expect.arrayContaining(['liveness']) },
+    ]);
+  });
+
+  it('serves old reads is caught by no-stale-reads', () => {
+    expect(clausesOf({ readsBehind: 3 })).toContain('no-stale-reads/stale');
+  });
+});

@@ -1,0 +1,31 @@
+/** Programs of somebody who has tutti installed, where worker threads are to be had. */
+import { describe, it } from 'vitest';
+import { protocolTemplate, scenarioTemplate } from '../../src/cli/commands/init.ts';
+import { project, runProgram } from '../support/project.ts';
+
+const program = `
+import { explore, loadProtocol, loadScenario } from 'tutti';
+const protocol = loadProtocol(new URL('./echo-room.ts', import.meta.url));
+const lossy = loadScenario('tutti.yaml', { protocol, set: ['network.loss=1%'] });
+const steady = { summary: 'Six people talk.', protocol: 'chat-server', topology: { clients: 6 }, workload: { broadcasts: 10 } };
+const told = [];
+for (const workers of [0, 2]) {
+  const { batches, failing, lost, asExpected } = await explore([lossy, steady], { seeds: 3, workers });
+  const runs = batches.map(({ runs }) => runs.map(({ seed, digest, notes }) => [seed, digest, notes]));
+  told.push({ runs, asExpected, lost, checks: batches.map(({ selfChecks }) => selfChecks) });
+  told.at(-1).failures = failing.map((run) => run.failure());
+}
+console.log(JSON.stringify(told));
+`;
+
+describe.concurrent('a program', () => {
+  it('finds the same with any number of workers', async ({ expect, onTestFinished }) => {
+    const files = { 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate, 'explores.mjs': program };
+    const folder = project(files, onTestFinished);
+    const [here, threads] = JSON.parse(await runProgram(folder, 'explores.mjs'));
+    expect(threads).toEqual(here);
+    expect(here).toMatchObject({ asExpected: false, lost: [], checks: [[{ seed: '1' }], [{ seed: '1' }]] });
+    expect(here.runs.map(({ length }: { length: number }) => length)).toEqual([3, 3]);
+    expect(here.failures).toMatchObject([{ protocol: 'echo-room.ts', violation: { kind: 'not-delivered' } }]);
+  });
+});

@@ -1,0 +1,117 @@
+/** Pictures as the command writes them, and as a real browser shows them. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { type Browser, chromium } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { protocolTemplate } from '../../src/cli/commands/init.ts';
+import { tutti } from '../support/command.ts';
+import { chromiumPath } from '../support/installed.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const failing = [resolve('scenarios/chat-server.yaml'), '--mutant', 'ack-before-sync'];
+let failureFile = '';
+
+beforeAll(async () => {
+  await tutti(folder, ['explore', ...failing, '--seeds', '1', '--workers', '0', '--reporter', 'html']);
+  failureFile = `failures/${readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))}`;
+  await tutti(folder, ['replay', failureFile, '--html', 'run.html', '--svg', 'run.svg']);
+}, 120_000);
+
+it('the picture of the README is what --svg writes', () => {
+  const svg = readFileSync(join(folder, 'run.svg'), 'utf8');
+  if (process.env.UPDATE_STORIES === '1') writeFileSync('src/visualize/example.svg', svg);
+  expect(svg).toBe(readFileSync('src/visualize/example.svg', 'utf8'));
+  expect(svg).toMatch(/loses power: \d+ bytes of changes are lost/);
+});
+
+it('a picture never replaces the failure file', async () => {
+  symlinkSync(failureFile, join(folder, 'link.json'));
+  const { code, err } = await tutti(folder, ['replay', failureFile, '--perfetto', 'link.json']);
+  expect([code, err]).toEqual([2, expect.stringContaining('would be overwritten')]);
+});
+
+/** Keeps the texts of the latest frame that lie within the canvas. */
+const spyOnCanvas = `{
+  const { prototype } = CanvasRenderingContext2D, { fillText, setTransform } = prototype;
+  prototype.setTransform = function (...values) { window.texts = []; setTransform.apply(this, values); };
+  prototype.fillText = function (text, x, y) {
+    const top = this.canvas.getBoundingClientRect().top, at = y + this.getTransform().f;
+    if (at > 0 && at < this.canvas.height && top + at < innerHeight) texts.push(text);
+    fillText.call(this, text, x, y);
+  };
+}`;
+
+describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium is not on the PATH)', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await chromium.launch({ executablePath: chromiumPath ?? '' });
+    return () => browser.close();
+  }, 120_000);
+
+  /** The test fails if the page logs anything, throws, or loads another file. */
+  async function open(file: string, width = 1280) {
+    const page = await browser.newPage({ viewport: { width, height: 700 } });
+    const url = pathToFileURL(join(folder, file)).href;
+    const problems: string[] = [];
+    page.on('console', (message) => problems.push(message.text()));
+    page.on('pageerror', ({ message }) => problems.push(message));
+    page.on('request', (request) => request.url() === url || problems.push(request.url()));
+    onTestFinished(() => expect(problems).toEqual([]));
+    await page.addInitScript(spyOnCanvas);
+    await page.goto(url);
+    if (file.endsWith('.html')) await page.waitForSelector('.live');
+    return { page, drawn: () => page.evaluate<string>('texts.join("|")') };
+  }
+
+  it.each([1280, 700])('the violation and the names of nodes are in view at %i pixels', async (width) => {
+    const { page, drawn } = await open('run.html', width);
+    expect(await drawn()).toMatch(/✗ lost: c1-13 .*\|chat1\|c1$/);
+    await page.selectOption('[name=level]', 'all');
+    expect(await drawn()).toMatch(/timer heartbeat fires.*✗ lost: c1-13 .*\|chat1\|c1$/);
+    expect(await page.textContent('aside')).toMatch(/chat1 loses power .*without this: held/);
+  });
+
+  it('follows a message', async () => {
+    const { page, drawn } = await open('run.html');
+    expect(await drawn()).toContain('asked to broadcast probe');
+    await page.selectOption('[name=message]', 'c1-13');
+    expect(await drawn()).toMatch(/sends c1-13.*gets c1-13.*loses power/);
+    expect(await drawn()).not.toContain('asked to broadcast probe');
+  });
+
+  it('searches and steps by keyboard, and describes the event under the mouse', async () => {
+    const { page } = await open('run.html');
+    await page.keyboard.type('/loses power\n');
+    expect(await page.textContent('.event')).toContain('not synced');
+    for (const key of ['Escape', 'ArrowDown']) await page.keyboard.press(key);
+    expect(await page.textContent('.event')).toContain('chat1 boots');
+    await page.hover('canvas', { position: { x: 200, y: 40 } });
+    expect(await page.textContent('.event')).toContain('is asked to broadcast');
+  });
+
+  it('an exploration lists verdicts and faults, and prints each failure as a picture', async () => {
+    const { page } = await open('failures/report.html');
+    expect(await page.textContent('table')).toMatch(/chat-server.*violated.*power-loss \d/s);
+    await page.emulateMedia({ media: 'print' });
+    expect([await page.isVisible('svg'), await page.isVisible('canvas')]).toEqual([true, false]);
+  });
+
+  it('hostile packets, errors and seeds stay text', async () => {
+    const hostile = `</script></title></svg>"'><img src=x onerror=alert(1)><!--]]>&x;`;
+    const literal = JSON.stringify(`${hostile}\u0001`);
+    const protocol = protocolTemplate
+      .replace("kind: 'say', position", `kind: ${literal}, position`)
+      .replace('heads.set(room, position);', `throw new Error(${literal});`);
+    writeFileSync(join(folder, 'hostile.ts'), protocol);
+    await tutti(folder, ['run', './hostile.ts', '--seed', hostile, '--html', 'hostile.html', '--svg', 'hostile.svg']);
+    const { page } = await open('hostile.html');
+    expect(await page.textContent('h1')).toContain(hostile);
+    expect(await page.locator('img').count()).toBe(0);
+    const svg = (await open('hostile.svg')).page;
+    expect(await svg.evaluate('document.querySelectorAll("img, parsererror").length')).toBe(0);
+    expect(await svg.title()).toContain(hostile);
+  });
+});

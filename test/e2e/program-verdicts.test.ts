@@ -1,0 +1,220 @@
+import { join, resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { simulate } from '../../src/index.ts';
+import { evaluateBatch } from '../../src/run/batch.ts';
+import { type RunResult, signatureOf } from '../../src/run/result.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+/** Runs the chat of the fixtures with these traits. `keys` replace those of the scenario. */
+function runChat(traits: string, keys: object = {}): RunResult {
+  const program = (name: string) => ({
+    run: resolve(`test/fixtures/programs/chat/${name}.cjs`),
+    env: { TRAITS: traits },
+    restart: '200ms',
+  });
+  const scenario = {
+    programs: { server: program('server'), client: { ...program('client'), role: 'client', count: 2 } },
+    topology: { rooms: ['general'] },
+    workload: { broadcasts: 12, every: '100ms' },
+    heal: { within: '10s' },
+    ...keys,
+  };
+  return simulate(join(temporaryFolder({ 'chat.yaml': JSON.stringify(scenario) }), 'chat.yaml'));
+}
+
+/** The kinds of findings, or else the verdict. */
+function outcomeOf({ violations, verdict }: RunResult): string {
+  return violations.map(({ kind, description }) => kind ?? description).join(', ') || verdict;
+}
+
+const offline = { faults: [{ at: '450ms', disconnect: 'c2', connect: '400ms' }] };
+const lateOffline = { faults: [{ at: '750ms', disconnect: 'c2', connect: '250ms' }] };
+const lateCrash = { faults: [{ at: '2s', crash: 'server', restart: '100ms' }] };
+const oneSender = { workload: { broadcasts: 12, every: '100ms', senders: ['c1'] } };
+
+describe.each([
+  // Guarantees, the service that keeps them, its scenario, its outcome under atomic broadcast, a bug, and its finding.
+  [{ delivery: 'exactly-once' }, 'plain', offline, 'held', 'no-dedupe', 'duplicated'],
+  [{ delivery: 'at-least-once' }, 'no-dedupe', offline, 'duplicated', 'live', 'not-delivered'],
+  [{ delivery: 'at-most-once' }, 'live', offline, 'not-delivered', 'double no-dedupe', 'duplicated'],
+  [{ delivery: 'at-most-once' }, 'live', lateOffline, 'not-delivered', 'memory drop', 'lost'],
+  [{ order: 'total' }, 'plain', offline, 'held', 'echo', 'out-of-order'],
+  [{ order: 'per-sender' }, 'echo', offline, 'out-of-order', 'swap', 'out-of-order'],
+  [{ order: 'none' }, 'swap', {}, 'out-of-order', 'skip', 'not-delivered'],
+  [{ to: 'members' }, 'plain', offline, 'held', 'live', 'not-delivered'],
+  [{ to: 'connected' }, 'live', lateOffline, 'not-delivered', 'skip', 'not-delivered'],
+  [{ to: 'connected' }, 'live roles', oneSender, 'not-delivered', 'memory drop', 'lost'],
+  [{ to: 'one' }, 'queue', {}, 'not-delivered', 'double', 'duplicated'],
+  [{ to: 'one' }, 'queue roles', oneSender, 'not-delivered', 'memory drop', 'lost'],
+  [{ persisted: true }, 'plain', lateCrash, 'held', 'memory', 'lost'],
+  [{ persisted: false }, 'memory', lateCrash, 'lost', 'drop', 'lost'],
+])('%j, kept by the chat "%s"', (guarantees, traits, keys, strictOutcome, bug, finding) => {
+  it('holds', () => {
+    expect(outcomeOf(runChat(traits, { ...keys, guarantees }))).toBe('held');
+  });
+
+  it(`is ${strictOutcome} under atomic broadcast`, () => {
+    expect(outcomeOf(runChat(traits, keys))).toBe(strictOutcome);
+  });
+
+  it(`is ${finding} with the bug "${bug}"`, () => {
+    expect(outcomeOf(runChat(`${traits} ${bug}`, { ...keys, guarantees }))).toBe(finding);
+  });
+
+  it('does not hold if nothing is delivered', () => {
+    expect(runChat(`${traits} silent live`, { ...keys, guarantees }).verdict).not.toBe('held');
+  });
+});
+
+describe('reports of clients', () => {
+  it('may have ids with holes, as strings', () => {
+    expect(outcomeOf(runChat('ids', offline))).toBe('held');
+  });
+
+  it('must say that an outcome is unknown if the client gives up', () => {
+    expect(outcomeOf(runChat('no-retry', offline))).toBe('stuck');
+    expect(outcomeOf(runChat('give-up', offline))).toBe('held');
+  });
+
+  it('do not confirm a message by a local echo', () => {
+    expect(runChat('echo typo', { guarantees: { order: 'none' } })).toMatchObject({
+      verdict: 'stuck',
+      counts: { confirmed: 0 },
+    });
+  });
+
+  it('are checked after the first outcome', () => {
+    expect(runChat('second-outcome').violations).toMatchObject([{ clause: 'outcome-changed' }]);
+  });
+
+  it('give one finding for one duplicate', () => {
+    expect(runChat('double no-dedupe').counts.violated).toEqual({ duplicated: 1 });
+  });
+
+  it('may repeat the history after a restart by the supervisor', () => {
+    const run = runChat('plain', { faults: [{ at: '550ms', signal: 'c1', restart: '200ms' }] });
+    expect([run.verdict, run.faults.get('restart')]).toEqual(['held', 1]);
+  });
+
+  it('are held to a latency limit only if it is stated', () => {
+    expect(outcomeOf(runChat('slow'))).toBe('held');
+    expect(outcomeOf(runChat('slow', { prompt: { within: '1s' } }))).toBe('late');
+  });
+
+  it('are late although another client has a fault', () => {
+    const faults = [{ at: '50ms', 'stop-reading': 'c2', resume: '20s' }];
+    const [late] = runChat('slow', { prompt: { within: '1s' }, faults, ...oneSender }).violations;
+    expect(late?.description).toMatch(/to reach c1, although nothing on its way failed/);
+  });
+
+  it('show a swap beside the tolerated gap of an offline client', () => {
+    const faults = [{ at: '950ms', disconnect: 'c2', connect: '400ms' }];
+    const run = runChat('live swap', { faults, ...oneSender, guarantees: { to: 'connected' } });
+    expect(outcomeOf(run)).toBe('out-of-order');
+    expect(run.counts.tolerated['not-delivered']).toBeGreaterThan(0);
+  });
+});
+
+describe('persistence', () => {
+  const settledCrash = { faults: [...lateCrash.faults, { at: '4s', pause: 'c1', resume: '1ms' }] };
+
+  it.each([
+    ['plain', 'held', 'tested'],
+    ['live read', 'held', 'tested'],
+    ['live read memory', 'lost', 'tested'],
+    ['window', 'held', 'tested'],
+    ['window memory', 'lost', 'tested'],
+    ['live memory', 'vacuous', 'untestable'],
+  ])('of the chat "%s" is %s after a crash', (traits, outcome, persistence) => {
+    const run = runChat(traits, settledCrash);
+    expect([outcomeOf(run), run.persistence]).toEqual([outcome, persistence]);
+  });
+
+  it.each([
+    ['plain', 'held'],
+    ['newest-page', 'held'],
+    ['full-disk', 'lost'],
+  ])('of more than a page in the chat "%s" is %s', (trait, outcome) => {
+    const workload = { broadcasts: 105, every: '5ms' };
+    expect(outcomeOf(runChat(`live read ${trait}`, { ...settledCrash, workload }))).toBe(outcome);
+  });
+
+  it.each([
+    ['read window', 'held'],
+    ['memory no-dedupe', 'vacuous'],
+  ])('with stored retries in the chat "%s" is %s', (traits, outcome) => {
+    const keys = { ...settledCrash, ...oneSender, guarantees: { delivery: 'at-least-once' } };
+    expect(outcomeOf(runChat(`live store-retries late-confirm ${traits}`, keys))).toBe(outcome);
+  });
+
+  it('owes no longer history for messages that never arrived', () => {
+    const faults = [...offline.faults, ...settledCrash.faults];
+    const workload = { broadcasts: 19, every: '80ms', senders: ['c2'] };
+    expect(outcomeOf(runChat('read segments give-up', { faults, workload }))).toBe('held');
+  });
+
+  it('is not shown by a message that was in flight during the crash', () => {
+    const faults = [{ at: '950ms', pause: 'c2', resume: '2s' }, ...settledCrash.faults];
+    expect(runChat('live memory', { faults, ...oneSender }).persistence).toBe('untestable');
+  });
+
+  it('is tested after a restart by the supervisor', () => {
+    const faults = [{ at: '2s', signal: 'server', restart: '200ms' }];
+    expect(outcomeOf(runChat('memory', { faults }))).toBe('lost');
+  });
+
+  it('is tested although clients are stuck', () => {
+    expect(outcomeOf(runChat('memory subscribe-once', lateCrash))).toBe('lost');
+  });
+
+  it('leaves a batch vacuous if only runs without a restart hold', () => {
+    const runs = [runChat('live memory', settledCrash), runChat('live memory')];
+    const { verdict, problems } = evaluateBatch({ expect: { kind: 'held' }, seed: '1' }, runs);
+    expect(verdict).toBe('vacuous');
+    expect(problems[0]?.description).toMatch(/`read`.*persisted: false/);
+  });
+
+  it('does not call a message lost that is on a disk', () => {
+    expect(runChat('silent').violations).toMatchObject([
+      { kind: 'not-delivered', description: expect.stringContaining('on the disk of server') },
+    ]);
+  });
+});
+
+describe('a stuck run', () => {
+  const powerLoss = { ...oneSender, faults: [{ at: '550ms', 'power-loss': 'server', restart: '100ms' }] };
+
+  it.each([
+    ['crash-loop', 'server', 'boot-error', {}],
+    ['unknown-host', 'c1', 'typo', {}],
+    ['dead-connection', 'c2', 'plain', powerLoss],
+    ['not-resubscribed', 'c2', 'live subscribe-once', { ...offline, guarantees: { to: 'connected' } }],
+    ['read-unanswered', expect.any(String), 'read ignore-reads', { workload: { broadcasts: 3, reads: 1 } }],
+  ])('names the cause %s', (cause, node, traits, keys) => {
+    const run = runChat(traits, keys);
+    expect([signatureOf(run), run.stuck?.nodes[0]]).toEqual([`liveness/${cause}`, node]);
+    expect(run.stuck?.output).toEqual([{ node: 'server', lines: ['starting'] }]);
+  });
+
+  it('ends a crash loop after a few rounds, with its exception', () => {
+    const run = runChat('boot-error', { heal: { within: '3m' } });
+    expect(run.reason).toContain('no configuration');
+    expect(run.faults.get('restart')).toBeLessThan(15);
+  });
+
+  it('ends a crash loop after a few rounds also if the program has worked before', () => {
+    const run = runChat('reboot-error', { ...lateCrash, heal: { within: '3m' } });
+    expect(run.reason).toMatch(/crash loop.*unreadable log/);
+    expect(run.faults.get('restart')).toBeLessThan(20);
+  });
+});
+
+it('a run stops waiting for a message that was skipped, but not for one that may still come in order', () => {
+  const lengthOf = (guarantees: object) => runChat('skip', { guarantees, heal: { within: '3m' } }).virtualUs;
+  expect(lengthOf({ order: 'total' })).toBeLessThan(60_000_000);
+  expect(lengthOf({ order: 'none' })).toBeGreaterThan(180_000_000);
+});
+
+it('a pass warns of a host name that no program has', () => {
+  expect(runChat('optional-cache')).toMatchObject({ verdict: 'held', warnings: [expect.stringContaining('"cache"')] });
+});

@@ -1,0 +1,45 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { keepFailure } from '../../src/api/failures.ts';
+import { loadFailure, replay, simulate } from '../../src/index.ts';
+import '../../src/vitest.ts';
+import { portableFiles, shipped } from '../support/shipped.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const scenarios = [...portableFiles].filter(([name]) => shipped(name).programs !== undefined);
+
+describe('the programs of', () => {
+  it.each(scenarios)('%s end as the scenario expects', (_name, file) => {
+    const { asExpected, verdict, violations, unmet } = simulate(file);
+    const unexpected = asExpected ? [] : violations.map(({ description }) => description);
+    expect({ asExpected, unexpected, unmet }, verdict).toEqual({ asExpected: true, unexpected: [], unmet: [] });
+  });
+});
+
+it('tutti serve fails its scenario if replicas acknowledge before they sync', () => {
+  const run = simulate('scenarios/programs/rooms.yaml', { set: ['programs.s1r.args=[--mutant, ack-before-sync]'] });
+  expect(run.violations).toMatchObject([{ kind: 'lost', property: 'persisted' }]);
+  expect(run.faults.get('power-loss')).toBe(5);
+});
+
+it('a failure of programs repeats from any folder, and reports that their code has changed', () => {
+  const folder = temporaryFolder();
+  cpSync('scenarios/programs', join(folder, 'tests'), { recursive: true });
+  const failure = simulate(join(folder, 'tests/http-chat.yaml')).failure();
+  if (failure === undefined) throw new Error('the chat loses no message');
+  // As if tutti had run in this folder.
+  const file = keepFailure({ ...failure, folder: 'tests' }, { folder: join(folder, 'failures'), protocol: 'programs' });
+  expect(replay(file)).toMatchObject({ outcome: 'reproduced', isChanged: false });
+
+  const server = join(folder, 'tests/http-chat/server.mjs');
+  writeFileSync(server, `${readFileSync(server, 'utf8')}\n// Changed.\n`);
+  expect(replay(loadFailure(file))).toMatchObject({ outcome: 'reproduced', isChanged: true });
+});
+
+it('the matcher of vitest shrinks a failure of programs to what it needs', () => {
+  const run = simulate('scenarios/programs/http-chat.yaml', { set: ['expect=held'] });
+  expect(() => expect(run).toHold({ failures: false })).toThrow(
+    /to 2, and each one is needed.* 1 server and \d clients/s,
+  );
+});

@@ -1,0 +1,47 @@
+/**
+ * Failures outlive the process that found them: each is written to a file, and a fresh process makes
+ * it happen again, alike to the last event.
+ */
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import type { Failure } from '../../src/failures/failure.ts';
+import { failureText } from '../../src/failures/file.ts';
+import { failing, forgets, type PrepareOptions, resends, twoPeople } from '../support/failures.ts';
+import { pins } from '../support/mutants.ts';
+import { runProgram } from '../support/project.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+/** A mutant where it is pinned. */
+function pinned(mutant: string): readonly [string, string, PrepareOptions] {
+  const pin = pins[`rooms ${mutant}`];
+  if (pin === undefined) throw new Error(`${mutant} has no pin`);
+  return [pin.in, String(pin.seed), { mutant, ...(pin.set && { set: pin.set }) }];
+}
+
+const cases: readonly (readonly [scenario: string, seed: string, tried?: PrepareOptions])[] = [
+  [forgets, '1'],
+  [resends, '3'],
+  ['newsfeed', '1'],
+  [twoPeople, '1', { set: ['limits.events=30'] }],
+  pinned('ack-before-sync'),
+  pinned('read-without-no-op'),
+  pinned('vote-before-sync'),
+];
+
+const program = `
+import { readdirSync } from 'node:fs';
+import { replay } from '${resolve('dist/index.js')}';
+const replayed = readdirSync('.').filter((name) => name.endsWith('.json')).sort().map((file) => replay(file));
+console.log(JSON.stringify(replayed.map(({ outcome, result, violation }) => [outcome, result.digest, violation])));
+`;
+
+it('failures are reproduced exactly in another process', async () => {
+  const failures: readonly Failure[] = cases.map((one) => failing(...one).failure);
+  const properties = new Set(failures.map(({ violation }) => violation.property));
+  expect(properties.size).toBeGreaterThanOrEqual(5);
+  const folder = temporaryFolder({ 'replays.mjs': program });
+  for (const [nth, failure] of failures.entries()) writeFileSync(join(folder, `${nth}.json`), failureText(failure));
+  const replayed = JSON.parse(await runProgram(folder, 'replays.mjs'));
+  expect(replayed).toEqual(failures.map(({ digest, violation }) => ['reproduced', digest, violation]));
+});

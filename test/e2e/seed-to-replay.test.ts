@@ -1,0 +1,39 @@
+/** How a user gets from a failing seed to its file, and from there to its story. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { reportSchema } from '../../src/report/index.ts';
+import { tutti } from '../support/command.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const lossy = `
+summary: A few words.
+protocol: newsfeed
+topology: { clients: 2, rooms: 1 }
+workload: { broadcasts: 4, every: 5ms }
+network: { loss: 40% }
+`;
+
+it('leads from a seed to a file, and from there to the same failure', async () => {
+  const folder = temporaryFolder({ 'lossy.yaml': lossy });
+  const run = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3']);
+  const [, file = ''] = /^ {2}explain +npx tutti explain (failures\/\S+\.json)$/m.exec(run.out) ?? [];
+  expect((await tutti(folder, ['replay', file])).out).toMatch(/^✓ {2}reproduced {2}lossy {2}newsfeed {2}seed 3\n/);
+
+  const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
+  const [failure] = reportSchema.parse(JSON.parse(out)).failures ?? [];
+  expect(code).toBe(1);
+  expect(failure).toMatchObject({ scenario: 'lossy', protocol: 'newsfeed', signature: expect.any(String) });
+  expect(existsSync(join(folder, failure?.file ?? 'none'))).toBe(true);
+});
+
+it('replay, shrink and explain take a scenario with a seed', async () => {
+  const folder = temporaryFolder({ 'lossy.yaml': lossy, 'calm.yaml': lossy.replace('40%', '0%') });
+  const held = await tutti(folder, ['replay', 'calm.yaml:3']);
+  expect(held).toMatchObject({ code: 2, err: expect.stringContaining('calm.yaml:3: does not fail with seed 3') });
+  for (const command of ['replay', 'shrink', 'explain']) {
+    const { code, out } = await tutti(folder, [command, 'lossy.yaml:3']);
+    expect(code).toBe(0);
+    expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-newsfeed-[a-z-]+-3-\w+(-shrunk)?\.json$/m);
+  }
+});

@@ -1,0 +1,77 @@
+/** Failures that need a fault of programs: their timeline, shrinking, and the replay from a file. */
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { keepFailure } from '../../../src/api/failures.ts';
+import { replay, shrink, simulate } from '../../../src/index.ts';
+import '../../../src/vitest.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const sources = {
+  'server.cjs': `const { unreachable } = require('tutti/user');
+    process.on('SIGTERM', () => unreachable('SIGTERM'));
+    require('net').createServer((socket) => {
+      socket.on('error', () => {}).setTimeout(2000, () => unreachable('silence')).pipe(socket);
+    }).listen(80);`,
+  'client.cjs': `const { user } = require('tutti/user');
+    const socket = require('net').connect(80, 'server').on('error', () => {}).resume();
+    setInterval(() => socket.write('ping'), 1000);
+    user.on('broadcast', ({ room, text }) => (user.accepted(text), user.delivered(room, text)));`,
+};
+
+function simulateWith(keys: object, files = {}) {
+  const programs = { server: { run: 'server.cjs' }, client: { run: 'client.cjs', role: 'client', after: ['server'] } };
+  const folder = temporaryFolder({ ...sources, ...files, 'tutti.yaml': JSON.stringify({ programs, ...keys }) });
+  return simulate(join(folder, 'tutti.yaml'));
+}
+
+it.each([
+  ['SIGTERM', { at: '1s', deploy: 'server', grace: '1s' }],
+  ['silence', { at: '1s', disconnect: 'client', silent: true, connect: '5s' }],
+])('a failure after %s shrinks to its fault, and replays', (word, fault) => {
+  const small = shrink(simulateWith({ workload: { broadcasts: 2 }, faults: [fault] }));
+  expect(small.violation.description).toContain(word);
+  expect(small.schedule.faults).toHaveLength(1);
+  expect(small.counterexample?.isMinimal).toBe(true);
+  const file = keepFailure(small, { folder: temporaryFolder(), protocol: 'programs' });
+  expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
+});
+
+it('a lost write shrinks at once, although the number of earlier writes is random', () => {
+  const server = `const fs = require('fs');
+    if (fs.existsSync('log')) require('tutti/user').always(fs.readFileSync('log', 'utf8').endsWith('x'.repeat(4000)), 'lost');
+    const log = fs.openSync('log', 'a');
+    fs.fsyncSync(fs.openSync('.'));
+    for (let left = require('crypto').randomInt(100); left > 0; left--) fs.writeSync(log, '-');
+    fs.fsyncSync(log);
+    fs.writeSync(log, 'x'.repeat(4000));
+    require('net').createServer((socket) => socket.on('error', () => {})).listen(80);`;
+  const faults = [{ at: '1s', 'power-loss': 'server' }];
+  const small = shrink(simulateWith({ workload: { broadcasts: 1 }, faults }, { 'server.cjs': server }), { runs: 3 });
+  expect(small.counterexample?.elements.filter(({ kind }) => kind === 'chance')).toEqual([]);
+});
+
+it('a timeline follows an id that straddles two packets', () => {
+  const client = `const { user } = require('tutti/user');
+    const socket = require('net').connect(80, 'server');
+    user.on('broadcast', ({ room, text }) => {
+      setTimeout(() => socket.write(text.slice(0, 2)), 100);
+      setTimeout(() => socket.write(text.slice(2)), 200);
+      setTimeout(() => (user.delivered(room, text), user.delivered(room, text)), 300);
+    });`;
+  const run = simulateWith({ workload: { broadcasts: 1 } }, { 'client.cjs': client });
+  expect(() => expect(run).toHold({ failures: false })).toThrow(/server receives .+ from c1/);
+});
+
+it('a timeline shows that a client first connected after the message that it missed', () => {
+  const files = {
+    'server.cjs': `require('net').createServer().listen(80);`,
+    'client.cjs': `const { user } = require('tutti/user');
+      setTimeout(() => require('net').connect(80, 'server'), 1000);
+      user.on('broadcast', ({ room, text }) => {
+        user.accepted(text);
+        if (text.startsWith('probe')) setTimeout(() => user.delivered(room, text), 2000);
+      });`,
+  };
+  const run = simulateWith({ workload: { broadcasts: 1 } }, files);
+  expect(() => expect(run).toHold({ failures: false })).toThrow('c1 connects to server for the first time');
+});

@@ -1,0 +1,54 @@
+/** The scenario's keys for the network of programs, from the file to the verdict. */
+import { expect, it } from 'vitest';
+import { simulate } from '../../../src/index.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+/** A chat over HTTP/2. Its copies share nothing, and its client never reconnects its stream of messages. */
+const chat = {
+  'package.json': '{}',
+  'server.cjs': `
+    const listeners = [];
+    require('node:http2').createServer(async (request, response) => {
+      if (request.method === 'GET') return listeners.push(response);
+      const text = await require('node:stream/consumers').text(request);
+      for (const listener of listeners) listener.write(text + '\\n');
+      response.end();
+    }).listen(80);`,
+  'client.cjs': `
+    const { user } = require('tutti/user');
+    const [incoming, outgoing] = [1, 2].map(() => require('node:http2').connect('http://server'));
+    require('node:readline').createInterface(incoming.request()).on('line', (text) => user.delivered('general', text));
+    user.on('broadcast', ({ text }) => outgoing.request({ ':method': 'POST' }).end(text).on('response', () => user.accepted(text)));`,
+};
+
+function runChat({ server = '', clients = 2, fault = '' }) {
+  const scenario = `{
+    summary: A chat., topology: { rooms: [general] }, workload: { broadcasts: 4, every: 1s }, faults: [${fault}],
+    programs: {
+      server: { run: ./server.cjs, ${server} },
+      client: { run: ./client.cjs, role: client, count: ${clients}, after: [server] } } }`;
+  return simulate(`${temporaryFolder({ ...chat, 'tutti.yaml': scenario })}/tutti.yaml`);
+}
+
+it.each([
+  { server: 'count: 2', clients: 1, clause: undefined },
+  { server: 'count: 2', clients: 2, clause: 'undelivered' },
+  { server: 'count: 2, balance: round-robin', clients: 1, clause: 'validity' },
+])('copies that share nothing work only if all connections reach the same one: %o', (options) => {
+  const { verdict, violations } = runChat(options);
+  expect([verdict === 'held', violations[0]?.clause]).toEqual([options.clause === undefined, options.clause]);
+});
+
+it('connections survive a disconnect only if it is silent', () => {
+  const disconnect = (silent: boolean) =>
+    runChat({ fault: `{ at: 1500ms, disconnect: c1, connect: 5s, silent: ${silent} }` });
+  const { verdict, digest } = disconnect(true);
+  expect([verdict, disconnect(true).digest]).toEqual(['held', digest]);
+  expect(disconnect(false).violations[0]?.description).toContain('c1 throws read ECONNRESET');
+});
+
+it('a protocol cannot disconnect silently', () => {
+  const keys = 'protocol: rooms, faults: [{ at: 1s, disconnect: client, silent: true }]';
+  expect(() => inlineScenario(keys)).toThrow('only programs disconnect silently');
+});

@@ -1,0 +1,250 @@
+/**
+ * Shrunk failures are minimal, and this is not taken from the shrinker: every act, operation and
+ * decision that a story still has is taken out of it by hand, and the run then fails no more, or
+ * by something else.
+ */
+import { describe, expect, it } from 'vitest';
+import { isProbe } from '../../src/contract/index.ts';
+import { shrink } from '../../src/explore/shrink/index.ts';
+import { asFound, type Failure, newFailure } from '../../src/failures/failure.ts';
+import { failureText, readFailure } from '../../src/failures/file.ts';
+import { type Protocol, run, type Schedule, scheduleOfSeed } from '../../src/index.ts';
+import { type PreparedScenario, prepare, prepareWith, runOptionsOf } from '../../src/loader/prepare.ts';
+import { relay } from '../fixtures/protocols/relay.ts';
+import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, prepareText, resends } from '../support/failures.ts';
+import { testsAll } from '../support/runs.ts';
+
+/** Scenario, mutant and seed; and how many elements the story has at most. `npm run bench shrink` tries many more. */
+const cases = [
+  [forgets, undefined, '1', 4],
+  [resends, undefined, '3', 2],
+  ['newsfeed', undefined, '1', 2],
+  ['lying-sync', undefined, '1', 2],
+  ['rot-of-last-batch', undefined, '7', 4],
+  // An election among thousands of events takes longer than all others together.
+  ...(testsAll ? [['leader-isolated', 'state-kept-over-election', '2', 6] as const] : []),
+] as const;
+
+/** Every schedule that has one thing less. */
+function less({ faults = [], operations = [], overrides, ...rest }: Schedule): readonly Schedule[] {
+  const gone = <Item>(items: readonly Item[], place: number) => items.filter((_, nth) => nth !== place);
+  return [
+    ...faults.map(({ fault }, nth) => {
+      const others = overrides.filter(({ decision }) => !decision.startsWith(`fault ${fault} `));
+      return { ...rest, faults: gone(faults, nth), operations, overrides: others };
+    }),
+    ...operations.map((_, nth) => ({ ...rest, faults, operations: gone(operations, nth), overrides })),
+    ...overrides.flatMap(({ decision }, nth) =>
+      decision.startsWith('fault ') ? [] : [{ ...rest, faults, operations, overrides: gone(overrides, nth) }],
+    ),
+  ];
+}
+
+function preparedWith(protocol: Protocol, text: string): PreparedScenario {
+  const chosen = { protocolSpecifier: protocol.name, protocol, breaches: [], fingerprint: '' };
+  const prepared = prepare({ file: 'x.yaml', text }, chosen);
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  return prepared;
+}
+
+describe('a shrunk failure', () => {
+  it.each(cases)('is minimal: %s %s seed %s', (name, mutant, seed, most) => {
+    const tried = mutant === undefined ? {} : { mutant };
+    const { prepared, failure } = failing(name, seed, tried);
+    const small = shrink(prepared, failure) as Failure;
+    expect(small.violation.signature).toBe(failure.violation.signature);
+    expect(small.counterexample?.isMinimal).toBe(true);
+    expect(small.counterexample?.elements.length).toBeLessThanOrEqual(most);
+
+    // From its file alone it fails again, with the digest that it had.
+    const read = readFailure(failureText(small), 'story.json') as Failure;
+    expect(failureText(read)).toBe(failureText(small));
+    const { prepared: again } = prepareText({ file: 'story.json', text: JSON.stringify(read.scenario) }, tried);
+    const signatureOf = (schedule: Schedule) => {
+      const { violations, undecidedClause, verdict, digest } = run({
+        ...runOptionsOf(again, schedule),
+        keepGoing: false,
+      });
+      const violation = violations[0] ?? undecidedClause;
+      return { digest, signature: violation ? `${violation.property}/${violation.clause}` : verdict };
+    };
+    const { signature, digest } = signatureOf(read.schedule);
+    expect([signature, digest]).toEqual([failure.violation.signature, small.digest]);
+
+    for (const schedule of less(read.schedule)) {
+      expect(signatureOf(schedule).signature).not.toBe(failure.violation.signature);
+    }
+    for (const { resultWithout } of small.counterexample?.elements ?? [])
+      expect(resultWithout).not.toBe(failure.violation.signature);
+  });
+
+  it('is deterministic', () => {
+    const { prepared, failure } = failing(forgets, '2');
+    expect(shrink(prepared, failure)).toEqual(shrink(prepared, failure));
+  });
+
+  it('is the best result so far if the runs are used up or it is stopped', () => {
+    const { prepared, failure } = failing(forgets, '1');
+    const some = shrink(prepared, failure, { runs: 5 });
+    expect(some?.counterexample?.isMinimal).toBe(false);
+    expect(some?.violation.signature).toBe(failure.violation.signature);
+    const atOnce = shrink(prepared, failure, { isStopped: () => true });
+    expect(atOnce?.counterexample).toMatchObject({ runs: 1, isMinimal: false });
+    let asked = 0;
+    const stopped = shrink(prepared, failure, { isStopped: () => ++asked > 3 });
+    expect(stopped?.counterexample?.isMinimal).toBe(false);
+    expect(stopped?.violation.signature).toBe(failure.violation.signature);
+  });
+
+  it('stays without the elements that were removed with new seeds', () => {
+    const newest = new WeakMap<object, number>();
+    const inOrder = relay('in-order', (host, packet) => {
+      if (packet.kind !== 'say') return;
+      const number = Number(packet.message.token.split('-')[1]);
+      if (number < (newest.get(host) ?? 0)) throw new Error('it was overtaken');
+      newest.set(host, number);
+    });
+    const prepared = preparedWith(
+      inOrder,
+      `{ name: x, summary: s, protocol: in-order, topology: { clients: 4, rooms: 1 },
+      network: { latency: zone }, workload: { broadcasts: 400, every: 2ms } }`,
+    );
+    const failure = newFailure(prepared, '2', 'tutti 0') as Failure;
+    const { counterexample } = shrink(prepared, failure, { runs: 60 }) as Failure;
+    expect(counterexample?.isMinimal).toBe(false);
+    expect(counterexample?.elements.length).toBeLessThan((counterexample?.elementsBefore ?? 0) / 2);
+  });
+
+  it('is the original failure if it is stopped at once', () => {
+    const { prepared, failure } = failing(forgets, '1');
+    const { counterexample, violation } = shrink(prepared, failure, { isStopped: () => true }) as Failure;
+    expect(violation).toEqual(failure.violation);
+    expect(counterexample).toMatchObject({ runs: 1, isMinimal: false });
+    expect(counterexample?.elements.length).toBe(counterexample?.elementsBefore);
+  });
+
+  it('does not include runs that only reached a limit of the shrinker', () => {
+    const busy = relay('busy', (host, packet) => {
+      if (packet.kind !== 'say' || packet.message.token !== 'c1-1') return;
+      let left = 2_000;
+      const tick = () => {
+        if (left-- > 0) host.setTimer('tick', 10, tick);
+      };
+      tick();
+    });
+    const text = `{ name: x, summary: s, protocol: busy, topology: { clients: 1, rooms: 1 },
+      workload: { broadcasts: 1, every: 5ms }, limits: { virtual: 3s },
+      faults: [{ at: 1ms, partition: { isolate: c1 }, mend: 20ms }] }`;
+    const prepared = preparedWith(busy, text);
+    const { counterexample, violation } = shrink(prepared, newFailure(prepared, '1', 'tutti 0') as Failure) as Failure;
+    expect(violation.signature).toBe('stuck/bound');
+    expect(counterexample?.elements.map(({ resultWithout }) => resultWithout)).toEqual(['held', 'held']);
+  });
+
+  it('has a few clients if the original has many, and fails late', () => {
+    const prepared = preparedOf(forgets, { set: ['topology.clients=50'] });
+    const { failure } = failing(forgets, '1');
+    const small = shrink(prepared, { ...failure, violation: { ...failure.violation, event: 5_000_000 } }) as Failure;
+    expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
+    expect(small.counterexample?.isMinimal).toBe(true);
+  });
+
+  it.runIf(testsAll)('has a few clients even if the original has a hundred thousand', () => {
+    const prepared = preparedOf('room-100k', { mutant: 'drop-when-full', set: ['settings.window=64'] });
+    // As it is found there, which takes a minute; it is not run again.
+    const { failure } = failing(forgets, '1');
+    const { related: _, ...overwritten } = failure.violation;
+    const kind = { signature: 'all-or-nothing/undelivered', kind: 'not-delivered', nodes: ['c1'] } as const;
+    const violation = { ...overwritten, ...kind, event: 5_000_000 };
+    const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
+    expect(small.violation.signature).toBe(violation.signature);
+    expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
+    expect(small.counterexample?.isMinimal).toBe(true);
+    expect(small.counterexample?.elements.length).toBeLessThanOrEqual(12);
+  });
+
+  it('is undefined if the run does not fail any more', () => {
+    const { failure } = failing(powerLoss, '1', ackBeforeSync);
+    expect(shrink(preparedOf(powerLoss), failure)).toBeUndefined();
+  });
+});
+
+describe('a shrunk failure is still the one that was found', () => {
+  const text = (protocol: string) => `{ name: x, summary: s, protocol: ${protocol},
+    topology: { clients: 4, gateways: 3, rooms: 1 }, workload: { broadcasts: 40, every: 5ms } }`;
+  const shrunk = (protocol: Protocol) => {
+    const prepared = preparedWith(protocol, text(protocol.name));
+    const found = newFailure(prepared, '1', 'tutti 0') as Failure;
+    return { found, small: shrink(prepared, found) as Failure };
+  };
+  const isFifth = (token: string) => /^c\d-5$/.test(token);
+  const elementsOf = ({ counterexample }: Failure) => counterexample?.elements.map(({ description }) => description);
+
+  /** Idle gateways, which the server can count. */
+  const withGateways = (name: string, isWrong: (gateways: number, token: string) => boolean): Protocol => ({
+    ...relay(name),
+    topologyOptions: ['shards', 'gateways'],
+    layout: (topology) => [
+      ...relay(name, (_, packet) => {
+        if (isWrong(topology.gateways, packet.message.token)) throw new Error('there is no gateway');
+      }).layout(topology),
+      ...Array.from({ length: topology.gateways }, (_, nth) => {
+        return { name: `g${nth + 1}`, role: 'gateway' as const, boot: () => ({ receive: () => undefined }) };
+      }),
+    ],
+  });
+
+  it('in a smaller world, unless that world fails by itself', () => {
+    const { found, small } = shrunk(withGateways('needs-two', (gateways, token) => gateways < 2 || isFifth(token)));
+    expect(elementsOf(small)).toEqual([expect.stringMatching(/asked to broadcast c\d-5 /)]);
+    expect([found.world, small.world]).toMatchObject([{ gateway: 3 }, { gateway: 2 }]);
+  });
+
+  it('in the smallest world if every world fails by itself', () => {
+    const { small } = shrunk(withGateways('never-works', () => true));
+    expect(elementsOf(small)).toEqual([]);
+    expect(small.world).toEqual({ replica: 1, gateway: 1, client: 1 });
+  });
+
+  it('with the same error', () => {
+    const { small } = shrunk(
+      relay('throws-two-errors', (_, { message }) => {
+        if (isFifth(message.token)) throw new Error('the fifth message is too much');
+        if (isProbe(message.token)) throw new Error('probes are not supported');
+      }),
+    );
+    expect(small.violation.description).toContain('the fifth message is too much');
+  });
+
+  it('with a message of the workload, and not with a probe', () => {
+    const sent = new WeakSet<object>();
+    const { small } = shrunk(
+      relay('applies-again', (host, { kind, message }) => {
+        if (kind !== 'say') return;
+        if (isFifth(message.token) || (isProbe(message.token) && sent.has(host)))
+          host.observe.applied('general', 1_000, message);
+        if (!isProbe(message.token)) sent.add(host);
+      }),
+    );
+    expect(small.violation).toMatchObject({
+      signature: 'exactly-once/twice-in-log',
+      token: expect.stringMatching(/^c\d-5$/),
+    });
+  });
+
+  it('with a probe if nothing else is needed', () => {
+    const { small } = shrunk(
+      relay('always-leaves-gaps', (host, { kind, message }) => {
+        if (kind === 'say') host.observe.applied('general', 1_000, message);
+      }),
+    );
+    expect(elementsOf(small)).toEqual([]);
+  });
+
+  it('and its file has the failure as it was found', () => {
+    const { found, small } = shrunk(withGateways('needs-two', (gateways, token) => gateways < 2 || isFifth(token)));
+    const read = readFailure(failureText(small), 'story.json') as Failure;
+    const { checkpoints: _, ...facts } = found;
+    expect(asFound(read)).toEqual(facts);
+  });
+});

@@ -1,0 +1,100 @@
+/**
+ * A story is about the events that it names, and outlives changes to code that do not touch them:
+ * a protocol that says, waits for and draws more than before still fails by it. Mended, it does not,
+ * and the replay says from which event on it is another run.
+ */
+import { describe, expect, it } from 'vitest';
+import { shrink } from '../../src/explore/shrink/index.ts';
+import { type AnyPacket, type Boot, type Failure, type NodeId, type Protocol, replay } from '../../src/index.ts';
+import {
+  ackBeforeSync,
+  failing,
+  mutantAsProtocol,
+  type PrepareOptions,
+  powerLoss,
+  resends,
+} from '../support/failures.ts';
+
+type Case = readonly [scenario: string, seed: string, tried?: PrepareOptions];
+
+const cases: readonly Case[] = [
+  [powerLoss, '1', ackBeforeSync],
+  [resends, '3'],
+  ['newsfeed', '1'],
+];
+
+const unrelated = { kind: 'unrelated-news' } as const;
+
+/** The protocol, each of whose processes also sends packets of a kind of its own, keeps a timer and draws numbers. */
+function chattier(protocol: Protocol): Protocol {
+  const more =
+    (boot: Boot<AnyPacket>, peers: readonly NodeId[]): Boot<AnyPacket> =>
+    (host) => {
+      const process = boot(host);
+      const chat = () => {
+        host.random('unrelated');
+        for (const peer of peers) if (peer !== host.id) host.send(peer, unrelated);
+        host.setTimer('unrelated', 50_000, chat);
+      };
+      host.setTimer('unrelated', 10_000, chat);
+      return {
+        receive(from, packet) {
+          if (packet.kind !== unrelated.kind) process.receive(from, packet);
+        },
+        perform: (operation) => process.perform?.(operation),
+      };
+    };
+  const { codec } = protocol;
+  const keyed = codec && {
+    ...codec,
+    key: (packet: AnyPacket) => (packet.kind === unrelated.kind ? undefined : codec.key?.(packet)),
+  };
+  return {
+    ...protocol,
+    ...(keyed && { codec: keyed }),
+    layout(topology) {
+      const nodes = protocol.layout(topology);
+      return nodes.map((node) => ({ ...node, boot: more(node.boot, [1, 2]) }));
+    },
+  };
+}
+
+interface Story {
+  /** What fails, and the same without its mistake. */
+  readonly tried: Protocol;
+  readonly sound: Protocol;
+  readonly story: Failure;
+}
+
+/** The story of a failure, without the name of its mutant: what runs it is handed over. */
+function storyOf([scenario, seed, tried]: Case): Story {
+  const { prepared, failure } = failing(scenario, seed, tried);
+  const small = shrink(prepared, failure);
+  if (small === undefined) throw new Error(`${scenario} does not fail twice`);
+  const { mutant, ...story } = small;
+  const { mutant: _, ...data } = story.scenario;
+  const { protocol } = mutant === undefined ? prepared : mutantAsProtocol(prepared);
+  return { tried: protocol as Protocol, sound: prepared.protocol as Protocol, story: { ...story, scenario: data } };
+}
+
+describe.each(cases.map((one) => ({ name: one[0], ...storyOf(one) })))(
+  'a story of $name',
+  ({ tried, sound, story }) => {
+    it('is reproduced if the protocol does unrelated things, too', () => {
+      expect(replay(story, { protocol: tried }).outcome).toBe('reproduced');
+      const { outcome, violation } = replay(story, { protocol: chattier(tried) });
+      expect([outcome, violation?.signature]).toEqual(['diverged', story.violation.signature]);
+    });
+
+    // The contrast has nothing that could be mended.
+    if (tried === sound) return;
+
+    it('is not reproduced once the bug is fixed', () => {
+      const { outcome, divergence, violation } = replay(story, { protocol: sound });
+      expect([outcome, violation]).toEqual(['not-reproduced', undefined]);
+      // The first event that differs, and no less.
+      expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
+      expect(divergence?.by).toBeLessThanOrEqual(story.violation.event);
+    });
+  },
+);

@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import { findContradiction, guaranteeValues } from '../../src/contract/guarantees.ts';
+import { simulate } from '../../src/index.ts';
+
+/** `to: one` is not weaker than atomic broadcast: it forbids a second receiver. */
+const combinations = guaranteeValues.delivery
+  .flatMap((delivery) => guaranteeValues.order.map((order) => ({ delivery, order })))
+  .flatMap((each) => (['members', 'connected'] as const).map((to) => ({ ...each, to })))
+  .flatMap((each) => [true, false].map((persisted) => ({ ...each, persisted })))
+  .filter((each) => findContradiction(each) === undefined);
+
+it.each(combinations)('atomic broadcast also keeps %j', (guarantees) => {
+  const set = [`guarantees=${JSON.stringify(guarantees)}`];
+  const { verdict, violations } = simulate('scenarios/clients/reconnects.yaml', { set });
+  expect({ verdict, violations }).toEqual({ verdict: 'held', violations: [] });
+});

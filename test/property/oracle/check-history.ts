@@ -1,0 +1,155 @@
+/** Checks histories with the properties, and prints them as sentences. */
+
+import { HistoryRecorder, PropertyChecker } from '../../../src/checker/index.ts';
+import type { Message, NodeId, NodeInfo, PropertyFactory } from '../../../src/contract/index.ts';
+import { FakeDiskReader } from '../../support/fake-disk-reader.ts';
+import type { Fact, FactKind, FactOf, History, HistorySetup, Voters } from './facts.ts';
+
+/** Histories have no deadlines before their end. */
+const never = 1_000_000_000_000;
+
+/** Reports all facts to the checker. `disks` are its disk readers, by node id. */
+export function reportFacts(
+  history: History,
+  checker: PropertyChecker,
+  disks: ReadonlyMap<NodeId, FakeDiskReader>,
+  tick: () => void,
+): void {
+  for (const fact of history.facts) {
+    tick();
+    reportFact(fact, { checker, disks });
+  }
+}
+
+/** The checker after the last fact of a history. */
+export function checkHistory(history: History, properties: readonly PropertyFactory[]): PropertyChecker {
+  const { setup } = history;
+  const disks = disksOf(setup);
+  let now = 0;
+  const nodes = setup.nodes.map(({ id, name, role }): NodeInfo => {
+    return { id, name, role, shard: role === 'replica' ? 1 : undefined, disk: disks.get(id) };
+  });
+  const recorder = new HistoryRecorder({
+    nodes: [undefined, ...nodes],
+    rooms: setup.rooms,
+    retention: setup.retention,
+    observes: new Set(setup.observes),
+    deadlines: { answeredUs: never, promptUs: never },
+    nowUs: () => now * 1000,
+  });
+  const checker = new PropertyChecker({ history: recorder, properties, event: () => now });
+  reportFacts(history, checker, disks, () => now++);
+  checker.ended();
+  return checker;
+}
+
+function disksOf({ nodes, voters, stores }: HistorySetup): ReadonlyMap<NodeId, FakeDiskReader> {
+  const disks = new Map<NodeId, FakeDiskReader>();
+  for (const { id, name, role } of nodes) {
+    if (role === 'replica' && voters !== undefined) disks.set(id, new FakeDiskReader('shard-1', voters));
+    if (role === 'client' && stores) disks.set(id, new FakeDiskReader(`store-${name}`, []));
+  }
+  return disks;
+}
+
+interface CheckerWithDisks {
+  readonly checker: PropertyChecker;
+  readonly disks: ReadonlyMap<NodeId, FakeDiskReader>;
+}
+
+type Reporters = { readonly [Kind in FactKind]: (fact: FactOf<Kind>, target: CheckerWithDisks) => void };
+
+const reporters: Reporters = {
+  booted: ({ node, incarnation }, { checker }) => checker.booted(node, incarnation),
+  crashed: ({ node }, { checker }) => checker.crashed(node),
+  retired: ({ node }, { checker }) => checker.retired(node),
+  asked: ({ node, operation }, { checker }) => checker.requested(node, operation),
+  healed: (_, { checker }) => checker.healed(),
+  settled: (_, { checker }) => checker.settled(),
+  overdue: (_, { checker }) => checker.onDeadline(),
+  broadcast: ({ node, room, token }, { checker }) => checker.broadcast(node, room, token),
+  outcome: ({ node, room, token, outcome }, { checker }) => checker.outcome(node, room, token, outcome),
+  delivered: ({ node, room, position, message }, { checker }) => checker.delivered(node, room, position, message),
+  applied: ({ node, room, position, message }, { checker }) => checker.applied(node, room, position, message),
+  resumed: ({ node, room, cursor }, { checker }) => checker.resumed(node, room, cursor),
+  truncated: ({ node, room, from, to }, { checker }) => checker.truncated(node, room, from, to),
+  connected: ({ node, gateway }, { checker }) => checker.connected(node, gateway),
+  disconnected: ({ node }, { checker }) => checker.disconnected(node),
+  readStarted: ({ node, read, room }, { checker }) => checker.readStarted(node, read, room),
+  readReturned: ({ node, read, from, items, head, oldest }, { checker }) =>
+    checker.readReturned(node, read, from, items, head, oldest),
+  restored: ({ node, room, position }, { checker }) => checker.restored(node, room, position),
+  memberJoined: ({ node, room, client, request, position }, { checker }) =>
+    checker.memberJoined(node, room, client, request, position),
+  memberLeft: ({ node, room, client, request, position }, { checker }) =>
+    checker.memberLeft(node, room, client, request, position),
+  roomDeleted: ({ node, room, position }, { checker }) => checker.roomDeleted(node, room, position),
+  becameLeader: ({ node, shard, epoch }, { checker }) => checker.becameLeader(node, shard, epoch),
+  writes: ({ node, room, message, epoch }, target) => sync(target, node, (disk) => disk.write(epoch, room, message)),
+  votes: ({ node, sets, epoch }, target) => sync(target, node, (disk) => disk.vote(epoch, sets)),
+  cuts: ({ node, index }, target) => sync(target, node, (disk) => disk.cut(index)),
+  snapshots: ({ node, index }, target) => sync(target, node, (disk) => disk.snapshot(index)),
+};
+
+function sync({ checker, disks }: CheckerWithDisks, node: NodeId, change: (disk: FakeDiskReader) => void): void {
+  const disk = disks.get(node);
+  if (disk === undefined) return;
+  change(disk);
+  checker.synced(node);
+}
+
+function reportFact(fact: Fact, target: CheckerWithDisks): void {
+  const report = reporters[fact.kind] as (fact: Fact, target: CheckerWithDisks) => void;
+  report(fact, target);
+}
+
+/** A history in sentences, one fact a line, numbered by their times. */
+export function describeHistory(history: History): string {
+  const { nodes, rooms, retention, observes, voters, stores } = history.setup;
+  const name = (id: NodeId) => nodes[id - 1]?.name ?? `node ${id}`;
+  const header = [
+    `nodes ${nodes.map((node) => node.name).join(' ')}`,
+    ...rooms.map((room) => `room ${room.name} of clients ${room.members.join(' ') || 'none'}`),
+    `retention ${retention}`,
+    `disks ${voters === undefined ? 'unseen' : `seen, voters ${voters.map(name).join('+')}`}`,
+    `stores ${stores ? 'seen' : 'unseen'}`,
+    `observes ${observes.join(' ')}`,
+  ];
+  const facts = history.facts.map((fact, index) => `${String(index + 1).padStart(4)} ${description(fact, name)}`);
+  return [...header, ...facts].join('\n');
+}
+
+type Namer = (id: NodeId) => string;
+
+function description(fact: Fact, name: Namer): string {
+  switch (fact.kind) {
+    case 'healed':
+    case 'settled':
+    case 'overdue':
+      return fact.kind;
+    case 'asked':
+      return `${name(fact.node)} is asked to ${Object.values(fact.operation).map(shown).join(' ')}`;
+    case 'memberJoined':
+    case 'memberLeft':
+      return `${name(fact.node)} ${fact.kind} ${fact.room} ${name(fact.client)} by ${fact.request} behind ${fact.position}`;
+    case 'votes':
+      return `${name(fact.node)} votes ${shownVoters(fact.sets, name)} epoch ${fact.epoch}`;
+    default: {
+      const { kind, node, ...rest } = fact;
+      const details = Object.entries(rest).map(([key, value]) => `${key} ${shown(value)}`);
+      return `${name(node)} ${kind} ${details.join(' ')}`;
+    }
+  }
+}
+
+function shownVoters(sets: Voters, name: Namer): string {
+  return sets.map((voters) => voters.map(name).join('+')).join(' and ');
+}
+
+function shown(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(shown).join(' ')}]`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  if (!('bytes' in value)) return Object.values(value).map(shown).join(' ');
+  const { bytes } = value as Message;
+  return JSON.stringify(new TextDecoder().decode(bytes));
+}

@@ -1,0 +1,67 @@
+/**
+ * The oracle for **liveness**, as far as histories go: they have no bounds of time, so what is due
+ * is due when time has run out after heal.
+ */
+import type { MessageId, NodeId, RoomId } from '../../../src/contract/index.ts';
+import { isProbe } from '../../../src/workload/probes.ts';
+import type { HistoryView } from './history-view.ts';
+
+/** Every breach, in a sentence. */
+export function* livenessBreaches(view: HistoryView): Generator<string> {
+  const overdue = view.first('overdue');
+  // "while nothing fails … no `unknown`"
+  for (const { node, token, outcome, at } of view.of('outcome')) {
+    if (outcome === 'unknown' && isCalm(view, node, token, at)) yield `${token} is unknown, and nothing failed`;
+  }
+  if (overdue === Number.POSITIVE_INFINITY) return;
+  const isRunning = (node: number, at: number) => view.incarnation(node, at) === view.incarnation(node, overdue);
+  // "after heal every pending one is resolved": the application that asked went with its process
+  for (const { node, at, operation } of view.asked('broadcast')) {
+    if (!isRunning(node, at) || at > overdue) continue;
+    const { token } = operation.message;
+    const outcomes = view
+      .of('outcome')
+      .filter((each) => each.room === operation.room && each.token === token && each.at > at);
+    if (outcomes.length === 0) yield `${token} has no outcome`;
+    // "a probe broadcast per room is accepted and delivered": by one of those who lack it, where there are any
+    if (!isProbe(token) || view.isDeleted(operation.room, overdue)) continue;
+    if (!outcomes.some(({ outcome }) => outcome === 'accepted')) yield `probe ${token} was not accepted`;
+    if (!view.isDeliveredAnywhere(operation.room, token) && isLacked(view, operation.room, token))
+      yield `probe ${token} was not delivered`;
+  }
+  // "What it declares is due: a join asked for and never reported is a breach of answered"
+  for (const { node, at, operation } of view.of('asked')) {
+    if (!isRunning(node, at) || at > overdue) continue;
+    const { kind } = operation;
+    // Nobody becomes a member of a deleted room, or ceases to be one, and there is nothing to read.
+    if ('room' in operation && view.isDeleted(operation.room, overdue)) continue;
+    if ('room' in operation && !view.isThere(operation.room)) continue;
+    if (kind === 'read' && view.observes('readReturned')) {
+      const isReturned = view.of('readReturned').some((each) => each.node === node && each.read === operation.read);
+      if (!isReturned) yield `read ${operation.read} was asked for and never returned`;
+    }
+    if ((kind === 'join' && view.observes('memberJoined')) || (kind === 'leave' && view.observes('memberLeft'))) {
+      const reports = [...view.of('memberJoined'), ...view.of('memberLeft')];
+      const isReported = reports.some(({ client, request }) => client === node && request === operation.request);
+      if (!isReported) yield `${operation.request} was asked for and never reported`;
+    }
+  }
+}
+
+/** Nobody lacks what was truncated rightly: but the newest message of a room never is. */
+function isLacked(view: HistoryView, room: RoomId, token: MessageId): boolean {
+  const position = view.positionOf(room, token);
+  if (position === undefined) return view.hasMembers(room);
+  return view.clients.some((client) => view.lacks(room, client, position));
+}
+
+/** Whether nothing was down, and nothing crashed, from the broadcast on until then. Other clients do not matter. */
+function isCalm(view: HistoryView, client: NodeId, token: MessageId, by: number): boolean {
+  const since = view.asked('broadcast').find(({ operation }) => operation.message.token === token)?.at;
+  if (since === undefined) return false;
+  const matters = (node: NodeId) => node === client || !view.clients.includes(node);
+  const crashes = view.of('crashed').filter(({ node, at }) => matters(node) && at < by);
+  return crashes.every((crash) =>
+    view.of('booted').some(({ node, at }) => node === crash.node && crash.at < at && at < since),
+  );
+}

@@ -1,0 +1,101 @@
+/** The message checker against random histories, under every valid combination of guarantees. */
+import { createHash } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { type HistoryEvent, MessageChecker } from '../../../../src/checker/index.ts';
+import { findContradiction, type Guarantees, guaranteeValues } from '../../../../src/contract/index.ts';
+import { runs } from '../../../support/runs.ts';
+import { Choices } from '../choices.ts';
+import { anomalies, type Delivery, plant } from './anomalies.ts';
+import { expectedFindings } from './oracle.ts';
+import { calmMessages, latencyLimitUs, System } from './system.ts';
+import { viewOf } from './view.ts';
+
+type Findings = ReturnType<typeof expectedFindings>;
+
+const combinations = guaranteeValues.delivery
+  .flatMap((delivery) => guaranteeValues.order.map((order) => ({ delivery, order })))
+  .flatMap((stated) => guaranteeValues.to.map((to) => ({ ...stated, to })))
+  .flatMap((stated) => [true, false].map((persisted) => ({ ...stated, persisted })))
+  .filter((guarantees) => findContradiction(guarantees) === undefined);
+
+function* histories(guarantees: Guarantees, count: number) {
+  for (let seed = 0; seed < count; seed++) {
+    const hash = createHash('shake128', { outputLength: 1_024 }).update(JSON.stringify([guarantees, seed]));
+    const choices = new Choices(hash.digest());
+    yield { seed, choices, events: new System(guarantees, choices).run() };
+  }
+}
+
+function check(events: readonly HistoryEvent[], guarantees: Guarantees, isFinished = true): Findings {
+  const checker = new MessageChecker({
+    guarantees,
+    latencyLimitUs,
+    checksLatency: true,
+    knowsFaults: true,
+    nameOfNode: String,
+    nameOfMessage: String,
+  });
+  for (const event of events) checker.record(event);
+  return Object.fromEntries(
+    checker.verdict(isFinished).findings.map(({ kind, affected }) => [kind, [...affected].sort()]),
+  );
+}
+
+function deliveriesOf(events: readonly HistoryEvent[]): readonly Delivery[] {
+  return events.filter((event) => event.type === 'delivered');
+}
+
+/**
+ * Any message of an inversion may count as the displaced one, so the checker's choice is taken if the oracle allows it.
+ * A displaced message is not also late, and an inversion with a duplicated message may be its follow-up error.
+ */
+function withDisplaced(expected: Findings, { 'out-of-order': displaced }: Findings): Findings {
+  const { 'out-of-order': inverted, late = [], ...others } = expected;
+  if (inverted === undefined) return expected;
+  const isAllowed =
+    displaced?.every((id) => inverted.includes(id)) ?? others.duplicated?.some((id) => inverted.includes(id));
+  if (!isAllowed) return expected;
+  const onlyLate = late.filter((id) => !displaced?.includes(id));
+  return { ...others, ...(displaced && { 'out-of-order': displaced }), ...(onlyLate.length > 0 && { late: onlyLate }) };
+}
+
+it('knows 29 valid combinations', () => {
+  expect(combinations).toHaveLength(29);
+});
+
+describe.each(combinations)('$delivery, order $order, to $to, persisted $persisted', (guarantees) => {
+  it('never accuses a correct system, at its end or before', () => {
+    for (const { seed, events, choices } of histories(guarantees, runs(600))) {
+      expect(check(events, guarantees), `seed ${seed}`).toEqual({});
+      expect(check(events.slice(0, choices.below(events.length)), guarantees, false), `seed ${seed}`).toEqual({});
+    }
+  });
+
+  it('gives one finding for one anomaly, or none if it is allowed', () => {
+    for (const { seed, events } of histories(guarantees, runs(60))) {
+      const target = deliveriesOf(events).find(
+        ({ message, node }) => message === calmMessages[1] && (node !== 1 || guarantees.to === 'one'),
+      )!;
+      for (const [name, { kind }] of Object.entries(anomalies)) {
+        const kinds = Object.keys(check(plant(name, events, target), guarantees));
+        expect(kinds.join(), `${name}, seed ${seed}`).toBe(kind(guarantees, events) ?? '');
+      }
+    }
+  });
+
+  it('agrees with the oracle on kinds and messages', () => {
+    const [seen, possible] = [new Set<string>(), new Set<string | undefined>()];
+    for (const { seed, choices, events: correct } of histories(guarantees, runs(3_500, 120))) {
+      let events: readonly HistoryEvent[] = correct;
+      for (let count = 1 + choices.below(2); count > 0; count--) {
+        events = plant(choices.pick(Object.keys(anomalies))!, events, choices.pick(deliveriesOf(events))!);
+      }
+      const found = check(events, guarantees);
+      expect(found, `seed ${seed}`).toEqual(withDisplaced(expectedFindings(viewOf(events, guarantees)), found));
+      for (const kind of Object.keys(found)) seen.add(kind);
+      for (const { kind } of Object.values(anomalies)) possible.add(kind(guarantees, correct));
+    }
+    possible.delete(undefined);
+    expect(seen).toEqual(possible);
+  });
+});

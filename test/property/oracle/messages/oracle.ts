@@ -1,0 +1,195 @@
+/** The rules of src/checker/README.md, stated over all pairs of messages and clients. */
+import type { FindingKind } from '../../../../src/contract/index.ts';
+import { latencyLimitUs } from './system.ts';
+import { end, type Fault, type Message, type Session, type View } from './view.ts';
+
+type Relation = (a: Message, b: Message) => boolean;
+
+/** The messages of each kind of finding, without follow-up errors. `out-of-order` has both messages of each inversion. */
+export function expectedFindings(view: View): Partial<Record<FindingKind, readonly string[]>> {
+  const { guarantees, messages, sessions, delivered, read } = view;
+  const ids = (test: (message: Message) => boolean, ...causes: string[][]) =>
+    messages.filter((each) => test(each) && !causes.flat().includes(each.id)).map(({ id }) => id);
+  const unexpected = [
+    ...delivered.filter((each) => !sessions.some(({ got }) => got.includes(each))).map(({ message }) => message),
+    ...ids((message) => message.isRefused && exists(view, message)),
+  ];
+  const sequences = sequencesOf(view);
+  const isSeenBefore = (a: Message, b: Message, until = end.at) =>
+    sequences.some((times) => (times.get(a.id) ?? end.at) < (times.get(b.id) ?? -1) && times.get(b.id)! < until);
+  const seenOrder = guarantees.order === 'total' ? closure(messages, isSeenBefore) : () => false;
+  const isInverted: Relation = (a, b) =>
+    ((mustPrecede(view, a, b) || seenOrder(a, b)) && isSeenBefore(b, a)) ||
+    (isSentFirst(view, a, b) && isSeenBefore(b, a, a.abandonedAt));
+  const inverted = ids((a) => messages.some((b) => isInverted(a, b) || isInverted(b, a)));
+  const hasAgreedOrder = guarantees.order === 'total' && inverted.length === 0;
+  const precedes = closure(messages, (a, b) => mustPrecede(view, a, b) || (hasAgreedOrder && seenOrder(a, b)));
+  const missed = new Set(messages.filter((message) => isMissed(view, message, precedes, hasAgreedOrder)));
+  const isGone = (message: Message) =>
+    read?.includes(message.id) === false &&
+    message.commit !== end &&
+    !view.isLossy &&
+    !isForgotten(view, message, end.at);
+  const lost = ids((message) => isGone(message) || (missed.has(message) && !exists(view, message)), unexpected);
+  const undelivered = ids((message) => missed.has(message), lost, unexpected);
+  const findings = {
+    unexpected,
+    lost,
+    'not-delivered': followsLoss(view, undelivered, lost) ? [] : undelivered,
+    'out-of-order': inverted,
+    duplicated: ids((message) => isDuplicated(view, message)),
+    altered: ids(({ id }) => delivered.some(({ message, digest }) => message === id && digest !== 0)),
+    late: ids((message) => sessions.some((session) => isLate(view, message, session))),
+    stuck: ids((message) => isUnresolved(view, message), lost, undelivered, unexpected),
+  };
+  return Object.fromEntries(
+    Object.entries(findings).flatMap(([kind, found]) => (found.length > 0 ? [[kind, [...new Set(found)].sort()]] : [])),
+  );
+}
+
+/** Whether a crash lies between a delivered message that is lost, and all undelivered ones. */
+function followsLoss({ messages, faults }: View, undelivered: readonly string[], lost: readonly string[]): boolean {
+  return faults.some(
+    ({ scope, from }) =>
+      scope === 'crash' &&
+      messages.some(({ id, arrivals, commit }) => lost.includes(id) && arrivals.length > 0 && commit.at < from.at) &&
+      messages.every(({ id, commit }) => !undelivered.includes(id) || commit.at > from.at),
+  );
+}
+
+function exists({ read }: View, { id, arrivals }: Message): boolean {
+  return arrivals.length > 0 || read?.includes(id) === true;
+}
+
+function isDuplicated({ guarantees, sessions }: View, { id, arrivals }: Message): boolean {
+  if (guarantees.delivery === 'at-least-once') return false;
+  const groups = guarantees.to === 'one' ? [arrivals] : sessions.flatMap(({ incarnations }) => incarnations);
+  return groups.some((got) => got.filter(({ message }) => message === id).length > 1);
+}
+
+/** Times of first deliveries: of the read, of each incarnation, and of the messages that a member must get in any incarnation. */
+function sequencesOf({ sessions, messages, isLossy, read = [] }: View): readonly ReadonlyMap<string, number>[] {
+  const lists = sessions.flatMap(({ got, incarnations, joinedAt }) => {
+    const isOwed = (id: string) => !isLossy && messages.some((each) => each.id === id && each.at > joinedAt);
+    return [...incarnations, got.filter((each) => incarnations[0]!.includes(each) || isOwed(each.message))];
+  });
+  const lastOfAll = read.map((message, nth) => ({ message, at: 1e9 + nth }));
+  return [lastOfAll, ...lists].map((got) => new Map(got.map(({ message, at }) => [message, at] as const).reverse()));
+}
+
+function isSentFirst({ guarantees }: View, a: Message, b: Message): boolean {
+  return guarantees.order !== 'none' && a.process === b.process && a.at < b.at;
+}
+
+function mustPrecede(view: View, a: Message, b: Message): boolean {
+  return (
+    (isSentFirst(view, a, b) && a.abandonedAt === end.at) || (view.guarantees.order === 'total' && a.commit.at < b.at)
+  );
+}
+
+function closure(messages: readonly Message[], relation: Relation): Relation {
+  const later = new Map(messages.map((a) => [a, new Set(messages.filter((b) => relation(a, b)))]));
+  for (const set of later.values()) for (const b of set) for (const c of later.get(b)!) set.add(c);
+  return (a, b) => later.get(a)!.has(b);
+}
+
+/** Whether some client is owed the message and never gets it. */
+function isMissed(view: View, message: Message, precedes: Relation, hasAgreedOrder: boolean): boolean {
+  const { guarantees, sessions, messages } = view;
+  if (message.isRefused) return false;
+  if (guarantees.to === 'one') {
+    return (
+      message.arrivals.length === 0 &&
+      !sessions.some((session) => session.stays && isExcused(view, message, session, end.at))
+    );
+  }
+  return sessions.some((session) => {
+    if (session.got.some((each) => each.message === message.id)) return false;
+    const got = session.got.map((each) => messages.find(({ id }) => id === each.message)!);
+    const skip = session.got.find((_, nth) => precedes(message, got[nth]!));
+    const isAfterStart =
+      message.at > session.joinedAt || (hasAgreedOrder && got.some((each) => precedes(each, message)));
+    return (
+      isAfterStart && (session.stays || skip !== undefined) && !isExcused(view, message, session, (skip ?? end).at)
+    );
+  });
+}
+
+/** `skippedAt`: from this event on, the message can no longer come in order. Later faults explain nothing. */
+function isExcused(view: View, message: Message, session: Session, skippedAt: number): boolean {
+  const { delivery, to } = view.guarantees;
+  const faults = faultsOnPath(view, message, session);
+  if (message.commit === end && faults.length > 0) return true;
+  const earlier = faults.filter(({ from }) => from.at < skippedAt);
+  if (
+    to === 'connected'
+      ? !isConnected(view, message, session, earlier, skippedAt)
+      : isForgotten(view, message, skippedAt)
+  )
+    return true;
+  const { subscriptions } = session;
+  const isSubscribed = subscriptions.some(({ from, until }) => from.at < message.at && until.at >= skippedAt);
+  return delivery === 'at-most-once' && (earlier.length > 0 || (subscriptions.length > 0 && !isSubscribed));
+}
+
+function isForgotten({ guarantees, faults }: View, message: Message, skippedAt: number): boolean {
+  return (
+    !guarantees.persisted &&
+    faults.some(({ scope, from, until }) => scope === 'crash' && until.at > message.at && from.at < skippedAt)
+  );
+}
+
+function isConnected(
+  view: View,
+  message: Message,
+  session: Session,
+  faults: readonly Fault[],
+  skippedAt: number,
+): boolean {
+  const deadlineUs = (message.commit === end ? message : message.commit).atUs + latencyLimitUs;
+  const inTime = faults.filter(({ from }) => from.atUs <= deadlineUs);
+  if (session.subscriptions.length === 0) return inTime.length === 0 && passedBefore(view, message, session).length > 0;
+  if (inTime.some(({ scope }) => scope === 'crash' || scope === 'server')) return false;
+  return session.subscriptions.some(({ from, until }) => {
+    const mayBeBroken = inTime.some(
+      (fault) => fault.until.at > from.at && (fault.scope === 'network' || fault.node === session.node),
+    );
+    return from.at < message.at && (until.at >= skippedAt || (until.atUs >= deadlineUs && !mayBeBroken));
+  });
+}
+
+/** The messages that reached the client through the system before this one was sent. */
+function passedBefore({ messages }: View, message: Message, { got }: Session): readonly Message[] {
+  return messages.filter(({ id, arrivals }) =>
+    arrivals.some((each) => each.at < message.at && each === got.find((first) => first.message === id)),
+  );
+}
+
+/** A fault lasts until a message that was sent after its end has passed the same way. */
+function faultsOnPath(view: View, message: Message, session: Session): readonly Fault[] {
+  const passed = passedBefore(view, message, session);
+  return view.faults.filter(({ scope, node, until }) => {
+    const since = passed.filter(({ at }) => at > until.at);
+    if (scope === 'client' && node !== message.sender) return node === session.node && since.length === 0;
+    if (scope !== 'client' && message.atUs < until.atUs + latencyLimitUs) return true;
+    return !since.some(({ process }) => process === message.process);
+  });
+}
+
+function isLate(view: View, message: Message, session: Session): boolean {
+  const first = session.got.find((each) => each.message === message.id);
+  if (first === undefined || !message.arrivals.includes(first) || message.at < session.joinedAt) return false;
+  return (
+    first.atUs - message.atUs > latencyLimitUs &&
+    !faultsOnPath(view, message, session).some(({ from }) => from.at < first.at)
+  );
+}
+
+function isUnresolved({ isLossy, sessions, messages, faults }: View, message: Message): boolean {
+  const isWaiting = message.hasLivingSender && sessions.some(({ node, stays }) => stays && node === message.sender);
+  if (isLossy || !isWaiting || message.outcomes.length > 0) return false;
+  const getsConfirmations = messages.some(
+    ({ process, outcomes }) => process === message.process && outcomes.some(({ outcome }) => outcome === 'accepted'),
+  );
+  return message.commit === end || (faults.length === 0 && getsConfirmations);
+}

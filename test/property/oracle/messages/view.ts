@@ -1,0 +1,71 @@
+/** A finished history of one room as plain lists. It shares no code with the checker, and nothing here is incremental. */
+import type { HistoryEvent } from '../../../../src/checker/index.ts';
+import type { Guarantees } from '../../../../src/contract/index.ts';
+
+export type Event<Type = HistoryEvent['type']> = HistoryEvent & { readonly type: Type; readonly atUs: number };
+
+export const end = { at: Number.POSITIVE_INFINITY, atUs: Number.POSITIVE_INFINITY };
+
+export type View = ReturnType<typeof viewOf>;
+export type Message = View['messages'][number];
+export type Session = View['sessions'][number];
+export type Fault = View['faults'][number];
+
+export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) {
+  const all = <Type extends HistoryEvent['type']>(...types: Type[]) =>
+    events.filter((event): event is Event<Type> => types.includes(event.type as Type));
+  const next = ({ at, node }: { at: number; node?: number | undefined }, ...types: HistoryEvent['type'][]) =>
+    all(...types).find((event) => event.at > at && 'node' in event && event.node === node) ?? end;
+  const [sent, delivered, restarts] = [all('sent'), all('delivered'), all('restarted')];
+
+  const sessions = all('joined').map((join) => {
+    const leftAt = next(join, 'left').at;
+    const isInside = ({ node, at }: { node: number; at: number }) => node === join.node && join.at < at && at < leftAt;
+    const got = delivered.filter((each) => isInside(each) && sent.some(({ message }) => message === each.message));
+    const starts = [join, ...restarts.filter((each) => isInside(each) && !each.isDurable)];
+    const incarnations = starts.map((start, nth) =>
+      got.filter(({ at }) => start.at < at && at < (starts[nth + 1] ?? end).at),
+    );
+    const subscriptions = all('subscribed')
+      .filter(isInside)
+      .map((from) => ({ from, until: next(from, 'unsubscribed', 'restarted', 'left') }));
+    return { node: join.node, joinedAt: join.at, stays: leftAt === end.at, got, incarnations, subscriptions };
+  });
+
+  const mayEcho = guarantees.order !== 'total' && guarantees.to !== 'one';
+  const messages = sent.map(({ message: id, node: sender, at, atUs }) => {
+    const outcomes = all('outcome').filter(({ message }) => message === id);
+    const arrivals = sessions.flatMap(({ node, incarnations }) =>
+      incarnations.flatMap((got) =>
+        got.filter(({ message }) => message === id).slice(mayEcho && node === sender ? 1 : 0),
+      ),
+    );
+    const proofs = [...arrivals, ...outcomes.filter(({ outcome }) => outcome === 'accepted')];
+    return {
+      id,
+      sender,
+      at,
+      atUs,
+      outcomes,
+      arrivals,
+      /** Identifies the incarnation of the sender. */
+      process: `${sender} ${next({ at, node: sender }, 'restarted').at}`,
+      hasLivingSender: next({ at, node: sender }, 'restarted') === end,
+      commit: proofs.sort((a, b) => a.at - b.at)[0] ?? end,
+      isRefused: outcomes.some(({ outcome }) => outcome === 'refused'),
+      abandonedAt: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).at,
+    };
+  });
+
+  const faults = all('fault').map((fault) => ({
+    scope: fault.scope,
+    node: fault.node,
+    from: fault,
+    until:
+      all('recovered').find(({ at, scope, node }) => at > fault.at && scope === fault.scope && node === fault.node) ??
+      end,
+  }));
+  const isLossy = guarantees.to === 'connected' || guarantees.delivery === 'at-most-once';
+  const read = all('read')[0]?.items.map(({ message }) => message);
+  return { guarantees, isLossy, delivered, sessions, messages, faults, read };
+}

@@ -1,0 +1,68 @@
+/** Failures for tests, found by running a shipped scenario with a seed that is known to fail. */
+import { readFileSync } from 'node:fs';
+import { type Failure, newFailure } from '../../src/failures/failure.ts';
+import { type Protocol, registry } from '../../src/index.ts';
+import { type ChosenProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../../src/loader/prepare.ts';
+import { shippedFile } from './shipped.ts';
+
+export interface PrepareOptions {
+  readonly protocol?: string;
+  readonly mutant?: string;
+  readonly set?: readonly string[];
+}
+
+/** Two people use the chat server, and nothing fails. */
+export const twoPeople = 'test/fixtures/scenarios/two-people.yaml';
+/** The chat server loses power right after an acknowledgement. It holds, but not with `ackBeforeSync` and seed 1. */
+export const powerLoss = 'test/fixtures/scenarios/power-loss.yaml';
+export const ackBeforeSync = { mutant: 'ack-before-sync' };
+/** The same with `ackBeforeSync`, and expected to fail. */
+export const forgets = 'test/fixtures/scenarios/forgets.yaml';
+/** Rooms with the mutant `new-id-on-resend`: a message that is sent again is there twice, with seed 3 and others. */
+export const resends = 'test/fixtures/scenarios/resends.yaml';
+
+/** A scenario with the protocol that tries it. Shipped ones are given by name, others by file. */
+export function preparedOf(scenario: string, tried: PrepareOptions = {}): PreparedScenario {
+  const file = scenario.endsWith('.yaml') ? scenario : shippedFile(scenario);
+  return prepareText({ file, text: readFileSync(file, 'utf8') }, tried).prepared;
+}
+
+/** A scenario with the protocol that tries it, in text and ready to run. */
+export function prepareText(
+  scenario: { readonly file: string; readonly text: string },
+  { protocol, mutant, set }: PrepareOptions = {},
+): { readonly input: ScenarioInput; readonly prepared: PreparedScenario } {
+  const chosen = protocol === undefined ? undefined : chosenOf(registry.get(protocol));
+  const input = { ...scenario, mutant, set };
+  const prepared = prepare(input, chosen);
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  return { input, prepared };
+}
+
+/** The failure of a seed, with what it takes to run it again. */
+export function failing(
+  name: string,
+  seed: string,
+  tried?: PrepareOptions,
+): { prepared: PreparedScenario; failure: Failure } {
+  const prepared = preparedOf(name, tried);
+  const failure = newFailure(prepared, seed, 'tutti 0');
+  if (failure === undefined) throw new Error(`${name} holds with seed ${seed}`);
+  return { prepared, failure };
+}
+
+/** The same with the mutant for its protocol, so that a test can change that further. */
+export function mutantAsProtocol(prepared: PreparedScenario): PreparedScenario {
+  const { protocol, mutant = '' } = prepared;
+  const applied = protocol.mutants?.[mutant]?.apply(protocol as Protocol);
+  if (applied === undefined) throw new Error(`${protocol.name} has no mutant "${mutant}"`);
+  return { ...prepared, protocol: applied, mutant: undefined };
+}
+
+function chosenOf(protocol: Protocol | undefined): ChosenProtocol {
+  if (protocol === undefined) throw new Error('there is no such protocol');
+  return { protocolSpecifier: protocol.name, protocol, breaches: [] };
+}
+
+/** Contrasts: sound protocols or not, they fail in these scenarios as they are. */
+export const contrasts = ['chat-server-forgets', 'newsfeed', 'lying-sync', 'roll-back', 'rot-of-last-batch'] as const;

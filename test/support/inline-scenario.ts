@@ -1,0 +1,20 @@
+import type { Protocol } from '../../src/index.ts';
+import type { PreparedScenario } from '../../src/loader/prepare.ts';
+import { type PrepareOptions, prepareText } from './failures.ts';
+
+/**
+ * Prepares a scenario from the keys of a scenario file in one line, such as
+ * `protocol: rooms, topology: { clients: 2 }`.
+ */
+export function inlineScenario(
+  keys: string,
+  tried?: PrepareOptions,
+): Omit<PreparedScenario, 'protocol'> & { readonly protocol: Protocol } {
+  const { prepared } = prepareText({ file: 'inline.yaml', text: `{ summary: A test., ${keys} }` }, tried);
+  return { ...prepared, protocol: prepared.protocol as Protocol };
+}
+
+/** A chat server that acknowledges before it syncs, and loses power in between. It loses a message with seeds 1, 2 and 3. */
+export const forgetfulServer = `protocol: chat-server, mutant: ack-before-sync, topology: { clients: 3, rooms: 2 },
+  workload: { broadcasts: 60, every: 5ms..15ms },
+  faults: [{ after: { sent: ack }, nth: 6, times: 5, power-loss: it, restart: 50ms..200ms }]`;

@@ -1,0 +1,53 @@
+/** Runs one program alone in the simulator, and collects its output. */
+import { join } from 'node:path';
+import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
+import { scheduleOfSeed } from '../../src/random/index.ts';
+import { type RunResult, run } from '../../src/run/index.ts';
+import type { TraceEntry } from '../../src/simulator/index.ts';
+
+export interface LoneOptions {
+  readonly seed?: number;
+  readonly key?: 'run' | 'exec';
+  readonly limits?: object;
+  readonly faults?: readonly object[];
+  /** Further keys of the program in the scenario, such as `env`. */
+  readonly program?: object;
+  /** The virtual time that the program gets. */
+  readonly within?: string;
+  /** Replaces keys of the scenario. */
+  readonly scenario?: object;
+}
+
+export interface LoneRun {
+  /** Standard output and standard error. */
+  readonly lines: readonly string[];
+  /** The supervisor's line about the end of the process. Undefined if the process still runs. */
+  readonly ending: string | undefined;
+  readonly result: RunResult;
+}
+
+export function runAlone(folder: string, file: string, options: LoneOptions = {}): LoneRun {
+  const { seed = 1, key = 'run', program, limits, faults, within = '120s' } = options;
+  const text = JSON.stringify({
+    summary: 'One program.',
+    programs: { main: { [key]: `./${file}`, ...program } },
+    workload: { broadcasts: 0 },
+    limits,
+    faults,
+    operations: [{ at: within, node: 'main', command: 'end' }],
+    ...options.scenario,
+  });
+  const prepared = prepare({ file: join(folder, 'tutti.yaml'), text });
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  const printed: string[] = [];
+  const record = ({ name, detail }: TraceEntry) => {
+    if (name === 'printed') printed.push(String((detail as readonly unknown[])[0]));
+  };
+  const result = run({ ...runOptionsOf(prepared, scheduleOfSeed(String(seed))), tracer: { record } });
+  const ending = printed.at(-1)?.startsWith('ends with ') ? printed.pop() : undefined;
+  return { lines: linesOf(printed.join('')), ending, result };
+}
+
+export function linesOf(output: string): string[] {
+  return output === '' ? [] : output.replace(/\n$/, '').split('\n');
+}

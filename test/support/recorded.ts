@@ -1,0 +1,24 @@
+/** Recorded histories in short: `a broadcast m1`, `b delivered m1`, `m1 accepted`, `b joined`; `m1=text` has a body. */
+import { type Judgement, type JudgeOptions, judge } from '../../src/history-files/check.ts';
+import { Recording } from '../../src/history-files/recording.ts';
+
+/** The line of a log. `in ROOM` may stand at the end. */
+export function logLine(event: string): string {
+  const [short = '', room] = event.trim().split(' in ');
+  const words = short.split(' ');
+  const isOutcome = /^(accepted|refused|unknown)$/.test(words[1] ?? '');
+  const [node, kind, id] = isOutcome ? [undefined, words[1], words[0]] : words;
+  const [message, body] = id?.split('=') ?? [];
+  return JSON.stringify({ event: kind, node, message, room, body });
+}
+
+/** Judges one text for each file, with an event on each line. */
+export function judgeLogs(texts: readonly string[], options: JudgeOptions = {}): Judgement {
+  const recording = new Recording();
+  for (const [index, text] of texts.entries()) {
+    const lines = text.trim() === '' ? [] : text.trim().split('\n');
+    recording.read(`${index + 1}.jsonl`, lines.map(logLine));
+  }
+  if (recording.errors.length > 0) throw new Error(recording.errors.map(({ message }) => message).join('; '));
+  return judge(recording, options);
+}

@@ -1,0 +1,28 @@
+import { relative, resolve } from 'node:path';
+import { prepareScenario } from '../../src/api/inputs.ts';
+import { type Scenario, scheduleOfSeed } from '../../src/index.ts';
+import { drawnFor } from '../../src/loader/prepare.ts';
+import { linuxExamplesFolder, shippedScenarios } from '../../src/loader/shipped-scenarios.ts';
+
+/** The shipped scenario files, from the top folder of the project, by name. */
+export const shippedFiles: ReadonlyMap<string, string> = new Map(
+  [...shippedScenarios()].map(([name, file]) => [name, relative('.', file)]),
+);
+
+/** Without the examples that need Linux and installed servers. */
+export const portableFiles: ReadonlyMap<string, string> = new Map(
+  [...shippedFiles].filter(([, file]) => !resolve(file).startsWith(linuxExamplesFolder)),
+);
+
+/** The file of a scenario: shipped ones are given by name, others by their file. */
+export function shippedFile(name: string): string {
+  if (name.endsWith('.yaml')) return name;
+  const file = shippedFiles.get(name);
+  if (file === undefined) throw new Error(`there is no scenario ${name}`);
+  return file;
+}
+
+/** A shipped scenario, changed as `--set` would. With `chaos`, the scenario that the seed draws. */
+export function shipped(name: string, set: readonly string[] = [], seed = '1'): Scenario {
+  return drawnFor(prepareScenario(shippedFile(name), { set }), scheduleOfSeed(seed)).scenario;
+}

@@ -1,0 +1,99 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
+import { explore, InputError, simulate } from '../../../src/index.ts';
+import countsRuns from '../../fixtures/protocols/counts-runs.ts';
+import relay from '../../fixtures/protocols/sound-relay.ts';
+import { forgets, powerLoss, twoPeople } from '../../support/failures.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+describe('explore()', () => {
+  it('runs each scenario with each seed', async () => {
+    const explored = await explore([twoPeople, powerLoss], {
+      seeds: 2,
+    });
+    expect(explored.batches.map(({ scenario, runs }) => [scenario, runs.map(({ seed }) => seed)])).toEqual([
+      ['two-people', ['1', '2']],
+      ['power-loss', ['1', '2']],
+    ]);
+    expect(explored).toMatchObject({ asExpected: true, failing: [] });
+  });
+
+  it('returns for each signature the run that fails first', async () => {
+    const { failing, batches } = await explore(forgets, { seeds: ['1', 2, 'three'] });
+    expect(batches[0]?.runs.map(({ seed }) => seed)).toEqual(['1', '2', 'three']);
+    const signatures = failing.map((run) => run.failure()?.violation.signature);
+    expect(new Set(signatures).size).toBe(signatures.length);
+    const alike = batches[0]?.runs.filter(
+      ({ violations: [one] }) => `${one?.property}/${one?.clause}` === signatures[0],
+    );
+    const fewest = Math.min(...(alike ?? []).map(({ violations }) => violations[0]?.event ?? 0));
+    expect(failing[0]?.violations[0]?.event).toBe(fewest);
+    expect(simulate(forgets, { seed: failing[0]?.seed }).digest).toBe(failing[0]?.digest);
+  });
+
+  it('loads a protocol from its file', async () => {
+    const protocol = new URL('../../fixtures/protocols/sound-relay.ts', import.meta.url);
+    const talk = {
+      summary: 'Two people talk.',
+      protocol: 'sound-relay',
+      topology: { clients: 2 },
+      workload: { broadcasts: 5 },
+    };
+    expect(await explore(talk, { protocol, seeds: [1] })).toMatchObject({ asExpected: true });
+    expect(await explore(talk, { protocol: 'test/fixtures/protocols/sound-relay.ts', seeds: [1] })).toMatchObject({
+      asExpected: true,
+    });
+  });
+
+  it.each([0, 1])('loads the protocol file that a scenario names, with %i worker threads', async (workers) => {
+    const folder = temporaryFolder({ 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate });
+    const { asExpected, batches } = await explore(join(folder, 'tutti.yaml'), { seeds: [1], workers });
+    expect({ asExpected, protocol: batches[0]?.protocol }).toEqual({ asExpected: true, protocol: 'echo-room' });
+  });
+
+  it('reports a protocol that keeps state between runs', async () => {
+    const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
+    const { asExpected, batches } = await explore(talk, { protocol: countsRuns, seeds: 2 });
+    expect(asExpected).toBe(false);
+    expect(batches[0]?.problems.map(({ kind }) => kind)).toContain('diverged');
+    expect(batches[0]?.selfChecks.map(({ seed }) => seed)).toEqual(['1']);
+  });
+
+  it('refuses to send a protocol value to worker threads', async () => {
+    const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
+    const exploring = explore(talk, { protocol: countsRuns, seeds: 2, workers: 2 });
+    await expect(exploring).rejects.toThrow(
+      'protocol: counts-runs is a value, which cannot be sent to worker threads\n  give its file, or workers: 0',
+    );
+    await expect(explore(talk, { protocol: countsRuns, workers: -1 })).rejects.toThrow('workers: expected a number');
+  });
+
+  it('returns the results so far when aborted', async () => {
+    const talk = { summary: 'Two people talk.', protocol: relay.name, topology: { clients: 2 } };
+    const controller = new AbortController();
+    const layout: typeof relay.layout = (topology) => {
+      controller.abort();
+      return relay.layout(topology);
+    };
+    // The run under way comes to its end.
+    const explored = await explore(talk, { protocol: { ...relay, layout }, signal: controller.signal });
+    expect(explored).toMatchObject({ isInterrupted: true, asExpected: false, lost: [] });
+    expect(explored.batches[0]).toMatchObject({ verdict: 'held', runs: [{ seed: '1' }] });
+    const nothing = await explore(talk, { protocol: relay, signal: AbortSignal.abort() });
+    expect(nothing).toMatchObject({ isInterrupted: true, asExpected: false, batches: [], failing: [] });
+  });
+
+  it('refuses unknown options', async () => {
+    const exploring = explore(twoPeople, { seed: 7 } as object);
+    await expect(exploring).rejects.toThrow('explore: there is no option "seed"; did you mean "seeds"?');
+  });
+
+  it('refuses wrong seeds and missing files before the first run', async () => {
+    await expect(explore(twoPeople, { seeds: 0 })).rejects.toThrow(
+      'seeds: expected a number or a list of seeds, found 0',
+    );
+    await expect(explore(twoPeople, { seeds: [] })).rejects.toThrow(InputError);
+    await expect(explore([twoPeople, 'scenarios/none.yaml'])).rejects.toThrow('none.yaml');
+  });
+});

@@ -1,0 +1,97 @@
+import { basename, dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { keepFailure } from '../../../src/api/index.ts';
+import {
+  counterexampleText,
+  loadFailure,
+  loadProtocol,
+  loadScenario,
+  replay,
+  shrink,
+  simulate,
+} from '../../../src/index.ts';
+import relay from '../../fixtures/protocols/sound-relay.ts';
+import { ackBeforeSync, forgets, powerLoss, twoPeople } from '../../support/failures.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const lossy = {
+  summary: 'Two people talk over a lossy network.',
+  protocol: 'sound-relay',
+  topology: { clients: 2, rooms: 1 },
+  network: { loss: '10%' },
+  workload: { broadcasts: 20 },
+};
+
+describe('replay()', () => {
+  it('repeats a failure, from its value and from its file', () => {
+    const failure = simulate(forgets, { seed: 2 }).failure();
+    if (failure === undefined) throw new Error('it fails with seed 2');
+    expect(replay(failure).outcome).toBe('reproduced');
+    const folder = join(temporaryFolder(), 'new', 'folder');
+    const file = keepFailure(failure, { folder, protocol: 'chat-server' });
+    expect(dirname(file)).toBe(folder);
+    expect(basename(file)).toMatch(/^forgets-chat-server\+ack-before-sync-[a-z-]+-2-[0-9a-f]{6}\.json$/);
+    expect(loadFailure(file)).toEqual(failure);
+    expect(replay(file)).toMatchObject({ outcome: 'reproduced', isChanged: false });
+  });
+
+  it('reports that a failure is not reproduced', () => {
+    const failure = simulate(powerLoss, ackBeforeSync).failure();
+    if (failure === undefined) throw new Error('the mutant is caught');
+    const { mutant, ...mended } = failure;
+    expect(replay(mended)).toMatchObject({ outcome: 'not-reproduced', violation: undefined });
+  });
+
+  it('needs the protocol of a failure if it does not ship with tutti', () => {
+    const failure = simulate(lossy, { protocol: relay }).failure();
+    if (failure === undefined) throw new Error('a relay is no match for a lossy network');
+    expect(failure).toMatchObject({ protocol: 'sound-relay', fingerprint: '' });
+    expect(() => replay(failure)).toThrow(
+      'failure.protocol: sound-relay does not come with tutti\n  pass its file or its value as an option: { protocol }',
+    );
+    expect(replay(failure, { protocol: relay }).outcome).toBe('reproduced');
+    const loaded = loadProtocol('test/fixtures/protocols/sound-relay.ts');
+    expect(replay(failure, { protocol: loaded })).toMatchObject({ outcome: 'reproduced', isChanged: false });
+    const ofFile = simulate(lossy, { protocol: loaded }).failure();
+    expect(ofFile).toMatchObject({ protocol: 'test/fixtures/protocols/sound-relay.ts' });
+  });
+
+  it('refuses other files', () => {
+    expect(() => replay(twoPeople)).toThrow(`${twoPeople}:1:1: is not JSON`);
+    expect(() => loadFailure('failures/none.json')).toThrow('failures/none.json: there is no such file');
+  });
+});
+
+describe('shrink()', () => {
+  it('shrinks runs and failures', () => {
+    const run = simulate(loadScenario(lossy, { protocol: relay }));
+    const small = shrink(run, { runs: 300 });
+    expect(small.counterexample).toMatchObject({ isMinimal: true });
+    expect(small.violation.signature).toBe(run.failure()?.violation.signature);
+    expect(replay(small, { protocol: relay }).outcome).toBe('reproduced');
+    const failure = run.failure();
+    expect(failure && shrink(failure, { runs: 300, protocol: relay })).toEqual(small);
+  });
+
+  it('gives a counterexample that can be printed', () => {
+    const small = shrink(simulate(forgets), { runs: 300 });
+    const story = counterexampleText(replay(small), { file: 'failures/a b.json' });
+    expect(story).toMatch(/^violated {2}forgets {2}chat-server\+ack-before-sync {2}schedule\n\n {2}✗ lost /);
+    expect(story).toMatch(
+      /\n {2}shrunk {6}from \d+ elements to \d, .*\n(?: {14}.* \(without this: \w+\)\n)+ {2}world {7}1 replica and .*\n {2}found {7}c2-3 .*\n {2}repeat {6}/,
+    );
+    expect(story).toMatch(/npx tutti replay 'failures\/a b.json'$/);
+    expect(
+      counterexampleText(replay({ ...small, fingerprint: '' }, { protocol: 'chat-server' }), { file: 'a.json' }),
+    ).toMatch(/npx tutti replay a.json --protocol FILE$/);
+  });
+
+  it('refuses a run that does not fail', () => {
+    const run = simulate(twoPeople);
+    expect(() => shrink(run)).toThrow('shrink: the run did not fail');
+    const failure = simulate(powerLoss, ackBeforeSync).failure();
+    if (failure === undefined) throw new Error('the mutant is caught');
+    const { mutant, ...mended } = failure;
+    expect(() => shrink(mended)).toThrow('shrink: the run does not violate ');
+  });
+});

@@ -1,0 +1,191 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { type Exemption, inspect, type SourceFile, topLevel } from '../support/architecture.ts';
+
+/** Each a decision; an exemption that exempts nothing fails the test. */
+const exemptions: readonly Exemption[] = [
+  exempt('src/simulator/sandbox/guard.ts', 'globalThis', 'replaces what protocol code must not call'),
+  exempt('src/simulator/sandbox/guard.ts', 'Object.getOwnPropertyNames', 'replaces each function, in any order'),
+  exempt(
+    'src/simulator/sandbox/stack-trace.ts',
+    'process',
+    'prints paths from the current folder; no run depends on it',
+  ),
+  exempt(
+    'src/simulator/sandbox/time-limit.ts',
+    'imports node:v8',
+    'asks the engine whether protocol code made a promise',
+  ),
+  exempt('src/simulator/sandbox/time-limit.ts', 'performance', 'ends a batch of events; no run depends on where'),
+  exempt('src/simulator/sandbox/builtins.ts', 'globalThis', 'undoes changes of what all code shares'),
+  exempt('src/simulator/sandbox/builtins.ts', 'process', 'undoes changes of how the program ends'),
+  ...['stdout', 'stderr', 'exitCode'].map((name) =>
+    exempt('src/simulator/sandbox/builtins.ts', `prints or exits: process.${name}`, 'undoes changes of it'),
+  ),
+  exempt('src/simulator/sandbox/processor-time.ts', 'process', 'measures how long a handler takes'),
+  exempt('src/simulator/sandbox/processor-time.ts', 'imports node:fs', 'measures the same where Node cannot'),
+  exempt(
+    'src/simulator/digest/seal.ts',
+    'Object.getOwnPropertyNames',
+    'looks for what no packet may hold, in any order',
+  ),
+  exempt(
+    'src/simulator/digest/seal.ts',
+    'for…in',
+    'sums over the properties of a packet, which gives the same in any order',
+  ),
+  exempt('src/simulator/digest/seal.ts', 'Object.keys', 'sums over the properties of a packet, as above'),
+  exempt('src/simulator/network/transport.ts', 'for…in', 'sums the sizes of properties, as above'),
+  exempt('src/programs/node/thread/process.ts', 'prints or exits: process.exitCode', 'is the process of a program'),
+  exempt('src/bytes/format.ts', 'Object.entries', 'writes fields in the order of their table'),
+  exempt('src/bytes/format.ts', 'Object.keys', 'numbers kinds in the order of their table'),
+  exempt('src/contract/observer.ts', 'Object.keys', 'lists the rows of a table in their order'),
+  exempt('src/run/describe.ts', 'Object.entries', 'prints a packet in the order in which its author wrote it'),
+  exempt('src/run/timeline/mentions.ts', 'Object.values', 'asks whether a packet mentions a token anywhere'),
+  exempt('src/run/config.ts', 'Object.entries', 'completes settings by name'),
+  exempt('src/run/verdict.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
+  exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),
+  exempt('src/scenario/schema.ts', 'Object.entries', 'lists keys in the order of the schema'),
+];
+
+function exempt(path: string, what: string, because: string): Exemption {
+  return { path, what, because };
+}
+
+function sources(folder: string): SourceFile[] {
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
+    .filter((path) => path.endsWith('.ts'))
+    .sort()
+    .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
+}
+
+describe('the architecture', () => {
+  const files = sources('src');
+  const { breaches, idle } = inspect(files, exemptions);
+  for (const { path, text } of files) {
+    const lines = text.split('\n').length - 1;
+    if (lines > 500) console.warn(`${path} has ${lines} lines: is it still about one subject?`);
+  }
+
+  it('keeps its rules', () => {
+    expect(breaches.map(({ path, line, what }) => `${path}:${line} ${what}`)).toEqual([]);
+  });
+
+  it('exempts nothing that needs no exemption', () => {
+    expect(idle).toEqual([]);
+  });
+
+  it('has nothing at its top level that nobody needs there', () => {
+    const ignored = readFileSync('.gitignore', 'utf8')
+      .split('\n')
+      .map((line) => line.replace(/^\/|\/$/g, ''));
+    const unexpected = readdirSync('.').filter((name) => !topLevel.includes(name) && !ignored.includes(name));
+    expect(unexpected).toEqual([]);
+  });
+});
+
+/** What the checker says of one planted file. */
+function said(path: string, text: string): string[] {
+  return inspect([{ path, text }]).breaches.map(({ rule, line, what }) => `${line} ${rule}: ${what}`);
+}
+
+describe('the checker sees', () => {
+  it.each([
+    [
+      'src/protocols/rooms/client.ts',
+      `import { x } from '../../simulator/node.ts';`,
+      '1 imports: imports simulator/node.ts',
+    ],
+    [
+      'src/protocols/rooms/client.ts',
+      `import type { X } from '../../simulator/node.ts';`,
+      '1 imports: imports simulator/node.ts',
+    ],
+    ['src/protocols/rooms/a.ts', `import '../newsfeed/b.ts';`, '1 imports: imports protocols/newsfeed/b.ts'],
+    ['src/simulator/nodes/node.ts', `import { x } from '../../checker/x.ts';`, '1 imports: imports checker/x.ts'],
+    ['src/simulator/nodes/node.ts', `export * from '../../run/x.ts';`, '1 imports: imports run/x.ts'],
+    ['src/checker/x.ts', `export { type Y } from '../simulator/x.ts';`, '1 imports: imports simulator/x.ts'],
+    ['src/workload/x.ts', `import { y } from '../scenario/y.ts';`, '1 imports: imports scenario/y.ts'],
+    ['src/workload/x.ts', `import { type Y, z } from '../scenario/y.ts';`, '1 imports: imports scenario/y.ts'],
+    ['src/run/x.ts', `type X = import('../explore/y.ts').Y;`, '1 imports: imports explore/y.ts'],
+    ['src/run/x.ts', `import '../index.ts';`, '1 imports: imports index.ts'],
+    ['src/report/x.ts', `import { run } from '../run/run.ts';`, '1 imports: imports run/run.ts'],
+    ['src/explore/x.ts', `const y = import('../cli/y.ts');`, '1 imports: imports cli/y.ts'],
+    ['src/simulator/x.ts', 'const y = (name: string) => import(name);', '1 imports: import of a computed name'],
+    ['src/attic/x.ts', 'export {};', '1 imports: "attic" is no folder of the table'],
+    ['src/random/schedule.ts', `import seedrandom from 'seedrandom';`, '1 packages: imports seedrandom'],
+    ['src/run/x.ts', `import chalk from 'chalk';`, '1 packages: imports chalk'],
+    ['src/programs/machine/x.ts', `import '../node/y.ts';`, '1 imports: imports programs/node/y.ts'],
+    ['src/explore/x.ts', `import { parse } from 'yaml';`, '1 packages: imports yaml'],
+    ['src/simulator/x.ts', `import { readFileSync } from 'node:fs';`, '1 packages: imports node:fs'],
+    ['src/cli/x.ts', `import lodash from 'lodash/fp';`, '1 packages: imports lodash/fp'],
+    ['src/run/x.ts', '\nasync function f() {}', '2 bans: async'],
+    ['src/run/x.ts', 'const f = async () => 1;', '1 bans: async'],
+    ['src/run/x.ts', 'class A { async f() {} }', '1 bans: async'],
+    ['src/run/x.ts', 'await 1;', '1 bans: await'],
+    ['src/run/x.ts', 'for await (const x of []) {}', '1 bans: await'],
+    ['src/simulator/x.ts', 'let p: Promise<void>;', '1 bans: Promise'],
+    ['src/simulator/x.ts', 'Promise.resolve();', '1 bans: Promise'],
+    ['src/simulator/x.ts', 'const o = { Date };', '1 bans: Date'],
+    ['src/simulator/x.ts', 'const t = Date.now();', '1 bans: Date'],
+    ['src/simulator/x.ts', 'performance.now();', '1 bans: performance'],
+    ['src/simulator/x.ts', 'setTimeout(() => {}, 1);', '1 bans: setTimeout'],
+    ['src/simulator/x.ts', 'queueMicrotask(() => {});', '1 bans: queueMicrotask'],
+    ['src/simulator/x.ts', 'process.nextTick(() => {});', '1 bans: process'],
+    ['src/simulator/x.ts', 'new WeakRef({});', '1 bans: WeakRef'],
+    ['src/simulator/x.ts', 'new Intl.Collator();', '1 bans: Intl'],
+    ['src/simulator/x.ts', `globalThis['Date'].now();`, '1 bans: globalThis'],
+    ['src/simulator/x.ts', 'Math.random();', '1 bans: Math.random'],
+    ['src/simulator/x.ts', 'Math.log(2);', '1 bans: Math.log'],
+    ['src/simulator/x.ts', 'const { log } = Math;', '1 bans: Math, but not a function of it'],
+    ['src/simulator/x.ts', 'for (const key in {}) {}', '1 bans: for…in'],
+    ['src/simulator/x.ts', 'for (const key of Object.keys({})) {}', '1 bans: Object.keys'],
+    ['src/simulator/x.ts', 'Object.entries({}).map(String).sort();', '1 bans: Object.entries'],
+    ['src/simulator/x.ts', 'Reflect.ownKeys({});', '1 bans: Reflect.ownKeys'],
+    ['src/simulator/x.ts', `'a'.localeCompare('b');`, '1 bans: localeCompare'],
+    ['src/simulator/x.ts', '(1).toLocaleString();', '1 bans: toLocaleString'],
+    ['src/explore/x.ts', `console.log('x');`, '1 bans: prints or exits: console.log'],
+    ['src/report/x.ts', 'process.exit(1);', '1 bans: prints or exits: process.exit'],
+    ['src/simulator/helpers.ts', 'export {};', '1 names: "helpers" names nothing'],
+    ['src/simulator/time-utils.ts', 'export {};', '1 names: "utils" names nothing'],
+    ['src/common/x.ts', 'export {};', '1 names: "common" names nothing'],
+    ['src/cli/x.ts', `const f = () => {${'\n'.repeat(80)}};`, '1 length: a function of 81 lines'],
+    ['src/cli/x.ts', '/** See the head of this file. */\nconst x = 1;', '1 comments: only points elsewhere'],
+    ['src/cli/x.ts', `import './x.ts';`, '1 circles: import circle of src/cli/x.ts'],
+    ['src/cli/x.ts', 'const = 1;', '1 syntax: Unexpected token'],
+  ])('in %s: %s', (path, text, breach) => {
+    expect(said(path, text)).toContain(breach);
+  });
+});
+
+describe('the checker lets pass', () => {
+  it.each([
+    [
+      'src/protocols/rooms/a.ts',
+      `import { x } from './log/b.ts'; import { makeMessage } from '../../contract/index.ts';`,
+    ],
+    ['src/workload/x.ts', `import type { Y } from '../scenario/y.ts'; import { type Z } from '../scenario/y.ts';`],
+    ['src/report/x.ts', `import type { RunResult } from '../run/result.ts'; import '../faults/catalogue.ts';`],
+    ['src/random/hash.ts', `import seedrandom from 'seedrandom';`],
+    ['src/explore/x.ts', `import { Worker } from 'node:worker_threads'; const f = async () => Date.now();`],
+    ['src/index.ts', `export * from './run/run.ts';`],
+    ['src/simulator/x.ts', '// a Promise of Math.random()\nconst s = `await Date`; const r = /for (x in Intl)/;'],
+    ['src/simulator/x.ts', 'interface A { Date: number; then(): void } const o = { process: 1 }; o.process;'],
+    ['src/simulator/x.ts', 'Object.keys({}).sort(); Object.entries({}).toSorted(); Object.keys({}).length;'],
+    ['src/simulator/x.ts', 'Math.imul(Math.floor(1), Math.clz32(2));'],
+    ['src/cli/x.ts', `const f = () => {${'\n'.repeat(79)}};`],
+    ['src/cli/x.ts', '/** See Raft, section 5.4: a leader counts no entry of an earlier term. */\nconst x = 1;'],
+  ])('in %s: %s', (path, text) => {
+    expect(said(path, text)).toEqual([]);
+  });
+
+  it('what is exempted there, for what it is exempted, and reports an exemption that is idle', () => {
+    const planted = { path: 'src/simulator/seal.ts', text: 'Object.keys({}); Math.random();' };
+    const exemption = { path: planted.path, what: 'Object.keys', because: 'it seals' };
+    const elsewhere = { ...exemption, path: 'src/simulator/nodes/node.ts' };
+    const { breaches, idle } = inspect([planted], [exemption, elsewhere]);
+    expect(breaches.map(({ what }) => what)).toEqual(['Math.random']);
+    expect(idle).toEqual([elsewhere]);
+  });
+});

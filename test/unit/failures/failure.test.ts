@@ -1,0 +1,87 @@
+import { describe, expect, it } from 'vitest';
+import {
+  eventCount,
+  type Failure,
+  failureFileName,
+  failureOf,
+  firstDifference,
+  newFailure,
+} from '../../../src/failures/failure.ts';
+import { failureText, readFailure } from '../../../src/failures/file.ts';
+import { materialize, scheduleOfSeed } from '../../../src/index.ts';
+import { type PreparedScenario, prepare } from '../../../src/loader/prepare.ts';
+import { failing, forgets, preparedOf, twoPeople } from '../../support/failures.ts';
+
+describe('a failure', () => {
+  it('has the violation with names of nodes, and no absolute paths', () => {
+    const failure = failing(forgets, '1').failure;
+    expect(failure.violation).toMatchObject({ property: 'persisted', signature: 'persisted/overwritten', event: 42 });
+    expect(failure.violation.nodes.every((name) => /^[a-z]/.test(name))).toBe(true);
+    expect(failure.schedule).toEqual({ base: { seed: '1' }, overrides: [] });
+    expect(failureText(failure)).not.toContain(process.cwd());
+    expect(failureFileName(failure, 'chat-server')).toMatch(
+      /^forgets-chat-server\+ack-before-sync-lost-1-[0-9a-f]{6}\.json$/,
+    );
+    expect(failureFileName({ ...failure, schedule: scheduleOfSeed('Übel 7'), mutant: 'm' }, 'p')).toMatch(
+      /^forgets-p\+m-lost-[0-9a-f]{8}-[0-9a-f]{6}\.json$/,
+    );
+  });
+
+  it('has a file name of its own, also for another topology or protocol file', () => {
+    const failure = failing(forgets, '1').failure;
+    const other = { ...failure, scenario: { ...failure.scenario, network: { loss: '3%' } } };
+    const names = [failure, other, { ...failure, protocol: './a.ts' }, { ...failure, protocol: './b.ts' }].map((one) =>
+      failureFileName(one, 'chat-server'),
+    );
+    expect(new Set(names).size).toBe(names.length);
+  });
+
+  it('is undefined for a run that holds', () => {
+    expect(newFailure(preparedOf(twoPeople), '1', 'tutti 0')).toBeUndefined();
+  });
+
+  it('survives writing and reading, and fails in the same way again', () => {
+    const prepared = preparedOf(forgets);
+    const fresh = failing(forgets, '1').failure;
+    const schedule = materialize({ ...prepared, schedule: fresh.schedule, keepGoing: false });
+    const told = failureOf(prepared, schedule, 'tutti 0') as Failure;
+    expect(told.digest).toBe(fresh.digest);
+    for (const failure of [fresh, told]) {
+      const read = readFailure(failureText(failure), 'f.json');
+      expect(read).toEqual(failure);
+      const again = prepare({ file: 'f.json', text: JSON.stringify((read as Failure).scenario) }) as PreparedScenario;
+      expect(failureOf(again, (read as Failure).schedule, 'tutti 0')).toEqual(failure);
+    }
+  });
+
+  it('has a checkpoint for every event of a short run', () => {
+    const { checkpoints } = failing(forgets, '1').failure;
+    const { checkpoints: other } = failing(forgets, '2').failure;
+    if (checkpoints === undefined || other === undefined) throw new Error('both have checkpoints');
+    expect([checkpoints.every, eventCount(checkpoints)]).toEqual([1, 42]);
+    expect(firstDifference(checkpoints, checkpoints)).toBeUndefined();
+    const divergence = firstDifference(checkpoints, other);
+    expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
+  });
+});
+
+describe('an invalid failure file', () => {
+  const text = failureText(failing(forgets, '1').failure);
+  const data = JSON.parse(text) as Record<string, unknown>;
+  const changed = (more: object) => JSON.stringify({ ...data, ...more });
+
+  it.each([
+    ['breaks off', text.slice(0, 400), 'the file is incomplete'],
+    ['is something else', '{ "a": 1 }', 'is not a failure file'],
+    ['is no JSON', 'name: x', 'is not JSON'],
+    ['is newer', changed({ format: 3 }), 'is of format 3, but this version of tutti reads format 2'],
+    ['was edited: a schedule', changed({ schedule: { base: 'plian', overrides: [] } }), 'schedule.base: Invalid input'],
+    ['was edited: an unknown key', changed({ more: 1 }), 'unknown key "more"'],
+    ['was edited: a misspelt key', text.replace('"overrides"', '"overides"'), '"overides"; did you mean "overrides"?'],
+    ['was edited: a value', changed({ digest: 7 }), 'digest: Invalid input'],
+  ])('because it %s', (_, wrong, message) => {
+    const read = readFailure(wrong, 'f.json');
+    expect(read).toMatchObject({ file: 'f.json' });
+    expect((read as { message: string }).message).toContain(message);
+  });
+});

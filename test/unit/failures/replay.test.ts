@@ -1,0 +1,203 @@
+import { describe, expect, it } from 'vitest';
+import { type Failure, failureOf } from '../../../src/failures/failure.ts';
+import { replay, replayOptionsOf } from '../../../src/failures/replay.ts';
+import { type AnyPacket, materialize, type Protocol, recordedDecisions } from '../../../src/index.ts';
+import { loadProtocol } from '../../../src/loader/load.ts';
+import { prepare } from '../../../src/loader/prepare.ts';
+import { ackBeforeSync, failing, mutantAsProtocol, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
+
+const found = failing(powerLoss, '1', ackBeforeSync);
+const { failure } = found;
+const prepared = mutantAsProtocol(found.prepared);
+
+/** The protocol, whose clients say one thing more to the server at `atUs`, who does not listen to it. */
+function chatty(protocol: Protocol, atUs: number): Protocol {
+  return {
+    ...protocol,
+    layout: (topology) =>
+      protocol.layout(topology).map((node) => ({
+        ...node,
+        boot(host) {
+          if (node.name === 'c1') host.setTimer('chat', atUs, () => host.send(1, { kind: 'chat' }));
+          const process = node.boot(host);
+          const receive = (from: number, packet: AnyPacket) => {
+            if (packet.kind !== 'chat') process.receive(from, packet);
+          };
+          return { receive, perform: (operation) => process.perform?.(operation) };
+        },
+      })),
+  };
+}
+
+describe('a replay', () => {
+  it('reproduces the violation, the run and the events that led to it', () => {
+    const replayed = replay(failure, prepared);
+    expect(replayed).toMatchObject({ outcome: 'reproduced', divergence: undefined, isChanged: false });
+    expect(replayed.result).toMatchObject({ digest: failure.digest, events: failure.violation.event });
+    expect(replayed.violation).toEqual(failure.violation);
+    expect(replayed.result.path.some(({ mark }) => mark === 'violation')).toBe(true);
+  });
+
+  it('reports a run that differs although the violation is the same, and the first different event', () => {
+    const changed = { ...prepared, protocol: chatty(prepared.protocol as Protocol, 15_000), fingerprint: '0' };
+    const replayed = replay(failure, changed);
+    expect(replayed).toMatchObject({
+      outcome: 'diverged',
+      isChanged: true,
+      violation: { signature: 'persisted/overwritten' },
+    });
+    const { divergence } = replayed;
+    expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
+    expect(divergence?.steps.map(({ text }) => text)).toEqual(['c1: timer chat fires', 'c1 sends chat to chat1']);
+    expect(replayed.violation?.event).toBeGreaterThan(failure.violation.event);
+  });
+
+  it('compares the whole run if it went on after the violating event', () => {
+    const skipping = failing('test/fixtures/scenarios/pages.yaml', '1', {
+      mutant: 'short-page-is-end',
+    });
+    const { violation, events = 0 } = skipping.failure;
+    expect(violation).toMatchObject({ kind: 'not-delivered', related: expect.any(String) });
+    expect(events).toBeGreaterThan(violation.event);
+    expect(replay(skipping.failure, skipping.prepared).outcome).toBe('reproduced');
+    const { divergence } = replay({ ...skipping.failure, digest: 'another' }, skipping.prepared);
+    expect(divergence?.after).toBeGreaterThan(violation.event);
+  });
+
+  it('is not reproduced once the bug is fixed, and names the first event that differs', () => {
+    const { failure, prepared } = failing(powerLoss, '1', ackBeforeSync);
+    const replayed = replay(failure, { ...prepared, mutant: undefined });
+    expect(replayed).toMatchObject({ outcome: 'not-reproduced', violation: undefined, result: { verdict: 'held' } });
+    const { divergence } = replayed;
+    expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
+    // The mutant acknowledges then. The correct server waits for the sync.
+    expect(divergence?.steps[0]?.text).toBe('chat1: the disk completes a write of changes');
+  });
+
+  it('is not reproduced if another property is violated', () => {
+    const other = { ...failure, violation: { ...failure.violation, signature: 'no-stale-reads/stale' } };
+    expect(replay(other, prepared)).toMatchObject({ outcome: 'not-reproduced', divergence: undefined });
+  });
+
+  it('accepts any violation of the same event with the recorded signature', () => {
+    const also = { ...failure, violation: { ...failure.violation, signature: 'persisted/overwritten' } };
+    const replayed = replay(also, prepared);
+    expect(replayed).toMatchObject({ outcome: 'reproduced', violation: { signature: 'persisted/overwritten' } });
+    expect(replayed.result.violations[0]).toMatchObject({ property: 'persisted', clause: 'overwritten' });
+  });
+
+  it('says where the run continues if nothing is violated any more', () => {
+    // The same run, without the bound that it broke.
+    const strict = preparedOf(twoPeople, { set: ['limits.events=30'] });
+    const stuck = failureOf(strict, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;
+    expect(stuck.violation).toMatchObject({ signature: 'stuck/bound', event: 30 });
+    expect(replay(stuck, strict).outcome).toBe('reproduced');
+    const replayed = replay(stuck, preparedOf(twoPeople));
+    expect(replayed).toMatchObject({ outcome: 'not-reproduced', divergence: { after: 30, by: 31, hadEnded: true } });
+    expect(replayed.divergence?.steps.every(({ event }) => event === 31)).toBe(true);
+    const earlier = replay(stuck, preparedOf(twoPeople, { set: ['limits.events=20'] }));
+    expect(earlier).toMatchObject({
+      outcome: 'diverged',
+      divergence: { after: 20, by: 21, hadEnded: false, steps: [] },
+    });
+  });
+
+  it('lists unused decisions of the file, which change nothing', () => {
+    expect(replay(failure, prepared).unusedDecisions).toEqual([]);
+    const decision = 'send c9>chat1 send nothing #1 loss';
+    const { schedule } = failure;
+    const vain = { ...failure, schedule: { ...schedule, overrides: [{ decision, value: 1 }] } };
+    expect(replay(vain, prepared)).toMatchObject({ outcome: 'reproduced', unusedDecisions: [decision] });
+    const small = materialize(replayOptionsOf(failure, prepared));
+    const told = { ...failure, schedule: small };
+    expect(replay(told, prepared)).toMatchObject({ outcome: 'reproduced', unusedDecisions: [] });
+    const late = { fault: 'power-loss-it #9', when: { after: 'nothing', delayUs: 1 } };
+    const more = {
+      ...small,
+      overrides: [...small.overrides, { decision, value: 1 }],
+      faults: [...(small.faults ?? []), late],
+    };
+    expect(replay({ ...told, schedule: more }, prepared)).toMatchObject({
+      outcome: 'reproduced',
+      unusedDecisions: [decision, late.fault],
+    });
+  });
+
+  it('counts a decision as used if it prevents a random fault', () => {
+    const lossy = failing(powerLoss, '1', { ...ackBeforeSync, set: ['network.loss=10%'] });
+    const options = { ...replayOptionsOf(lossy.failure, lossy.prepared) };
+    const lost = recordedDecisions(options).find(({ decisionId }) => decisionId.endsWith(' loss'))?.decisionId ?? '';
+    const schedule = { ...lossy.failure.schedule, overrides: [{ decision: lost, value: 0 }] };
+    expect(replay({ ...lossy.failure, schedule }, lossy.prepared).unusedDecisions).toEqual([]);
+  });
+
+  it('finds the difference only to within the checkpoints of the file', () => {
+    const changed = { ...prepared, protocol: chatty(prepared.protocol as Protocol, 15_000) };
+    const exact = replay(failure, changed).divergence?.by ?? 0;
+    const { checkpoints } = failure;
+    const bytes = Buffer.from(checkpoints?.digests ?? '', 'base64');
+    const every = 8;
+    const words = Array.from({ length: Math.floor(bytes.length / 4 / every) }, (_, n) => {
+      return bytes.subarray(4 * (every * (n + 1) - 1), 4 * every * (n + 1));
+    });
+    const coarse = { ...failure, checkpoints: { every, digests: Buffer.concat(words).toString('base64') } };
+    const { divergence } = replay(coarse, changed);
+    expect((divergence?.by ?? 0) - (divergence?.after ?? 0)).toBe(every);
+    expect(divergence).toMatchObject({ steps: [] });
+    expect([divergence?.after, exact, divergence?.by]).toEqual(
+      [divergence?.after, exact, divergence?.by].sort((a, b) => Number(a) - Number(b)),
+    );
+    expect(replay({ ...failure, checkpoints: { every, digests: '' } }, changed).divergence).toMatchObject({
+      after: 0,
+      by: 42,
+    });
+  });
+
+  it('reports no difference without checkpoints, or if they contradict the digest', () => {
+    const { checkpoints: _, ...bare } = failure;
+    const changed = { ...prepared, protocol: chatty(prepared.protocol as Protocol, 15_000) };
+    expect(replay(bare, changed)).toMatchObject({ outcome: 'diverged', divergence: undefined });
+    expect(replay(bare, prepared).outcome).toBe('reproduced');
+    expect(replay({ ...failure, digest: '0'.repeat(16) }, prepared)).toMatchObject({
+      outcome: 'diverged',
+      divergence: undefined,
+    });
+  });
+
+  it('reports a violation at another event as a difference', () => {
+    const moved = { ...failure, violation: { ...failure.violation, event: 41 } };
+    expect(replay(moved, prepared).outcome).toBe('diverged');
+  });
+
+  it('compares the node and the packet if there is no digest', () => {
+    const { protocol, reload } = loadProtocol('test/fixtures/protocols/loops-in-handler.ts');
+    if (protocol === undefined) throw new Error('it can be loaded');
+    const file = 'endless.yaml';
+    const text =
+      'summary: It does not end.\nprotocol: relay\ntopology: { clients: 2 }\nworkload: { broadcasts: 3 }\nlimits: { handler: 50ms }\n';
+    const chosen = { protocolSpecifier: './loops.ts', protocol, reload, breaches: [], fingerprint: '0' };
+    const looping = prepare({ file, text: text.replace('relay', protocol.name) }, chosen);
+    if ('errors' in looping) throw new Error(looping.errors[0]?.message);
+    const endless = failureOf(looping, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;
+    expect(endless).toMatchObject({ violation: { signature: 'contract/endless' } });
+    expect(endless.digest).toBeUndefined();
+    expect(replay(endless, looping).outcome).toBe('reproduced');
+    const elsewhere = { ...endless, violation: { ...endless.violation, description: 'c9 does not return' } };
+    expect(replay(elsewhere, looping)).toMatchObject({ outcome: 'diverged', divergence: undefined });
+  });
+});
+
+describe('a regression file', () => {
+  const mutant = failing(powerLoss, '1', ackBeforeSync);
+  const regression: Failure = { ...mutant.failure, expect: 'held' };
+
+  it('holds once the bug is fixed', () => {
+    expect(replay(regression, { ...mutant.prepared, mutant: undefined }).outcome).toBe('holds');
+  });
+
+  it('fails if the bug is back or another property is violated', () => {
+    expect(replay(regression, mutant.prepared).outcome).toBe('fails');
+    const other = { ...regression, violation: { ...regression.violation, signature: 'no-stale-reads/stale' } };
+    expect(replay(other, mutant.prepared).outcome).toBe('fails');
+  });
+});
