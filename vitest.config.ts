@@ -50,7 +50,9 @@ export default defineConfig(({ mode }) => ({
         extends: true,
         plugins: mode === 'build' ? [built] : [],
         test: {
-          ...{ name: 'shared', include: shared, isolate: false },
+          name: 'shared',
+          include: shared,
+          isolate: false,
           server: { deps: { external: [/\/dist\//] } },
         },
       },

@@ -9,8 +9,21 @@ import { Draws } from './draws.ts';
 /** By their names in the catalogue. */
 const faultsOfClass: Readonly<Record<FaultClass, readonly string[]>> = {
   network: [
-    ...['drop', 'duplicate', 'reorder', 'straggler', 'corrupt', 'queued', 'partition', 'clog', 'hold', 'swizzle'],
-    ...['flap', 'grey', 'half-open', 'stop-reading', 'slow-reader'],
+    'drop',
+    'duplicate',
+    'reorder',
+    'straggler',
+    'corrupt',
+    'queued',
+    'partition',
+    'clog',
+    'hold',
+    'swizzle',
+    'flap',
+    'grey',
+    'half-open',
+    'stop-reading',
+    'slow-reader',
   ],
   disconnects: ['disconnect', 'storm'],
   deploys: ['deploy'],

@@ -175,15 +175,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
   const clock = new RunClock();
   const plan = planRun(options, clock, executionOptions.recordDecisions ?? false);
   const { protocol, scenario, layout, operations, chaosEndUs } = plan;
-  const checking = (options.createChecker ?? createChecker)({
-    protocol,
-    layout,
-    topology: plan.topology,
-    deadlines: { answeredUs: scenario.answered.withinUs, promptUs: scenario.prompt.withinUs },
-    guarantees: scenario.guarantees,
-    checksLatency: scenario.prompt.isStated === true,
-    clock,
-  });
+  const checking = checkerFor(options, plan, clock);
   const { checker, status, budget, diskReaders } = checking;
   const statistics = new Statistics(clock.nowUs);
   const reconnectTimes = new ReconnectTimes(clock.nowUs);
@@ -210,7 +202,14 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
   const requests = new Requests(simulator);
   const nemesis = createNemesis(schedule, { plan, status, budget, simulator, requests, needsEventNames });
   const phases = new RunPhases({
-    ...{ simulator, checker, status, nemesis, operations, chaosEndUs, budget, protocol },
+    simulator,
+    checker,
+    status,
+    nemesis,
+    operations,
+    chaosEndUs,
+    budget,
+    protocol,
     requests,
     probing: plan.probing,
     heal: scenario.heal,
@@ -233,9 +232,33 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     });
   }
   return {
-    ...{ end, simulator, checker, diskReaders, phases, nemesis, statistics, reconnectTimes, budget },
-    ...{ protocol, scenario, operations, chaosEndUs },
+    end,
+    simulator,
+    checker,
+    diskReaders,
+    phases,
+    nemesis,
+    statistics,
+    reconnectTimes,
+    budget,
+    protocol,
+    scenario,
+    operations,
+    chaosEndUs,
   };
+}
+
+function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): CheckerWithReaders {
+  const { protocol, layout, topology, scenario } = plan;
+  return (options.createChecker ?? createChecker)({
+    protocol,
+    layout,
+    topology,
+    deadlines: { answeredUs: scenario.answered.withinUs, promptUs: scenario.prompt.withinUs },
+    guarantees: scenario.guarantees,
+    checksLatency: scenario.prompt.isStated === true,
+    clock,
+  });
 }
 
 /** All that is decided before the first event. */
@@ -287,7 +310,15 @@ function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): Run
   checkFaultCounts(scenario.faults, endUs);
   const operations = planned.filter(({ atUs }) => atUs <= endUs);
   return {
-    ...{ protocol, scenario, topology, layout, nodesByRegion, nameOf, decisions, probing, operations },
+    protocol,
+    scenario,
+    topology,
+    layout,
+    nodesByRegion,
+    nameOf,
+    decisions,
+    probing,
+    operations,
     chaosEndUs: endUs,
   };
 }
@@ -427,7 +458,11 @@ function finishChecks(parts: {
     operation.kind === 'broadcast' ? [{ room: operation.room, token: operation.message.token }] : [],
   );
   const areCorrect = checkDiskReaders({
-    ...{ protocol, layout, simulator, diskReaders, messages },
+    protocol,
+    layout,
+    simulator,
+    diskReaders,
+    messages,
     boundMs: scenario.limits.handlerMs,
     onBreach: (node, breach) => checker.contractBroken(node, breach),
   });

@@ -48,7 +48,12 @@ export function realHost<Packet extends AnyPacket>({
     timers.set(name, setTimeout(onTimeout, Math.min(maxDelayMs, Math.ceil(delayUs / 1_000))));
   };
   return {
-    ...{ id, send, disk, monotonicUs, setTimer, clearTimer },
+    id,
+    send,
+    disk,
+    monotonicUs,
+    setTimer,
+    clearTimer,
     wallClockUs: () => Date.now() * 1_000,
     random: () => Math.random(),
     observe: joinObservers(observers),

@@ -16,8 +16,11 @@ export class Monitor {
   readonly registry = new Registry();
   readonly packets = this.#counter('packets', 'Packets that were received, sent or dropped.', 'fate');
   readonly diskSeconds = new Histogram({
-    ...{ name: 'tutti_disk_seconds', help: 'Time of disk operations.', labelNames: ['operation'] },
-    ...{ buckets: [0.0001, 0.001, 0.01, 0.1, 1], registers: [this.registry] },
+    name: 'tutti_disk_seconds',
+    help: 'Time of disk operations.',
+    labelNames: ['operation'],
+    buckets: [0.0001, 0.001, 0.01, 0.1, 1],
+    registers: [this.registry],
   });
   readonly observer: Partial<Observer>;
   readonly #rejected = this.#counter('rejected', 'Connections and frames that were rejected.', 'reason');

@@ -69,7 +69,11 @@ export class Simulator {
     const roles = [undefined, ...layout.map((spec) => spec.role)];
     const network = new Network(queue, log, { roles, model: options.network, packets: decisions.packets });
     const transport = new Transport({
-      ...{ queue, log, runner, network, codec },
+      queue,
+      log,
+      runner,
+      network,
+      codec,
       nodeCount: layout.length,
       encodesPackets: options.encodesPackets ?? false,
     });

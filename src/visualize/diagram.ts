@@ -23,8 +23,15 @@ const gutterWidth = 92;
 const maxLabelLength = 80;
 
 const colorOfKind: Readonly<Record<Row['kind'], Color>> = {
-  ...{ packet: 'packet', request: 'ink', report: 'report', step: 'faint', violation: 'violation' },
-  ...{ copy: 'fault', corrupt: 'fault', lost: 'fault', fault: 'fault' },
+  packet: 'packet',
+  request: 'ink',
+  report: 'report',
+  step: 'faint',
+  violation: 'violation',
+  copy: 'fault',
+  corrupt: 'fault',
+  lost: 'fault',
+  fault: 'fault',
 };
 
 /** The visible part of a diagram. */

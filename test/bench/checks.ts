@@ -145,7 +145,10 @@ function growthRow(): Row {
   const many = perMessageNs(10_000);
   return {
     figure: 'checks, a message among 10,000 against one among 1,000',
-    ...{ value: many / few, goal: 1.5, better: 'less', unit: '× as dear' },
+    value: many / few,
+    goal: 1.5,
+    better: 'less',
+    unit: '× as dear',
     detail: `${few.toFixed(0)} ns and ${many.toFixed(0)} ns a message`,
   };
 }

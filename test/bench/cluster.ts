@@ -51,7 +51,9 @@ function clusterRow({ protocol, scenario, rules }: Cluster, perSecond: number, g
   return {
     figure: `${protocol}, 3 replicas, 12 clients, ${perSecond} broadcasts per virtual second`,
     value: median(turns.map((turn) => speedThere(turn.speed, turn.ns))),
-    ...{ goal, better: 'more', unit: '× real time' },
+    goal,
+    better: 'more',
+    unit: '× real time',
     detail: [
       `${here.toFixed(0)} × here, where a bare loop takes ${ns} ns`,
       `${(events / (virtualUs / 1_000_000)).toFixed(0)} events per virtual second`,

@@ -61,7 +61,9 @@ function rowOf({ members, deliveryNs, eventNs, bareNs, memberBytes }: Cost): Row
   return {
     figure: `a room of ${members.toLocaleString('en')}, events handled`,
     value: bareNs / eventNs,
-    ...{ goal: isLargest ? 0.5 : undefined, better: 'more', unit: '× bare loop' },
+    goal: isLargest ? 0.5 : undefined,
+    better: 'more',
+    unit: '× bare loop',
     detail: `${deliveryNs.toFixed(0)} ns per delivery, ${(1000 / deliveryNs).toFixed(2)} million a second; ${eventNs.toFixed(0)} ns per event, bare loop ${bareNs.toFixed(0)} ns${memory}`,
   };
 }
@@ -87,7 +89,9 @@ function fanOutRow(members: number): Row {
   return {
     figure: `a room of ${members.toLocaleString('en')}, checked deliveries while people talk`,
     value: speedThere(millions, ns),
-    ...{ goal: 1, better: 'more', unit: 'million a second' },
+    goal: 1,
+    better: 'more',
+    unit: 'million a second',
     detail: `${millions.toFixed(2)} million here, where a bare loop takes ${ns.toFixed(0)} ns`,
   };
 }
@@ -104,7 +108,9 @@ export function roomRows(): readonly Row[] {
     {
       figure: 'cost per delivery, 100,000 members against 1,000',
       value: growth / bareGrowth,
-      ...{ goal: 1.5, better: 'less', unit: '× growth of bare loop' },
+      goal: 1.5,
+      better: 'less',
+      unit: '× growth of bare loop',
       detail: `grows ${growth.toFixed(2)} ×; bare loop ${bareGrowth.toFixed(2)} ×`,
     },
     ...shares.map(({ folder, percent }): Row => {

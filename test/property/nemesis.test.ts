@@ -23,7 +23,10 @@ const faults = [
   '{ every: 400ms..800ms, slow: replica, cost: 1ms..20ms, recover: 200ms..1s }',
 ];
 const scenario = shipped('slow-readers', [
-  ...['workload.broadcasts=120', 'workload.reads=5', 'sometimes=[]', 'atLeast={}'],
+  'workload.broadcasts=120',
+  'workload.reads=5',
+  'sometimes=[]',
+  'atLeast={}',
   `faults=[${faults.join(', ')}]`,
 ]);
 const protocol = registry.get(scenario.protocol);

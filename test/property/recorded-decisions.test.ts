@@ -15,8 +15,14 @@ import { shipped } from '../support/shipped.ts';
 /** Scenarios of every kind of fault, cut down so that hundreds of runs take seconds. */
 const small = ['workload.broadcasts=25', 'workload.reads=2', 'heal.within=3s'];
 const scenarios = [
-  ...['flaky-network', 'power-loss', 'partition', 'reconnects', 'membership', 'clock-speed'],
-  ...['core', 'first-message'],
+  'flaky-network',
+  'power-loss',
+  'partition',
+  'reconnects',
+  'membership',
+  'clock-speed',
+  'core',
+  'first-message',
 ].map((name) => shipped(name, small));
 
 function optionsFor(scenario: RunOptions['scenario'], schedule: Schedule): RunOptions {

@@ -58,7 +58,9 @@ const entries = fc.array(
 );
 
 const effect: fc.Arbitrary<Effect> = fc.record({
-  ...{ index: number, room, sender: fc.option(sender, { nil: undefined }) },
+  index: number,
+  room,
+  sender: fc.option(sender, { nil: undefined }),
   change: fc.oneof(
     fc.record({ ...kindOf('sessionOpened'), floor: number }),
     fc.record({ ...kindOf('message'), position: number, bytes }),
@@ -78,14 +80,13 @@ const seat: fc.Arbitrary<ClientMembership> = fc.record({
 
 const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({
-    ...{
-      ...kindOf('requestVote'),
-      group: number,
-      term: number,
-      isPreVote: fc.boolean(),
-      isLogComplete: fc.boolean(),
-    },
-    ...{ lastLogIndex: number, lastLogTerm: number },
+    ...kindOf('requestVote'),
+    group: number,
+    term: number,
+    isPreVote: fc.boolean(),
+    isLogComplete: fc.boolean(),
+    lastLogIndex: number,
+    lastLogTerm: number,
   }),
   fc.record({
     ...kindOf('requestVoteResponse'),
@@ -95,8 +96,14 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
     granted: fc.boolean(),
   }),
   fc.record({
-    ...{ ...kindOf('appendEntries'), group: number },
-    ...{ term: number, round: number, prevLogIndex: number, prevLogTerm: number, leaderCommit: number, entries },
+    ...kindOf('appendEntries'),
+    group: number,
+    term: number,
+    round: number,
+    prevLogIndex: number,
+    prevLogTerm: number,
+    leaderCommit: number,
+    entries,
   }),
   fc.record({
     ...kindOf('appendEntriesResponse'),
@@ -117,7 +124,10 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({ ...kindOf('leaderHint'), leader: node }),
   fc.record({
     ...kindOf('effects'),
-    ...{ term: number, isReset: fc.boolean(), after: number, through: number },
+    term: number,
+    isReset: fc.boolean(),
+    after: number,
+    through: number,
     effects: fc.array(effect, { maxLength: 3 }),
   }),
   fc.record({ ...kindOf('memberships'), clients: fc.array(fc.record(client), { maxLength: 3 }) }),
@@ -135,14 +145,19 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({ ...kindOf('ack'), ...link, cursor, isIncomplete: fc.boolean() }),
   fc.record({
     ...kindOf('page'),
-    ...{ ...moment, progress: fc.option(fc.record(done), { nil: undefined }) },
+    ...moment,
+    progress: fc.option(fc.record(done), { nil: undefined }),
     page: fc.record({ ...page, items: items.map((all) => all.map(messageOf)), joinNumber: number, since: number }),
   }),
   fc.record({ ...kindOf('sessionProgress'), ...link, progress: fc.record(done) }),
   fc.record({ ...kindOf('openSession'), ...client, room, previousSession: number }),
   fc.record({
     ...kindOf('submit'),
-    ...{ ...client, room, session: number, first: number, digest },
+    ...client,
+    room,
+    session: number,
+    first: number,
+    digest,
     requests: fc.array(request, { maxLength: 4 }),
   }),
   fc.record({ ...kindOf('submitResponse'), ...client, progress: fc.record(done) }),
@@ -151,7 +166,11 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({ ...kindOf('roomNotFound'), ...client, room }),
   fc.record({
     ...kindOf('roomDeleted'),
-    ...{ ...client, room, session: number, digest, through: fc.option(number, { nil: undefined }) },
+    ...client,
+    room,
+    session: number,
+    digest,
+    through: fc.option(number, { nil: undefined }),
   }),
   fc.record({ ...kindOf('roomMoved'), ...move, targetShard: node }),
   fc.record({ ...kindOf('prepareMove'), room, requestId: number, targetShard: node }),
@@ -172,14 +191,22 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
   }),
   fc.record({
     ...kindOf('migrationChunk'),
-    ...{ ...move, first: number, image: fc.option(bytes, { nil: undefined }) },
+    ...move,
+    first: number,
+    image: fc.option(bytes, { nil: undefined }),
     items: fc.array(fc.record({ sender, bytes }), { maxLength: 3 }),
   }),
   fc.record({ ...kindOf('sessionStatus'), ...client, room, session: number, floor: number }),
   fc.record({
     ...kindOf('sessionStatusResponse'),
-    ...{ ...client, room, session: number, isOpen: fc.boolean(), isExact: fc.boolean(), isComplete: fc.boolean() },
-    ...{ through: number, digest },
+    ...client,
+    room,
+    session: number,
+    isOpen: fc.boolean(),
+    isExact: fc.boolean(),
+    isComplete: fc.boolean(),
+    through: number,
+    digest,
     joinRequest: fc.option(fc.string(), { nil: undefined }),
   }),
   fc.record({ ...kindOf('setTyping'), ...client, connectionNumber: number, room }),

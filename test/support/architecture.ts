@@ -32,7 +32,15 @@ export interface Exemption {
 const maxFunctionLines = 80;
 
 const beforeRun = [
-  ...['contract', 'bytes', 'protocols', 'random', 'simulator', 'scenario', 'faults', 'workload', 'checker'],
+  'contract',
+  'bytes',
+  'protocols',
+  'random',
+  'simulator',
+  'scenario',
+  'faults',
+  'workload',
+  'checker',
 ];
 
 /** Folder → the folders that it may import, besides itself. `types of X`: with `import type` only. */
@@ -119,19 +127,49 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
 const pureFolders = new Set([...beforeRun, 'run']);
 
 const bannedGlobals = new Set([
-  ...['Promise', 'Date', 'Intl', 'WeakRef', 'FinalizationRegistry', 'performance', 'crypto', 'fetch', 'process'],
-  ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate'],
-  ...['queueMicrotask', 'globalThis'],
+  'Promise',
+  'Date',
+  'Intl',
+  'WeakRef',
+  'FinalizationRegistry',
+  'performance',
+  'crypto',
+  'fetch',
+  'process',
+  'setTimeout',
+  'setInterval',
+  'setImmediate',
+  'clearTimeout',
+  'clearInterval',
+  'clearImmediate',
+  'queueMicrotask',
+  'globalThis',
 ]);
 
 const allowedMath = new Set(['floor', 'min', 'max', 'abs', 'imul', 'sqrt', 'trunc', 'round', 'ceil', 'clz32']);
 
 /** What the top level holds, beside what Git ignores. */
 export const topLevel: readonly string[] = [
-  ...['README.md', 'package.json', 'tsconfig.json', 'src', 'scenarios', 'test'],
+  'README.md',
+  'package.json',
+  'tsconfig.json',
+  'src',
+  'scenarios',
+  'test',
   // What tools insist on.
-  ...['LICENSE', 'biome.json', 'knip.json', 'package-lock.json', 'tsconfig.build.json', 'vitest.config.ts'],
-  ...['.ci', '.editorconfig', '.git', '.gitattributes', '.github', '.gitignore', '.npmrc'],
+  'LICENSE',
+  'biome.json',
+  'knip.json',
+  'package-lock.json',
+  'tsconfig.build.json',
+  'vitest.config.ts',
+  '.ci',
+  '.editorconfig',
+  '.git',
+  '.gitattributes',
+  '.github',
+  '.gitignore',
+  '.npmrc',
 ];
 
 /** Every breach in these files, but for the exempted; and the exemptions that exempt nothing. */
@@ -166,6 +204,7 @@ function inspectFile({ path, text }: SourceFile): Breach[] {
   if (folder !== undefined && !folders.has(folder)) report('imports', 0, `"${folder}" is no folder of the table`);
   checkImports(program, place, report);
   checkFunctions(program, text, report);
+  checkSpreads(program, report);
   if (folder !== 'cli') checkPrinting(program, report);
   if (folder !== undefined && pureFolders.has(folder)) checkBans(program, report);
   return breaches;
@@ -221,6 +260,15 @@ function checkFunctions(program: Program, text: string, report: Report): void {
     if (lines > maxFunctionLines) report('length', node.start, `a function of ${lines} lines`);
   };
   new Visitor({ FunctionDeclaration: check, FunctionExpression: check, ArrowFunctionExpression: check }).visit(program);
+}
+
+/** `{ ...{ a, b } }` hides lines from the formatter, and excess properties from the compiler. */
+function checkSpreads(program: Program, report: Report): void {
+  new Visitor({
+    SpreadElement({ argument, start }) {
+      if (argument.type === 'ObjectExpression') report('bans', start, 'spread of an object literal');
+    },
+  }).visit(program);
 }
 
 function checkImports(program: Program, place: string, report: Report): void {

@@ -188,7 +188,13 @@ class ScriptRunner {
     for (const name of subjects.length === 0 ? ['world'] : subjects) {
       const after = (word: string) => objects[objects.indexOf(word) + 1] ?? '';
       tell({
-        ...{ node: idOf(name), name, room, objects, first: objects[0] ?? '', number: Number(objects[0]), after },
+        node: idOf(name),
+        name,
+        room,
+        objects,
+        first: objects[0] ?? '',
+        number: Number(objects[0]),
+        after,
         numberAfter: (word) => Number(after(word)),
         before: (word) => objects.slice(0, objects.indexOf(word)),
       });

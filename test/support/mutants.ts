@@ -66,7 +66,9 @@ const restartedClients = (...more: readonly string[]) => ({
 /** By protocol and mutant. */
 export const pins: Readonly<Record<string, Pin>> = {
   'chat-server ack-before-sync': {
-    ...{ in: 'chat-server-forgets', seed: 1, by: 'persisted' },
+    in: 'chat-server-forgets',
+    seed: 1,
+    by: 'persisted',
     ...withoutActs('power-loss'),
   },
   'rooms ack-before-sync': { in: 'power-loss', seed: 1, by: 'persisted' },
@@ -80,7 +82,9 @@ export const pins: Readonly<Record<string, Pin>> = {
       'disk.latency=ssd',
       'workload={ broadcasts: 4, every: 50ms..150ms }',
       // With such a network among replicas it may take as long.
-      ...['answered.within=30s', 'prompt.within=30s', 'heal.within=40s'],
+      'answered.within=30s',
+      'prompt.within=30s',
+      'heal.within=40s',
       // Two stand in the first term. Who would vote for either votes for one, and its power fails as it says so.
       'faults=[{ after: { sent: requestVoteResponse, from: s1r3 }, nth: 3, power-loss: it, restart: 1ms }]',
     ],
@@ -177,18 +181,23 @@ export const pins: Readonly<Record<string, Pin>> = {
   'rooms acknowledges-before-sync': { in: 'power-loss', seed: 1, by: 'persisted' },
   'rooms applies-repeats': { in: 'leader-crash', seed: 1, by: 'exactly-once' },
   'rooms ignores-sync-error': {
-    ...{ ...failingDisk('failSync: 10%'), seed: 1, by: 'persisted' },
+    ...failingDisk('failSync: 10%'),
+    seed: 1,
+    by: 'persisted',
     ...without('failSyncPpm'),
   },
   'rooms syncs-again': { ...failingDisk('failSync: 10%'), seed: 1, by: 'persisted', ...without('failSyncPpm') },
   'rooms ignores-write-error': {
-    ...{ ...failingDisk('failWrite: 10%'), seed: 1, by: 'persisted' },
+    ...failingDisk('failWrite: 10%'),
+    seed: 1,
+    by: 'persisted',
     ...without('failWritePpm'),
   },
   'rooms believes-the-cache': { ...failingDisk('failSync: 10%'), seed: 1, by: 'persisted', ...without('failSyncPpm') },
   'rooms unreadable-is-empty': {
     ...failingDisk('failRead: 10%', 'settings={ segmentBytes: 1024 }'),
-    ...{ seed: 1, by: 'persisted' },
+    seed: 1,
+    by: 'persisted',
     ...without('failReadPpm'),
   },
   'rooms snapshot-without-directory-sync': { in: 'small-log', seed: 1, by: 'all-or-nothing' },
@@ -203,12 +212,15 @@ export const pins: Readonly<Record<string, Pin>> = {
   },
   'rooms nonce-outlives-process': { in: 'stragglers', seed: 1, by: 'persisted', ...withoutActs('crash') },
   'rooms expires-by-wall-clock': {
-    ...{ in: 'wall-clocks', seed: 2, by: 'all-or-nothing' },
+    in: 'wall-clocks',
+    seed: 2,
+    by: 'all-or-nothing',
     ...withoutActs('clock-step'),
   },
   'rooms takes-former-answer': {
     ...restartedClients('network={ latency: zone, straggle: 20%, straggler: 20ms..500ms }'),
-    ...{ seed: 2, by: 'persisted' },
+    seed: 2,
+    by: 'persisted',
     ...withoutActs('crash'),
   },
   'rooms old-link-acknowledges': {
@@ -216,11 +228,14 @@ export const pins: Readonly<Record<string, Pin>> = {
       'network={ latency: zone, loss: 2%, straggle: 20%, straggler: 20ms..500ms }',
       'settings={ window: 4, page: 2, cache: 2 }',
     ),
-    ...{ seed: 1, by: 'all-or-nothing' },
+    seed: 1,
+    by: 'all-or-nothing',
     ...withoutActs('crash'),
   },
   'rooms gateway-numbers-repeat': {
-    ...{ in: 'stragglers', seed: 12, by: 'all-or-nothing' },
+    in: 'stragglers',
+    seed: 12,
+    by: 'all-or-nothing',
     ...withoutActs('crash'),
   },
   'rooms late-page-follows': { in: 'test/fixtures/scenarios/pages.yaml', seed: 1, by: 'ordered' },
@@ -236,25 +251,29 @@ export const pins: Readonly<Record<string, Pin>> = {
       'operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }]',
       'faults=[{ every: 50ms..150ms, rot: replica }, { every: 300ms..600ms, power-loss: replica, restart: 20ms..100ms }, { every: 200ms..500ms, partition: { isolate: leader }, mend: 50ms..200ms }]',
     ],
-    ...{ seed: 21, by: 'liveness' },
+    seed: 21,
+    by: 'liveness',
     ...withoutActs('rot'),
   },
   'rooms answers-every-response': {
     in: 'steady',
     set: ['topology={ replicas: 3, gateways: 1, clients: 4, rooms: 1 }', 'disk.latency=hdd', 'network.duplicate=1%'],
-    ...{ seed: 1, by: 'contract' },
+    seed: 1,
+    by: 'contract',
   },
   'rooms change-never-ends': {
     in: 'steady',
     set: ['operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }]'],
-    ...{ seed: 1, by: 'contract' },
+    seed: 1,
+    by: 'contract',
   },
   'rooms drops-second-command': {
     in: 'steady',
     set: [
       'operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }, { at: 320ms, node: s1r1, command: voters, arguments: { replicas: 1 3 } }]',
     ],
-    ...{ seed: 1, by: 'commands-applied' },
+    seed: 1,
+    by: 'commands-applied',
   },
   'rooms old-voters-after-change': { in: 'grow-shrink', seed: 1, by: 'persisted' },
 };

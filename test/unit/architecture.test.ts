@@ -147,6 +147,7 @@ describe('the checker sees', () => {
     ['src/simulator/x.ts', '(1).toLocaleString();', '1 bans: toLocaleString'],
     ['src/explore/x.ts', `console.log('x');`, '1 bans: prints or exits: console.log'],
     ['src/report/x.ts', 'process.exit(1);', '1 bans: prints or exits: process.exit'],
+    ['src/cli/x.ts', 'const o = { ...{ a, b } };', '1 bans: spread of an object literal'],
     ['src/simulator/helpers.ts', 'export {};', '1 names: "helpers" names nothing'],
     ['src/simulator/time-utils.ts', 'export {};', '1 names: "utils" names nothing'],
     ['src/common/x.ts', 'export {};', '1 names: "common" names nothing'],

@@ -68,7 +68,11 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
   );
   const { broadcastUs = gapUs, failoverUs = gapUs, usesDisks, packets } = calm;
   return {
-    ...{ protocol, scenario, broadcastUs, usesDisks, packets },
+    protocol,
+    scenario,
+    broadcastUs,
+    usesDisks,
+    packets,
     nodes: simulator.nodes.flatMap((node) => node?.spec ?? []).filter(({ isSpare }) => !isSpare),
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
     recoveryEvents: recoveryEventsOf(calm, simulator),

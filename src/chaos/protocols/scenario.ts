@@ -33,7 +33,9 @@ export function drawProtocolRun(subject: ChaosSubject, seed: string): Section {
   const optional = [...randomFaultShares(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsCore = draws.part('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && canSpareReplicas(profile);
   return withDrawn(data, {
-    ...{ network, disk: drawDisk(draws.part('disk'), profile, focus), clocks: drawClocks(draws.part('clocks'), focus) },
+    network,
+    disk: drawDisk(draws.part('disk'), profile, focus),
+    clocks: drawClocks(draws.part('clocks'), focus),
     order: 'drawn',
     workload,
     operations,

@@ -50,7 +50,9 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
   let wasOffline = false;
   if (process.stderr.isTTY) terminal.progress(`connecting to ${url.join(', ')}`);
   const client = await connect({
-    ...{ url, token, after },
+    url,
+    token,
+    after,
     onMessage(message) {
       try {
         // Begins with a line end, because a kill may have torn the line before.

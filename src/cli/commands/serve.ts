@@ -97,7 +97,10 @@ async function serveNode(
   const history = request.history === undefined ? undefined : new HistoryFile(request.history, () => stop.abort());
   await serve(cluster, self, {
     observer: history?.observer(name),
-    ...{ log, signal: stop.signal, bind: request.bind, isInsecure: request.insecure },
+    log,
+    signal: stop.signal,
+    bind: request.bind,
+    isInsecure: request.insecure,
     onListening() {
       log(
         `runs as process ${process.pid}${url ? `, clients on ${url}` : ''}${self.admin ? `, admin on ${self.admin.text}` : ''}`,

@@ -108,6 +108,39 @@ function isReadable(node: NodeSpec<Packet>): node is ReadableSpec {
   return 'reader' in node;
 }
 
+/** Rare paths that an exploration should reach. */
+const sometimes = [
+  'torn-tail-cut',
+  'damage-found',
+  'snapshot-taken',
+  'snapshot-received',
+  'divergent-tail-cut',
+  'stale-candidate-refused',
+  'stepped-down',
+  'commit-without-leader-sync',
+  'committed-for-predecessor',
+  'duplicate-dropped',
+  'duplicate-not-applied',
+  'voters-changed',
+  'removed-leader-left',
+  'transferee-elected',
+  'read-at-follower',
+  'forwarded-to-leader',
+  'session-expired',
+  'found-applied',
+  'found-not-applied',
+  'effects-restarted',
+  'page-fetched',
+  'truncated-reader',
+  'leader-overloaded',
+  'room-rerouted',
+  'client-redirected',
+  'connection-deferred',
+  'typing-shown',
+  'presence-shown',
+  'signal-dropped',
+];
+
 /** The protocol with some of its rules replaced. */
 export function roomsWith(rules: Rules): Protocol<Packet> {
   return {
@@ -135,9 +168,16 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'becameLeader',
     ],
     heartbeats: [
-      ...['appendEntries', 'appendEntriesResponse', 'subscribe', 'effects', 'leaderHint', 'hello', 'helloResponse'],
+      'appendEntries',
+      'appendEntriesResponse',
+      'subscribe',
+      'effects',
+      'leaderHint',
+      'hello',
+      'helloResponse',
       // A removed voter may never learn of its removal, and goes on asking for pre-votes (thesis, section 4.2.3).
-      ...['requestVote', 'requestVoteResponse'],
+      'requestVote',
+      'requestVoteResponse',
     ],
     properties: [commandsApplied],
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
@@ -151,37 +191,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       ],
       replica: [{ name: 'voters', arguments: { replicas: 'replicas' } }, { name: 'lead' }, { name: 'drain' }],
     },
-    sometimes: [
-      'torn-tail-cut',
-      'damage-found',
-      'snapshot-taken',
-      'snapshot-received',
-      'divergent-tail-cut',
-      'stale-candidate-refused',
-      'stepped-down',
-      'commit-without-leader-sync',
-      'committed-for-predecessor',
-      'duplicate-dropped',
-      'duplicate-not-applied',
-      'voters-changed',
-      'removed-leader-left',
-      'transferee-elected',
-      'read-at-follower',
-      'forwarded-to-leader',
-      'session-expired',
-      'found-applied',
-      'found-not-applied',
-      'effects-restarted',
-      'page-fetched',
-      'truncated-reader',
-      'leader-overloaded',
-      'room-rerouted',
-      'client-redirected',
-      'connection-deferred',
-      'typing-shown',
-      'presence-shown',
-      'signal-dropped',
-    ],
+    sometimes,
   };
 }
 

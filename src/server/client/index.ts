@@ -228,7 +228,10 @@ function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }:
   const settings = shape.settings as Settings;
   const flight = Math.min(settings.flight, Math.floor(maxFrameBytes / (maxTextBytes + overheadBytes)));
   return new Client(host, {
-    ...{ rules: soundRules, settings: { ...settings, flight }, rooms: shape.rooms, isDurable: false },
+    rules: soundRules,
+    settings: { ...settings, flight },
+    rooms: shape.rooms,
+    isDurable: false,
     gateways: urls.map(([gateway]) => gateway),
     cursors: Object.entries(after).map(([room, position]) => ({ room, joinNumber: 0, position })),
   });

@@ -14,7 +14,17 @@ interface SharedFunction {
 
 /** Those that this package uses while a run lasts. To compare them takes time in each run. */
 const constructors = [
-  ...['Object', 'Function', 'Array', 'String', 'Number', 'RegExp', 'Map', 'Set', 'WeakMap', 'DataView', 'Uint8Array'],
+  'Object',
+  'Function',
+  'Array',
+  'String',
+  'Number',
+  'RegExp',
+  'Map',
+  'Set',
+  'WeakMap',
+  'DataView',
+  'Uint8Array',
 ];
 
 // Taken before protocol code runs. The code below calls no other functions after it.

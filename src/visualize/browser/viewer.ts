@@ -75,7 +75,10 @@ class Viewer {
     const { indices } = this.#diagram;
     const step = (by: number) => () => this.#select(indices[indices.indexOf(this.#selected) + by]);
     const actions: Record<string, () => void> = {
-      ...{ ArrowDown: step(1), j: step(1), ArrowUp: step(-1), k: step(-1) },
+      ArrowDown: step(1),
+      j: step(1),
+      ArrowUp: step(-1),
+      k: step(-1),
       ArrowLeft: () => this.#reveal(row?.sentIn ?? this.#selected),
       m: () => this.#follow(message, row?.tokens[0]),
       f: () => this.#follow(node, row?.node === -1 ? undefined : row?.node),

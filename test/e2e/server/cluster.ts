@@ -55,7 +55,9 @@ export async function newCluster(
     new Promise<() => Promise<void>>((resolve, reject) => {
       const controller = new AbortController();
       const served = serve(own, node(name), {
-        ...{ signal: controller.signal, log: (line) => lines.push(`${name} ${line}`), ...options },
+        signal: controller.signal,
+        log: (line) => lines.push(`${name} ${line}`),
+        ...options,
         onListening() {
           const stop = () => Promise.resolve(controller.abort()).then(() => served);
           onTestFinished(stop);
@@ -65,7 +67,12 @@ export async function newCluster(
       served.catch(reject);
     });
   return {
-    ...{ folder, config, node, url, admin, start },
+    folder,
+    config,
+    node,
+    url,
+    admin,
+    start,
     startAll: (some = names) => Promise.all(some.map((name) => start(name))),
     spawn: (name: string, options?: CommandOptions) => spawnTutti(folder, ['serve', file, '--node', name], options),
     logs: (text: string) => until(() => expect(lines.join('\n')).toContain(text)),
@@ -81,12 +88,16 @@ async function configOf(names: readonly string[]) {
   let [port = 0] = await freePorts(2 * names.length + 1);
   const address = () => `127.0.0.1:${port++}`;
   const ports = (name: string) => ({
-    ...{ address: address(), admin: address() },
+    address: address(),
+    admin: address(),
     ...(name === names.at(-1) && { websocket: address() }),
   });
   const users = ['ann', 'eve', 'bob'].map((name, nth) => [name, { place: nth + 1, token: tokenOf(name) }]);
   return {
-    ...{ cluster: 'test', secret, topology: { gateways: 1, places: 3 }, settings: { batchUs: 0 } },
+    cluster: 'test',
+    secret,
+    topology: { gateways: 1, places: 3 },
+    settings: { batchUs: 0 },
     nodes: Object.fromEntries(names.map((name) => [name, ports(name)])),
     users: Object.fromEntries(users),
   };

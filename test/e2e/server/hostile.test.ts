@@ -55,7 +55,9 @@ async function logInEve(cluster: TestCluster) {
   socket.on('message', (bytes: Buffer) => packets.push(codec.decode(bytes)));
   const send = (packet: Packet | Uint8Array) => socket.send('kind' in packet ? codec.encode(packet) : packet);
   return {
-    ...{ socket, send, packets },
+    socket,
+    send,
+    packets,
     /** After the gateway has read everything: `open`, or the code with which it has closed. */
     state() {
       socket.ping();
@@ -198,10 +200,20 @@ describe('a user', () => {
     const kinds = 'hello disconnect ack openSession submit sessionStatus read setTyping presence'.split(' ');
     // The codec takes the fields that the kind has.
     const lies = fc.record({
-      ...{ kind: fc.constantFrom(...kinds), nonce: fc.nat(1), connectionNumber: fc.oneof(fc.constant(1), number) },
-      ...{ previousSession: number, session: fc.option(number, { freq: 2 }), first: number, floor: number },
-      ...{ readId: number, from: number, limit: number, digest: fc.nat(1), isIncomplete: fc.boolean() },
-      ...{ cursor: cursors, cursors: fc.array(cursors, { maxLength: 1 }) },
+      kind: fc.constantFrom(...kinds),
+      nonce: fc.nat(1),
+      connectionNumber: fc.oneof(fc.constant(1), number),
+      previousSession: number,
+      session: fc.option(number, { freq: 2 }),
+      first: number,
+      floor: number,
+      readId: number,
+      from: number,
+      limit: number,
+      digest: fc.nat(1),
+      isIncomplete: fc.boolean(),
+      cursor: cursors,
+      cursors: fc.array(cursors, { maxLength: 1 }),
       requests: fc.array(fc.string({ unit: 'binary' }).map((text) => message('eve:1', text))),
     });
     const said: string[] = [];

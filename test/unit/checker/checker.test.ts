@@ -25,9 +25,17 @@ describe('PropertyChecker', () => {
     );
     expect(violations).toEqual([
       {
-        ...{ property: 'ordered', clause: 'gap', event: 3, atUs: 3000 },
-        ...{ description: 'c2 got b (general#2), but skipped a', kind: 'not-delivered', related: 'b', nodes: [2] },
-        ...{ room: 'general', position: 2, token: 'a' },
+        property: 'ordered',
+        clause: 'gap',
+        event: 3,
+        atUs: 3000,
+        description: 'c2 got b (general#2), but skipped a',
+        kind: 'not-delivered',
+        related: 'b',
+        nodes: [2],
+        room: 'general',
+        position: 2,
+        token: 'a',
       },
     ]);
   });
@@ -171,17 +179,20 @@ describe('PropertyChecker', () => {
     expect(checkScript('', { properties: commonProperties, disks: true }).notChecked).toEqual([]);
     expect(notCheckedWith(['applied'], true)).not.toContain('ordered');
     expect(notCheckedWith([], false)).toEqual([
-      ...['ordered', 'exactly-once', 'exactly-once', 'all-or-nothing', 'all-or-nothing', 'all-or-nothing'],
-      ...[
-        'persisted',
-        'persisted',
-        'persisted',
-        'no-stale-reads',
-        'liveness',
-        'liveness',
-        'liveness',
-        'bounded-latency',
-      ],
+      'ordered',
+      'exactly-once',
+      'exactly-once',
+      'all-or-nothing',
+      'all-or-nothing',
+      'all-or-nothing',
+      'persisted',
+      'persisted',
+      'persisted',
+      'no-stale-reads',
+      'liveness',
+      'liveness',
+      'liveness',
+      'bounded-latency',
       'one-leader',
     ]);
   });

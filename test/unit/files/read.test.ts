@@ -45,6 +45,9 @@ it('tells files, folders and missing ones apart', () => {
   const folder = temporaryFolder({ file: '' });
   symlinkSync('nowhere', join(folder, 'broken'));
   expect(['file', '.', 'none', 'broken'].map((name) => kindOf(join(folder, name)))).toEqual([
-    ...['file', 'folder', 'missing', 'missing'],
+    'file',
+    'folder',
+    'missing',
+    'missing',
   ]);
 });

@@ -169,7 +169,10 @@ describe('many seeds that must hold', () => {
 
   it('may miss a random fault with each seed but one, whether or not other faults happened', () => {
     const rare = (ofPpm: number): UnmetExpectation => ({
-      ...{ kind: 'random-fault', name: 'failed-sync', found: 0, wanted: 1 },
+      kind: 'random-fault',
+      name: 'failed-sync',
+      found: 0,
+      wanted: 1,
       ofPpm,
     });
     const missing = [vacuous('1', rare(1_000_000)), resultWith({ seed: '2', unmet: [rare(0)] })];

@@ -116,7 +116,10 @@ describe('checkNodeNames', () => {
   const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
   const waiting = (target: Target, of: Target): FaultRule => ({
     timing: { kind: 'after', event: { kind: 'synced', of }, nth: 1, times: 1, delayUs: { min: 0, max: 0 } },
-    ...{ atLeast: undefined, verb: 'crash', target, lastsUs: { min: 1, max: 1 } },
+    atLeast: undefined,
+    verb: 'crash',
+    target,
+    lastsUs: { min: 1, max: 1 },
   });
 
   it('checks the targets and triggers of faults', () => {

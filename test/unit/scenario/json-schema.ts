@@ -21,19 +21,25 @@ export interface JsonSchema {
 
 /** Words of JSON Schema that {@link breaches} understands, or that say nothing about validity. */
 export const understood: readonly string[] = [
-  ...['type', 'const', 'enum', 'anyOf', 'properties', 'required', 'additionalProperties', 'propertyNames', 'items'],
-  ...[
-    'prefixItems',
-    'minItems',
-    'maxItems',
-    'pattern',
-    'minimum',
-    'maximum',
-    'description',
-    'default',
-    'title',
-    '$schema',
-  ],
+  'type',
+  'const',
+  'enum',
+  'anyOf',
+  'properties',
+  'required',
+  'additionalProperties',
+  'propertyNames',
+  'items',
+  'prefixItems',
+  'minItems',
+  'maxItems',
+  'pattern',
+  'minimum',
+  'maximum',
+  'description',
+  'default',
+  'title',
+  '$schema',
 ];
 
 /** Where a value is not what the schema asks for; nowhere if it is valid. */

@@ -209,9 +209,14 @@ it('disks, clocks, limits and heal are read in their units', () => {
   expect(told.disk).toMatchObject({ latency: 'hdd', sectorBytes: 4_096, failSyncPpm: 0 });
   const often = 'failRead: 1%, failWrite: 2%, failSync: 3%, lie: 4%, misdirect: 5%, tear: 6%';
   expect(scenario(`disk: { ${often} }`).disk).toEqual({
-    ...{ latency: 'ssd', sectorBytes: 512 },
-    ...{ failReadPpm: 10_000, failWritePpm: 20_000, failSyncPpm: 30_000 },
-    ...{ liePpm: 40_000, misdirectPpm: 50_000, tearPpm: 60_000 },
+    latency: 'ssd',
+    sectorBytes: 512,
+    failReadPpm: 10_000,
+    failWritePpm: 20_000,
+    failSyncPpm: 30_000,
+    liePpm: 40_000,
+    misdirectPpm: 50_000,
+    tearPpm: 60_000,
   });
   expect(told.clocks).toEqual({ skewUs: 100_000, driftPpm: 50 });
   expect(told.limits).toEqual({ events: 9, virtualUs: 60_000_000, handlerMs: 1_500 });
@@ -294,7 +299,9 @@ describe('a fault of its own kind', () => {
     [
       'clock-rate: q1, by: 1%..2%, recover: 1ms',
       {
-        ...{ verb: 'clock-rate', byPpm: { min: 10_000, max: 20_000 }, direction: 'either' },
+        verb: 'clock-rate',
+        byPpm: { min: 10_000, max: 20_000 },
+        direction: 'either',
         lastsUs: { min: 1_000, max: 1_000 },
       },
     ],

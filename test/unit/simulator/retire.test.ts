@@ -56,7 +56,10 @@ describe('a retired node', () => {
     simulator.run();
     expect(notes.lines.filter((line) => line.endsWith('1'))).toEqual([]);
     expect(notes.lines.filter((line) => line.endsWith('2'))).toEqual([
-      ...['recovered 2', 'recovered 2', 'recovered 2', 'unpaused 2'],
+      'recovered 2',
+      'recovered 2',
+      'recovered 2',
+      'unpaused 2',
     ]);
     expect([1, 2].map((id) => simulator.disks.isFull(id))).toEqual([true, false]);
     expect([1, 2].map((id) => simulator.node(id).state)).toEqual(['paused', 'up']);

@@ -77,8 +77,14 @@ export class Subject {
     // No two of a group wait equally long.
     this.host = new FakeHost(id, given.files ?? filesOf(given), id / 10);
     this.#process = bootReplica(this.host, {
-      ...{ rules: soundRules, settings: knobs(settings), shard: 1, shards: [replicas], group, voters },
-      ...{ members: new Map([['general', [7]]]), retention: Number.POSITIVE_INFINITY },
+      rules: soundRules,
+      settings: knobs(settings),
+      shard: 1,
+      shards: [replicas],
+      group,
+      voters,
+      members: new Map([['general', [7]]]),
+      retention: Number.POSITIVE_INFINITY,
     });
     this.host.runDisk();
   }

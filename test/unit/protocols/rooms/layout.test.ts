@@ -16,9 +16,15 @@ describe('the layout', () => {
   it('lists replicas by shard, then gateways, then clients', () => {
     const nodes = rooms.layout(topology);
     expect(nodes.map(({ name, role, shard }) => `${name} ${role} ${shard ?? '-'}`)).toEqual([
-      ...['s1r1 replica 1', 's1r2 replica 1', 's1r3 replica 1'],
-      ...['s2r1 replica 2', 's2r2 replica 2', 's2r3 replica 2'],
-      ...['gw1 gateway -', 'gw2 gateway -', 'c1 client -'],
+      's1r1 replica 1',
+      's1r2 replica 1',
+      's1r3 replica 1',
+      's2r1 replica 2',
+      's2r2 replica 2',
+      's2r3 replica 2',
+      'gw1 gateway -',
+      'gw2 gateway -',
+      'c1 client -',
     ]);
     const readers = nodes.map((node) => rooms.diskReader?.(node));
     expect(readers.slice(6)).toEqual([undefined, undefined, undefined]);

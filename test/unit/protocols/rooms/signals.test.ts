@@ -104,7 +104,9 @@ function deliveries(workload: string): readonly string[] {
     ...rooms,
     properties: [
       {
-        ...{ name: 'listed', summary: 'Lists deliveries.', clauses: {} },
+        name: 'listed',
+        summary: 'Lists deliveries.',
+        clauses: {},
         create: (context) => ({
           delivered: (node, room, position, { token }) => {
             delivered.push(`${context.nowUs()} ${node} ${room}#${position} ${token}`);

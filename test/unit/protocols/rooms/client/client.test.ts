@@ -12,7 +12,11 @@ const gateway = 4;
 function scene() {
   const host = new FakeHost<Packet>(9);
   const client = new Client(host, {
-    ...{ rules: soundDeliveryRules, settings: knobs({}), gateways: [gateway], rooms: ['general'], isDurable: false },
+    rules: soundDeliveryRules,
+    settings: knobs({}),
+    gateways: [gateway],
+    rooms: ['general'],
+    isDurable: false,
   });
   const [{ packet } = { packet: undefined }] = host.sent;
   const { nonce, connectionNumber } = packet as PacketOf<'hello'>;

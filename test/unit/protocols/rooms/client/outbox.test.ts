@@ -25,7 +25,11 @@ function scene() {
   const digests = new Map<number, number>();
   const settled: string[] = [];
   const outbox = new Outbox({
-    ...{ host: new FakeHost<Packet>(9), rules: soundDeliveryRules, nonce: 5, room, maxPerPacket: 3 },
+    host: new FakeHost<Packet>(9),
+    rules: soundDeliveryRules,
+    nonce: 5,
+    room,
+    maxPerPacket: 3,
     send: (packet) => {
       sent.push(tell(packet));
       if (packet.kind !== 'submit') return;

@@ -39,8 +39,12 @@ describe("a client's deliveries", () => {
     expect(news()).toEqual(['lacks what follows 2']);
     rooms.takePage(page(3, 3));
     expect(news()).toEqual([
-      ...['delivered general 3 t3', 'delivered general 4 t4', 'delivered general 5 t5', 'delivered general 6 t6'],
-      ...['has 4', 'has 6'],
+      'delivered general 3 t3',
+      'delivered general 4 t4',
+      'delivered general 5 t5',
+      'delivered general 6 t6',
+      'has 4',
+      'has 6',
     ]);
   });
 

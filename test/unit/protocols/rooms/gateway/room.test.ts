@@ -15,7 +15,10 @@ function scene() {
   const host = new FakeHost<Packet>(4);
   const fetched: string[] = [];
   const room = new GatewayRoom({
-    ...{ host, rules: soundDeliveryRules, settings: knobs({ cache: 2, page: 2, window: 4 }), room: 'general' },
+    host,
+    rules: soundDeliveryRules,
+    settings: knobs({ cache: 2, page: 2, window: 4 }),
+    room: 'general',
     gatewayEpoch: { gatewayId: 7, connectionEpoch: 1 },
     requestPage: ({ from }) => fetched.push(`fetches from ${from}`),
   });
@@ -74,7 +77,11 @@ describe('a room at a gateway', () => {
     });
     expect(sent()).toEqual(['9: 1..2']);
     room.addFetched({
-      ...{ kind: 'fetchResponse', room: 'general', from: 3, head: 9, oldest: 1 },
+      kind: 'fetchResponse',
+      room: 'general',
+      from: 3,
+      head: 9,
+      oldest: 1,
       items: [bytesAt(3), bytesAt(4), bytesAt(5)],
     });
     expect(sent()).toEqual(['9: 3..4']);
