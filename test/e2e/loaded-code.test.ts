@@ -23,5 +23,5 @@ it.each(['contract', 'bytes'])('tutti/%s loads nothing else, so that services ca
 it.each(['--version', '--help'])('tutti %s loads no command, and none of the large packages', (option) => {
   const files = loadedFiles(temporaryFolder(), 'dist/cli/main.js', option);
   expect(files).toContain('dist/cli/commands.js');
-  expect(files.filter((file) => /^dist\/cli\/commands|^node_modules\/(?!commander|chalk)/.test(file))).toEqual([]);
+  expect(files.filter((file) => /^dist\/cli\/commands\/|^node_modules\/(?!commander|chalk)/.test(file))).toEqual([]);
 });
