@@ -51,8 +51,8 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly sometimes?: readonly string[];
   /** The kinds of packets that it goes on sending while nothing is requested or broken. Default: any. */
   readonly heartbeats?: readonly string[];
-  /** It writes, or passes packets around, without end and on purpose. Then it need not come to rest. */
-  readonly neverRests?: boolean;
+  /** The protocol writes or sends packets for ever, on purpose. Turns off the check for quiescence. */
+  readonly neverQuiescent?: boolean;
   /** Guarantees of its own, checked besides the common ones. */
   readonly properties?: readonly PropertyFactory[];
   readonly mutants?: Readonly<Record<string, Mutant<Packet>>>;

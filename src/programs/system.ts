@@ -40,7 +40,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     codec,
     hasUnknownSometimes: true,
     // Services poll and write logs, and nothing tells that from useless work.
-    neverRests: true,
+    neverQuiescent: true,
     observes: ['readReturned', 'subscribed', 'unsubscribed'],
     positions: 'sparse',
     layout({ clients }) {

@@ -1,53 +1,55 @@
 /**
- * Checks that a system comes to rest once nothing is requested, due or broken. First there must be a
- * quiet stretch, in which no disk of a server grows and only heartbeats are sent. Then all timers
- * stop, and the packets must die out: a heartbeat is a packet that a timer causes.
+ * Checks that a system becomes quiescent once nothing is requested, pending or broken. First there must be a quiet
+ * period, in which no server's disk grows and only heartbeats are sent. Then all timers stop, and the traffic must die
+ * out, because only timers may cause heartbeats.
  *
- * Left out: disks of clients, and work that is rarer than the stretch is long.
+ * Not checked: disks of clients, and periodic work with an interval longer than the quiet period.
  */
 import type { NodeId } from '../contract/index.ts';
 import type { Simulator } from '../simulator/index.ts';
 
-/** Something that a system at rest does not do. */
+/** A disk write or a packet which shows that the system is not quiescent. */
 export interface Activity {
   readonly node: NodeId;
   readonly description: string;
 }
 
-/** A quiet stretch ends early after this share of the run's events, so that fast heartbeats and large rooms stay cheap. */
+/**
+ * A quiet period ends early after this share of the run's events, so that fast heartbeats and large rooms stay cheap.
+ */
 const [eventsDivisor, minEvents, maxEvents] = [25, 250, 20_000];
 
 /** Without timers, only a disk operation can end a silence. This is longer than nearly all of them. */
 const lastQuietUs = 100_000;
 
-export interface RestOptions {
+export interface QuiescenceOptions {
   readonly simulator: Simulator;
   /** Kinds of packets; undefined: every kind may be a heartbeat. */
   readonly heartbeats: readonly string[] | undefined;
-  readonly maxStretchUs: number;
+  readonly maxQuietPeriodUs: number;
   /** The last index of a node's log. It grows even if compaction keeps the disk small. */
   logLengthOf(node: NodeId): number;
 }
 
-export class RestWatch {
+export class QuiescenceWatch {
   /** Long enough for each timer that is set to fire, even if its delay varies. */
-  readonly stretchUs: number;
-  readonly #options: RestOptions;
+  readonly quietPeriodUs: number;
+  readonly #options: QuiescenceOptions;
   readonly #servers: { readonly id: NodeId; sizeBytes: number; logLength: number }[];
   readonly #firstEvent: number;
   #activity: Activity | undefined;
   #quietSince: { readonly atUs: number; readonly event: number };
   #areTimersStopped = false;
 
-  constructor(options: RestOptions) {
-    const { simulator, maxStretchUs, logLengthOf } = options;
+  constructor(options: QuiescenceOptions) {
+    const { simulator, maxQuietPeriodUs, logLengthOf } = options;
     this.#options = options;
     this.#servers = simulator.nodes.flatMap((node) =>
       node === undefined || node.spec.role === 'client'
         ? []
         : [{ id: node.id, sizeBytes: node.disk.sizeBytes, logLength: logLengthOf(node.id) }],
     );
-    this.stretchUs = Math.min(maxStretchUs, 2 * simulator.longestTimerUs);
+    this.quietPeriodUs = Math.min(maxQuietPeriodUs, 2 * simulator.longestTimerUs);
     this.#firstEvent = simulator.events;
     this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
     simulator.watchPackets((from, to, kind) => this.#onPacket(from, to, kind));
@@ -63,12 +65,12 @@ export class RestWatch {
     return activity;
   }
 
-  /** Whether the quiet stretch is complete. The longer a system was active, the more events its stretch may take. */
+  /** Whether the quiet period is complete. The longer a system was active, the more events the period may take. */
   get isQuiet(): boolean {
     const { nowUs, events } = this.#options.simulator;
     const { atUs, event } = this.#quietSince;
     const share = Math.max(minEvents, Math.floor(this.#firstEvent / eventsDivisor));
-    return nowUs - atUs > this.stretchUs || events - event >= Math.min(maxEvents, share + event - this.#firstEvent);
+    return nowUs - atUs > this.quietPeriodUs || events - event >= Math.min(maxEvents, share + event - this.#firstEvent);
   }
 
   stopTimers(): void {
@@ -80,7 +82,7 @@ export class RestWatch {
     return this.#areTimersStopped;
   }
 
-  get isAtRest(): boolean {
+  get isQuiescent(): boolean {
     const { nowUs, lastArrivalUs } = this.#options.simulator;
     return this.#areTimersStopped && nowUs > Math.max(lastArrivalUs, this.#quietSince.atUs + lastQuietUs);
   }

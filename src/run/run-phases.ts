@@ -14,7 +14,7 @@ import type { Budget } from './fault-budget.ts';
 import { FinalRead, type FinalReadPlan } from './final-read.ts';
 import { type PostHealContext, type Probes, probeGapUs, SingleProbes } from './probes.ts';
 import { ProgressWatch } from './progress.ts';
-import { RestWatch } from './quiescence.ts';
+import { QuiescenceWatch } from './quiescence.ts';
 import { RepeatedProbes, withoutRound } from './repeated-probes.ts';
 import type { Requests } from './requests.ts';
 import { awaitStartup, waitingNodes } from './startup.ts';
@@ -22,13 +22,13 @@ import { StuckDiagnosis, type StuckReason, type Symptom } from './stuck.ts';
 
 /** How often the run checks whether everything due has arrived. */
 const pollIntervalUs = 50_000;
-const restPollIntervalUs = 10_000;
+const quiescencePollIntervalUs = 10_000;
 
 /** A skipped message has this long to come late, if `heal.within` is longer. */
 const settledUs = 30_000_000;
 
-/** A system has at least this many quiet stretches of time to come to rest: a late timer may have work left. */
-const stretchesToRest = 4;
+/** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
+const minQuietPeriods = 4;
 
 export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
   readonly nemesis: Nemesis;
@@ -39,7 +39,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
   readonly repeatsRead?: FinalReadPlan | undefined;
   /** Whether the protocol reports reads. */
   readonly canReadBack: boolean;
-  readonly protocol: Pick<SystemUnderTest, 'heartbeats' | 'neverRests'>;
+  readonly protocol: Pick<SystemUnderTest, 'heartbeats' | 'neverQuiescent'>;
 }
 
 /**
@@ -284,7 +284,7 @@ export class RunPhases {
 
   #nextPhase(stuckNodes: readonly NodeId[] = []): void {
     this.isFinished = true;
-    if (this.finalReadPlan !== undefined || !this.#options.canReadBack) this.#awaitRest();
+    if (this.finalReadPlan !== undefined || !this.#options.canReadBack) this.#awaitQuiescence();
     else this.#startFinalRead(this.#finalRead.chooseReaders(stuckNodes));
   }
 
@@ -301,47 +301,47 @@ export class RunPhases {
     checker.onDeadline(`the limit after heal is ${formatDuration(heal.withinUs)} (heal.within)`);
   }
 
-  #awaitRest(): void {
+  #awaitQuiescence(): void {
     const { simulator, checker, status, budget, heal, protocol } = this.#options;
     const isBroken = checker.hasViolation || budget.isExceeded || simulator.nodes.some((node) => node?.retired);
-    if (isBroken || this.stuck !== undefined || protocol.neverRests === true) {
+    if (isBroken || this.stuck !== undefined || protocol.neverQuiescent === true) {
       simulator.stop();
       return;
     }
     this.#advancedUs = simulator.nowUs;
-    this.#pollRest(
-      new RestWatch({
+    this.#pollQuiescence(
+      new QuiescenceWatch({
         simulator,
         heartbeats: status.isRoomAwaited ? undefined : protocol.heartbeats,
-        maxStretchUs: heal.withinUs,
+        maxQuietPeriodUs: heal.withinUs,
         logLengthOf: (node) => status.logLengthOf(node),
       }),
     );
   }
 
-  #pollRest(rest: RestWatch): void {
+  #pollQuiescence(watch: QuiescenceWatch): void {
     const { simulator } = this.#options;
-    simulator.schedule(simulator.nowUs + restPollIntervalUs, () => {
-      if (this.#isRestDecided(rest)) simulator.stop();
-      else this.#pollRest(rest);
+    simulator.schedule(simulator.nowUs + quiescencePollIntervalUs, () => {
+      if (this.#isQuiescenceDecided(watch)) simulator.stop();
+      else this.#pollQuiescence(watch);
     });
   }
 
   /** A command that is still under way may make something due again, or exceed the budget. */
-  #isRestDecided(rest: RestWatch): boolean {
+  #isQuiescenceDecided(watch: QuiescenceWatch): boolean {
     const { checker, budget, heal } = this.#options;
-    const activity = rest.poll();
-    if (rest.isAtRest || budget.isExceeded) return true;
-    const limitUs = Math.max(heal.withinUs, stretchesToRest * rest.stretchUs);
+    const activity = watch.poll();
+    if (watch.isQuiescent || budget.isExceeded) return true;
+    const limitUs = Math.max(heal.withinUs, minQuietPeriods * watch.quietPeriodUs);
     const isOverdue = this.#stalledUs() >= limitUs;
     if (activity !== undefined && isOverdue) {
       const description = `${activity.description}; nothing was requested or broken for ${formatDuration(limitUs)}`;
       checker.contractBroken(activity.node, { clause: 'not-quiescent', description });
       return true;
     }
-    if (rest.areTimersStopped || !rest.isQuiet) return false;
+    if (watch.areTimersStopped || !watch.isQuiet) return false;
     if (checker.pending() === undefined) {
-      rest.stopTimers();
+      watch.stopTimers();
       this.#advancedUs = this.#options.simulator.nowUs;
       return false;
     }

@@ -13,10 +13,10 @@ const misbehave = (folder: string, how: string, seed = 1, handler = '10s') =>
 
 describeLinux('a Linux guest', ['gcc'], () => {
   it.each([
-    ['spin', '100ms', 'main does not come to rest within 0.1 s of processor time'],
-    ['poll', '100ms', 'main does not come to rest'],
-    ['reopen', '100ms', 'main does not come to rest'],
-    ['fork-and-wait', '100ms', 'main does not come to rest'],
+    ['spin', '100ms', 'main does not become idle within 0.1 s of processor time'],
+    ['poll', '100ms', 'main does not become idle'],
+    ['reopen', '100ms', 'main does not become idle'],
+    ['fork-and-wait', '100ms', 'main does not become idle'],
     ['fork', '10s', 'main has more than 256 processes'],
     ['crash', '10s', 'SIGSEGV'],
     ['unknown', '10s', 'main uses the system call tuxcall, which cannot be simulated'],

@@ -70,7 +70,7 @@ export class Watchdog {
       this.#nextReportMs *= 2;
       this.#sampleStack(usedMs > this.#limitMs ? maxLastReports : maxReports);
     }
-    if (usedMs > this.#limitMs) this.#end(`does not come to rest within ${this.#limitMs / 1_000} s of processor time`);
+    if (usedMs > this.#limitMs) this.#end(`does not become idle within ${this.#limitMs / 1_000} s of processor time`);
     if (process.memoryUsage.rss() - this.#startBytes > growthBytes) this.#end('takes more and more memory');
     if (this.#idleMs > patienceMs) this.#end('waits for something that is not simulated');
   }

@@ -65,12 +65,12 @@ describe('a program that', () => {
     [
       'never returns',
       `setTimeout(() => {\n  while (true);\n}, 100);`,
-      /^2: server does not come to rest within 1 s of processor time$/,
+      /^2: server does not become idle within 1 s of processor time$/,
     ],
     [
       'awaits for ever',
       `async function spin(count = 0) {\n  for (;;) await count++;\n}\nspin();`,
-      /^[12]: server does not come to rest within 1 s of processor time$/,
+      /^[12]: server does not become idle within 1 s of processor time$/,
     ],
   ])('%s is reported with its line', (_what, source, expected) => {
     expect(breachesOf(source)).toEqual([expect.stringMatching(expected)]);

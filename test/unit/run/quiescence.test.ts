@@ -52,9 +52,9 @@ describe.each([1_000, 500_000])('work every %d µs', (gapUs) => {
   });
 });
 
-it('packets that answer each other for ever are not quiescent, unless the protocol never rests', () => {
+it('packets that answer each other for ever are not quiescent, unless the protocol says neverQuiescent', () => {
   expect(violationsWith(echo)).toMatch(/^not-quiescent: worker still sends worker ping, although no timer fires/);
-  expect(violationsWith(echo, { neverRests: true })).toBe('');
+  expect(violationsWith(echo, { neverQuiescent: true })).toBe('');
 });
 
 it('a client of rooms stops asking for the messages of a deleted room', () => {

@@ -96,7 +96,7 @@ export class Watchdog {
     if (this.#busyMs <= handlerLimitMs()) return;
     throw new Breach(
       'endless',
-      `does not come to rest within ${handlerLimitMs() / 1_000} s of processor time (limits.handler)`,
+      `does not become idle within ${handlerLimitMs() / 1_000} s of processor time (limits.handler)`,
     );
   }
 }

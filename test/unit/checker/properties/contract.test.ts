@@ -8,7 +8,7 @@ describeProperty(
     rejects('contract/threw', 'a handler that throws', 's1 breaks threw'),
     rejects('contract/endless', 'a handler without end', 's1 breaks endless'),
     rejects('contract/flood', 'packets that lead to more and more of them', 's1 breaks flood'),
-    rejects('contract/not-quiescent', 'a system that never comes to rest', 's1 breaks not-quiescent'),
+    rejects('contract/not-quiescent', 'a system that never becomes quiescent', 's1 breaks not-quiescent'),
     rejects('contract/asynchronous', 'a handler that returns a thenable', 'c1 breaks asynchronous'),
     rejects('contract/banned', 'a handler that looks at a real clock', 'c1 breaks banned'),
     rejects('contract/misused', 'a Host used outside its handlers', 's2 breaks misused'),
