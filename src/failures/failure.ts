@@ -19,7 +19,7 @@ import {
 } from '../run/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
 
-/** Raised when the format changes. */
+/** Incremented when the format changes. */
 export const failureFormat = 2;
 
 /** `nodes` are names. */
@@ -51,10 +51,10 @@ export interface Failure {
   readonly schedule: Schedule;
   readonly violation: FailureViolation;
   /** Number of nodes of each role. Undefined if the file does not have it. */
-  readonly world?: World;
+  readonly world?: NodeCounts;
   /** The length of the run, if it went on after the violating event to find out what happened to a message. */
   readonly events?: number;
-  /** Of the whole run. Undefined if a time limit ended the run. */
+  /** The hash of the whole run. Undefined if a time limit ended the run. */
   readonly digest?: string;
   /** Set once the bug is fixed. The file is then a regression test. */
   readonly expect?: 'held';
@@ -66,7 +66,7 @@ export interface Failure {
   readonly checkpoints?: CompactCheckpoints;
 }
 
-export type World = Readonly<Partial<Record<Role, number>>>;
+export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
 
 export type FailureAsFound = Pick<Failure, 'scenario' | 'schedule' | 'violation' | 'world' | 'events' | 'digest'>;
 
@@ -75,7 +75,7 @@ export function lastEventOf({ events, violation }: Failure): number {
   return events ?? violation.event;
 }
 
-/** What a shrunk failure was before. The failure itself if it was not shrunk. */
+/** The failure before shrinking; the failure itself if it was not shrunk. */
 export function asFound(failure: Failure): Failure {
   const { found, counterexample: _, checkpoints, events, digest, ...rest } = failure;
   return found === undefined ? failure : { ...rest, ...found };
@@ -130,7 +130,7 @@ function failureOfRun(
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
     schedule,
     violation,
-    world: worldOf(execution.simulator),
+    world: nodeCountsOf(execution.simulator),
     ...(result.events > violation.event && { events: result.events }),
     ...(!isTimeout && {
       digest: result.digest,
@@ -139,7 +139,7 @@ function failureOfRun(
   };
 }
 
-function worldOf({ nodes }: Simulator): World {
+function nodeCountsOf({ nodes }: Simulator): NodeCounts {
   const world: Partial<Record<Role, number>> = {};
   for (const node of nodes)
     if (node !== undefined && !node.spec.isSpare) world[node.spec.role] = (world[node.spec.role] ?? 0) + 1;
@@ -177,9 +177,9 @@ export function newFailure(
   prepared: PreparedScenario,
   seed: string,
   tool: string,
-  watch?: RunOptions['onProgress'],
+  onProgress?: RunOptions['onProgress'],
 ): Failure | undefined {
-  return failureOf(prepared, scheduleOfSeed(seed), tool, watch);
+  return failureOf(prepared, scheduleOfSeed(seed), tool, onProgress);
 }
 
 /** Undefined if the run did not fail. */
@@ -244,7 +244,7 @@ export interface CounterexampleElement {
   readonly resultWithout?: string;
 }
 
-/** What a shrunk failure consists of. */
+/** The elements that remain after shrinking. */
 export interface Counterexample {
   readonly elements: readonly CounterexampleElement[];
   /** Number of elements before shrinking. */
@@ -263,11 +263,11 @@ export interface CompactCheckpoints {
 
 export function compressCheckpoints({ every, items: checkpoints }: Checkpoints): CompactCheckpoints {
   const bytes = Buffer.alloc(4 * checkpoints.length);
-  for (const [place, { a }] of checkpoints.entries()) bytes.writeInt32LE(a, 4 * place);
+  for (const [index, { a }] of checkpoints.entries()) bytes.writeInt32LE(a, 4 * index);
   return { every, digests: bytes.toString('base64') };
 }
 
-/** Where two runs first differ. Undefined if they are equal as far as both go. */
+/** The range of events in which two runs first differ. Undefined if they are equal as far as both go. */
 export function firstDifference(one: CompactCheckpoints, other: CompactCheckpoints): DivergenceWindow | undefined {
   return findDivergence(expandCheckpoints(one), expandCheckpoints(other));
 }

@@ -1,4 +1,4 @@
-/** Failure files: their schema, writing, reading, and what it takes to run them again. */
+/** Failure files: their schema, writing, reading, and loading the scenario and protocol to replay them. */
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
@@ -26,7 +26,7 @@ const faultTimeSchema = z.union([
   z.strictObject({ after: z.string(), delayUs: countSchema }),
 ]);
 
-/** A message is stored as its token and the rest of its text. */
+/** A message is stored as its id (`token`) and the rest of its text. */
 const operationSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('broadcast'), room: z.string(), token: z.string(), body: z.string() }),
   z.strictObject({ kind: z.literal('join'), room: z.string(), request: z.string() }),
@@ -180,11 +180,15 @@ function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: st
   const path = (issue?.path ?? []).map((step) => (typeof step === 'symbol' ? String(step) : step));
   const remedy = 'use the file as tutti wrote it';
   if (issue?.code !== 'unrecognized_keys') {
-    return errorAt(placeOfValue(text, file, path), `${path.join('.') || 'the file'}: ${issue?.message}`, remedy);
+    return errorAt(locationOfValue(text, file, path), `${path.join('.') || 'the file'}: ${issue?.message}`, remedy);
   }
   const [key = ''] = issue.keys;
   const missing = issues.flatMap(({ path: other }) => (other.length === path.length + 1 ? String(other.at(-1)) : []));
-  return errorAt(placeOfValue(text, file, [...path, key]), `unknown key "${key}"${didYouMean(key, missing)}`, remedy);
+  return errorAt(
+    locationOfValue(text, file, [...path, key]),
+    `unknown key "${key}"${didYouMean(key, missing)}`,
+    remedy,
+  );
 }
 
 type FileData = z.infer<typeof failureSchema>;
@@ -223,15 +227,15 @@ function operationToJson({
   return { ...when, operation: { kind, room, token: message.token, body } };
 }
 
-/** The position is as exact as the engine's message. */
+/** The position is as exact as the message of `JSON.parse`. */
 function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioError {
   const { message } = error as Error;
   const at = Number(/position (\d+)/.exec(message)?.[1] ?? (/end of JSON/.test(message) ? text.length : 0));
   const before = text.slice(0, at).split('\n');
-  const place = { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
+  const location = { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
   const isTruncated = /end of JSON|Unterminated/.test(message) || at >= text.trimEnd().length;
   const problem = isTruncated ? 'the file is incomplete' : 'is not JSON';
-  return errorAt(place, problem, 'use the file as tutti wrote it');
+  return errorAt(location, problem, 'use the file as tutti wrote it');
 }
 
 /** From the root: keys of objects, indices of lists. */
@@ -244,7 +248,7 @@ interface Span {
 }
 
 /** The position of the value at a path, or of the nearest enclosing value that exists. The text must be valid JSON. */
-export function placeOfValue(text: string, file: string, path: JsonPath): SourceLocation {
+export function locationOfValue(text: string, file: string, path: JsonPath): SourceLocation {
   let span = rootSpan(text);
   for (const step of path) {
     const inner = childrenOf(text, span).findLast(([key]) => key === step);
@@ -346,7 +350,7 @@ export function prepareFailure(failureFile: FailureFile, protocol?: string): Pre
 /** The error with its position in the file. Undefined if it concerns the protocol's code. */
 export function setupErrorIn({ file, text }: FailureFile, error: SetupError): ScenarioError | undefined {
   const path = error instanceof ScheduleError ? ['schedule', ...error.at] : ['scenario', ...error.path];
-  return path.length === 1 ? undefined : errorAt(placeOfValue(text, file, path), error.message);
+  return path.length === 1 ? undefined : errorAt(locationOfValue(text, file, path), error.message);
 }
 
 function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined {
@@ -355,7 +359,11 @@ function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined
   if (fingerprint !== '') return findProtocolFile(failureFile, protocol);
   const message = `${protocol} was passed as a value when this failure was found, so its file is unknown`;
   throw new InputError([
-    errorAt(placeOfValue(failureFile.text, failureFile.file, ['protocol']), message, 'name the file: --protocol FILE'),
+    errorAt(
+      locationOfValue(failureFile.text, failureFile.file, ['protocol']),
+      message,
+      'name the file: --protocol FILE',
+    ),
   ]);
 }
 
@@ -365,14 +373,14 @@ function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string
   if (base !== undefined) return chooseProtocol(base === '.' ? protocolSpecifier : join(base, protocolSpecifier));
   throw new InputError([
     errorAt(
-      placeOfValue(text, file, ['protocol']),
+      locationOfValue(text, file, ['protocol']),
       `there is no protocol file ${protocolSpecifier}, neither in the current folder nor in one above the failure file`,
       'run tutti in the folder where the failure was found, or correct the path',
     ),
   ]);
 }
 
-/** Where the paths of a failure's programs start, seen from the current folder. */
+/** The base folder of the paths of a failure's programs, relative to the current folder. */
 export function findFolder({ folder, scenario }: Failure, file: string): string | undefined {
   if (folder === undefined) return undefined;
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
@@ -391,7 +399,7 @@ function findBase(file: string, path: string): string | undefined {
 /** Turns errors about the options `--protocol` and `--mutant` into errors about values of the file. */
 function errorInFailureFile(error: ScenarioError, { file, text }: FailureFile): ScenarioError {
   const path: JsonPath | undefined = { '--protocol': ['protocol'], '--mutant': ['mutant'] }[error.file];
-  return path === undefined ? error : errorAt(placeOfValue(text, file, path), error.message, error.remedy);
+  return path === undefined ? error : errorAt(locationOfValue(text, file, path), error.message, error.remedy);
 }
 
 /** The failure file of a fixed bug. Its run is checked for violations only, not for what it exercises. */

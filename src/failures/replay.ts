@@ -34,7 +34,7 @@ export interface Replay {
   readonly result: RunResult;
   /** The violation of the new run. */
   readonly violation: FailureViolation | undefined;
-  /** Where the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
+  /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
   readonly divergence: ReplayDivergence | undefined;
   /** Whether the protocol's code has changed since the file was written. */
   readonly isChanged: boolean;
@@ -50,7 +50,7 @@ export interface ReplayDivergence {
   readonly by: number;
   /** Whether the recorded run ended before `by`. */
   readonly hadEnded: boolean;
-  /** What the new run does in event `by`, if `by` is `after + 1`. Empty if the run has ended. */
+  /** The steps of the new run in event `by`, if `by` is `after + 1`. Empty if the run has ended. */
   readonly steps: readonly PathStep[];
 }
 
@@ -91,8 +91,11 @@ export function replay(failure: Failure, prepared: PreparedScenario): Replay {
 }
 
 /** False for a protocol that was passed as a value, whose code is unknown. */
-export function isProtocolChanged({ fingerprint: was }: Failure, { fingerprint: is }: PreparedScenario): boolean {
-  return was !== is && was !== '' && is !== '';
+export function isProtocolChanged(
+  { fingerprint: recorded }: Failure,
+  { fingerprint: current }: PreparedScenario,
+): boolean {
+  return recorded !== current && recorded !== '' && current !== '';
 }
 
 export function changedBinariesOf(
@@ -124,7 +127,7 @@ function withViolationFirst(result: RunResult, signature: string): RunResult {
 type DivergenceRange = Omit<ReplayDivergence, 'steps'>;
 type CheckpointedRun = { readonly events: number; readonly checkpoints: NonNullable<Failure['checkpoints']> };
 
-/** Where a run with another digest first differs from the recorded one. */
+/** The range of events in which a run with another digest first differs from the recorded one. */
 function divergenceRangeOf(
   options: RunOptions,
   failure: Failure,
@@ -167,8 +170,8 @@ function stepsAt(
 }
 
 /**
- * Decisions of the schedule that made no difference in this run, and faults that hit nobody. They show that the code
- * has changed since the failure was recorded. The execution must have recorded its decisions.
+ * Decisions of the schedule that made no difference in this run, and faults that were never injected. They show that
+ * the code has changed since the failure was recorded. The execution must have recorded its decisions.
  */
 function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Execution): readonly string[] {
   const { schedule } = options;

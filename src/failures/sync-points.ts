@@ -43,7 +43,7 @@ export function syncPointsOf(prepared: PreparedScenario, seed: string): readonly
     .sort(([a], [b]) => a - b)
     .flatMap(([id, count]) => {
       const node = simulator.nodes[id]?.name ?? '';
-      return Array.from({ length: count }, (_, place): SyncPoint => ({ node, nth: place + 1 }));
+      return Array.from({ length: count }, (_, index): SyncPoint => ({ node, nth: index + 1 }));
     });
 }
 

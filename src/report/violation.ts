@@ -1,4 +1,4 @@
-import type { Failure, World } from '../failures/failure.ts';
+import type { Failure, NodeCounts } from '../failures/failure.ts';
 import type { DecisiveMoment, FailureReport } from '../run/index.ts';
 import { countsLine, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
@@ -45,8 +45,8 @@ type ShrunkFailure = Partial<Pick<Failure, 'scenario' | 'counterexample' | 'worl
 export function counterexampleSection(failure: ShrunkFailure, colors: Colors): string[] {
   if (failure.counterexample === undefined) return [];
   const { world, found } = failure;
-  const size = world && describeWorld(world);
-  const sizeFound = found?.world && `found with ${describeWorld(found.world)}`;
+  const size = world && describeCluster(world);
+  const sizeFound = found?.world && `found with ${describeCluster(found.world)}`;
   return [
     ...section('shrunk', counterexampleLines(failure), colors.strong),
     ...section(
@@ -59,7 +59,7 @@ export function counterexampleSection(failure: ShrunkFailure, colors: Colors): s
 }
 
 /** `3 replicas, 2 gateways and 5 clients`. */
-function describeWorld(world: World): string {
+function describeCluster(world: NodeCounts): string {
   return joinWords(
     (['server', 'replica', 'gateway', 'client'] as const).flatMap((role) => {
       const count = world[role];

@@ -1,6 +1,7 @@
 /**
- * Extends one run of the search by every possible further deviation. A run is abandoned when it reaches a state that
- * another run reached with as many deviations or fewer, because everything later is covered there.
+ * Extends one run of the search by every possible further deviation (a lost or late packet, a crash, a power loss). A
+ * run is abandoned when it reaches a state that another run reached with as many deviations or fewer, because
+ * everything later is covered there.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -43,7 +44,7 @@ export interface FailingRun {
 /** The results of all runs with one more deviation. */
 export interface Expansion {
   readonly runs: number;
-  /** Of all runs together. */
+  /** Events of all runs together. */
   readonly events: number;
   /** New states. */
   readonly states: Float64Array;
@@ -62,7 +63,7 @@ export function expandBranch(prepared: PreparedScenario, branch: Branch, options
   const deviations = retryIfStarved(() => possibleDeviationsOf(prepared, branch, options)).filter(
     ({ position }) => comparePositions(position, lastPosition) > 0 && comparePositions(position, branch.until) <= 0,
   );
-  const all = deviations.map((opening) => [...branch.deviations, opening]);
+  const all = deviations.map((deviation) => [...branch.deviations, deviation]);
   return executeAll(prepared, all, options);
 }
 
@@ -102,7 +103,7 @@ export function executeAll(
 interface DeviatedRun {
   /** Undefined if the run did not fail. */
   readonly signature: string | undefined;
-  /** Where the run reached a known state. */
+  /** The point at which the run reached a known state. */
   readonly until: RunPosition;
   readonly newStates: readonly number[];
   readonly events: number;
@@ -117,11 +118,11 @@ function executeOne(
   const { healAtUs, knownStates } = options;
   const newStates: number[] = [];
   let until = endOfRun;
-  const afterEvent = (place: RunPosition) => {
+  const afterEvent = (position: RunPosition) => {
     if (knownStates === undefined) return true;
     const { state } = tracer;
     if (states.has(state) || isKnownState(state, knownStates)) {
-      until = place;
+      until = position;
       return false;
     }
     newStates.push(state);
@@ -130,7 +131,7 @@ function executeOne(
   const tracer = new StateTracer({ afterEvent }, deviations.at(-1)?.position ?? startOfRun);
   const execution = executeDeviations(prepared, deviations, healAtUs, tracer);
   if (tracer.isAbandoned && execution.checker.hasViolation) {
-    // The run was going on only to name its violation, and needs its end for that.
+    // The run was going on only to classify its violation, and needs its end for that.
     return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
   }
   const signature = tracer.isAbandoned ? undefined : signatureOfExecution(execution);
@@ -184,7 +185,7 @@ interface StateProbe {
   /** The nth entry of the trace. */
   onEntry?(entry: TraceEntry, nth: number): void;
   /** Called after each event. `node` is 0 for events of the environment. Returns whether the run continues. */
-  afterEvent(place: RunPosition, node: NodeId): boolean;
+  afterEvent(position: RunPosition, node: NodeId): boolean;
 }
 
 /** Calls the probe from a position on, until faults end. */

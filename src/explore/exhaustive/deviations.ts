@@ -26,7 +26,7 @@ export interface NodeOutage {
 }
 
 /**
- * A place in a run, for ordering. `rank` is 0 for outages, which come first in their microsecond, and 1 for everything
+ * A point in a run, for ordering. `rank` is 0 for outages, which come first in their microsecond, and 1 for everything
  * else. `nth` is the node of an outage, or the number of trace entries so far.
  */
 export type RunPosition = readonly [atUs: number, rank: 0 | 1, nth: number];
@@ -57,7 +57,7 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
   return { base: 'defaults', overrides, faults, healAtUs };
 }
 
-/** The search has its own faults, so it ignores those of the scenario and what is expected of them. */
+/** The search has its own faults, so it ignores those of the scenario and the expectations that depend on them. */
 const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'order', 'atLeast', 'sometimes']);
 
 export function ignoredSections({ data }: PreparedScenario): readonly string[] {
@@ -78,7 +78,7 @@ export function withFaultsFor(
   return changed;
 }
 
-/** `arrivalIndex`: which of the receiver's events its arrival was. */
+/** `arrivalIndex`: the index of the arrival among the receiver's events. */
 interface SentPacket {
   readonly decisionId: string;
   readonly position: RunPosition;
@@ -123,7 +123,7 @@ export class PossibleDeviations {
 
   /** In order of position. */
   get all(): readonly Deviation[] {
-    const packets = this.#packets.flatMap((flight) => [lossOf(flight), ...this.#delayOf(flight)]);
+    const packets = this.#packets.flatMap((sent) => [lossOf(sent), ...this.#delayOf(sent)]);
     return [...this.#outages, ...packets].sort((one, other) => comparePositions(one.position, other.position));
   }
 
@@ -131,27 +131,27 @@ export class PossibleDeviations {
   onEntry(entry: TraceEntry, nth: number): void {
     const { what, atUs, node, other, name } = entry;
     if (node === 0) return;
-    const standing = this.#activityOf(node);
+    const activity = this.#activityOf(node);
     if (what === 'send' || what === 'lost' || what === 'observe') {
-      standing.outputs++;
+      activity.outputs++;
       if (what === 'send' && node !== other) this.#sent(entry, nth);
     } else if (what !== 'breach' && what !== 'duplicate' && what !== 'straggler') {
-      standing.eventsUs.push(atUs);
-      if (what === 'receive') this.#received(entry, standing);
-      if (what === 'disk' && syncOperations.has(name)) this.#addPowerLosses(node, standing.atRisk, atUs);
+      activity.eventsUs.push(atUs);
+      if (what === 'receive') this.#received(entry, activity);
+      if (what === 'disk' && syncOperations.has(name)) this.#addPowerLosses(node, activity.atRisk, atUs);
     }
   }
 
   /** Called after each event of a node. */
   afterEvent(id: NodeId): void {
     const { state, disk } = this.#simulator.node(id);
-    const standing = this.#activityOf(id);
-    standing.atRisk = disk.powerLossDecisions();
+    const activity = this.#activityOf(id);
+    activity.atRisk = disk.powerLossDecisions();
     const atUs = this.#simulator.nowUs + 1;
-    const { outputs, atRisk } = standing;
+    const { outputs, atRisk } = activity;
     const now = JSON.stringify([outputs, atRisk.inFlight, restartUs(atUs)]);
-    if (state === 'down' || now === standing.lastCrashState) return;
-    standing.lastCrashState = now;
+    if (state === 'down' || now === activity.lastCrashState) return;
+    activity.lastCrashState = now;
     this.#addOutage('crash', id, atUs, []);
   }
 
@@ -174,16 +174,16 @@ export class PossibleDeviations {
 
   #sent({ atUs, other, detail }: TraceEntry, nth: number): void {
     const decisionId = this.#simulator.decisions.packets.packetId();
-    const flight: SentPacket = { decisionId, position: [atUs, 1, nth], to: other, arrivalIndex: undefined };
-    this.#packets.push(flight);
+    const sent: SentPacket = { decisionId, position: [atUs, 1, nth], to: other, arrivalIndex: undefined };
+    this.#packets.push(sent);
     const packet = detail as AnyPacket;
-    this.#byPacket.set(packet, [...(this.#byPacket.get(packet) ?? []), flight]);
+    this.#byPacket.set(packet, [...(this.#byPacket.get(packet) ?? []), sent]);
   }
 
   #received({ node, detail }: TraceEntry, { eventsUs }: NodeActivity): void {
-    const flights = this.#byPacket.get(detail as AnyPacket) ?? [];
-    const flight = flights.find(({ to, arrivalIndex }) => to === node && arrivalIndex === undefined);
-    if (flight !== undefined) flight.arrivalIndex = eventsUs.length - 1;
+    const copies = this.#byPacket.get(detail as AnyPacket) ?? [];
+    const sent = copies.find(({ to, arrivalIndex }) => to === node && arrivalIndex === undefined);
+    if (sent !== undefined) sent.arrivalIndex = eventsUs.length - 1;
   }
 
   /** The packet arrives after the receiver's next event. */

@@ -3,9 +3,9 @@
  * then every run with two, up to a bound (Emmi, Qadeer & Rakamaric, Delay-bounded scheduling, POPL 2011). Each run
  * starts from the beginning. If two runs reach the same state (see `StateHasher`), only one is continued.
  *
- * Assumptions: the state of a process depends only on its inputs since it booted, which the guard enforces; 53-bit
- * digests do not collide; and no deadline expires in only one of two merged runs, because the checker's record of
- * times is not part of the state.
+ * Assumptions: the state of a process depends only on its inputs since it booted, which the sandbox enforces; 53-bit
+ * digests do not collide; and no deadline expires in only one of two merged runs, because the checker's record of times
+ * is not part of the state.
  */
 
 import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
@@ -15,8 +15,8 @@ import { signatureOf } from '../../run/index.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
-import { describeElements } from '../shrink/best.ts';
 import { elementOf } from '../shrink/elements.ts';
+import { describeElements } from '../shrink/shrinker.ts';
 import { openPool, type Pool, type PoolOptions } from '../workers/pool.ts';
 import {
   type Branch,

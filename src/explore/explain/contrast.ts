@@ -10,8 +10,8 @@ import { eventListOf } from '../../run/event-list.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import { type PathStep, runWithDetails, signatureOf, type Verdict } from '../../run/index.ts';
 import { divergenceView, type Execute } from '../../run/self-check.ts';
-import { describeElements } from '../shrink/best.ts';
 import { type Element, elementsOf, withoutElements } from '../shrink/elements.ts';
+import { describeElements } from '../shrink/shrinker.ts';
 
 /** Events of the two runs at the same time. */
 export interface ContrastRow {
@@ -24,13 +24,13 @@ export interface Contrast {
   /** The element that the second run lacks, as a sentence. */
   readonly element: string;
   readonly kind: Element['kind'];
-  /** Of the run without the element: `held` or `vacuous`. */
+  /** The verdict of the run without the element: `held` or `vacuous`. */
   readonly verdict: Verdict;
   /** The first event that differs. */
   readonly event: number;
   /** Up to the violation. A long list lacks its middle. */
   readonly rows: readonly ContrastRow[];
-  /** The rows missing in the middle, and their place. */
+  /** The rows omitted from the middle: `count` rows after the first `after`. */
   readonly omitted: { readonly after: number; readonly count: number } | undefined;
   /** Number of events that both runs have, which are not listed. */
   readonly sameEvents: number;
@@ -72,8 +72,8 @@ export function contrastOf(
   if (nearest === undefined) return undefined;
   const { of, holding, ...found } = nearest;
   const { atUs, event: violationEvent } = violation;
-  const stepsOf = (options: RunOptions, objects?: number, follow?: string) =>
-    eventListOf(options, objects, { until: { atUs }, follow }).steps.filter(({ event }) => event >= found.event);
+  const stepsOf = (options: RunOptions, violating?: number, follow?: string) =>
+    eventListOf(options, violating, { until: { atUs }, follow }).steps.filter(({ event }) => event >= found.event);
   const keysOf = (follow: string) =>
     [...stepsOf(failing, violationEvent, follow), ...stepsOf(holding, undefined, follow)].map(keyOf);
   const { rows, alike: sameEvents } = sideBySide(stepsOf(failing, violationEvent), stepsOf(holding));
@@ -117,8 +117,8 @@ export function sideBySide(
   failing: readonly PathStep[],
   holding: readonly PathStep[],
 ): { readonly rows: readonly ContrastRow[]; readonly alike: number } {
-  const objecting = new Set(failing.filter(({ mark }) => mark === 'violation').map(keyOf));
-  const [left, right] = [stepsMissingIn(holding, failing, objecting), stepsMissingIn(failing, holding, objecting)];
+  const violating = new Set(failing.filter(({ mark }) => mark === 'violation').map(keyOf));
+  const [left, right] = [stepsMissingIn(holding, failing, violating), stepsMissingIn(failing, holding, violating)];
   const rows: ContrastRow[] = [];
   let [one, other] = [0, 0];
   for (;;) {

@@ -1,6 +1,6 @@
 /**
- * Explains a failure by a similar run that holds. A failure that was not shrunk is shrunk first, because explaining
- * unneeded faults says nothing.
+ * Explains a failure by a similar run that holds (has no violation). A failure that was not shrunk is shrunk first,
+ * because explaining unneeded faults says nothing.
  */
 
 import type { Failure } from '../../failures/failure.ts';
@@ -24,7 +24,7 @@ export interface Explanation {
 /** The most runs for shrinking. */
 const shrinkRuns = 2_000;
 
-/** Programs take long for each run. The failure is then not as short as it could be. */
+/** The time limit for shrinking. Runs of programs are slow, so their failures may not become minimal. */
 const shrinkMs = 60_000;
 
 /**

@@ -3,14 +3,14 @@
  * of programs takes up to seconds, so the passes that gain most from one run come first.
  */
 import { patternOf, type Schedule } from '../../random/index.ts';
-import type { Shrinker } from './best.ts';
 import { type Element, withoutElements } from './elements.ts';
+import type { Shrinker } from './shrinker.ts';
 
 /** Few elements are reduced faster one by one. */
 const fewElements = 16;
 
-/** Bounds that are closer than this share are not worth another run. */
-const roughShare = 0.25;
+/** Bisection ends when its bounds differ by less than this fraction. */
+const defaultTolerance = 0.25;
 
 /** Takes 10 to 40 runs. */
 export function reduceCoarsely(shrinker: Shrinker): void {
@@ -19,16 +19,16 @@ export function reduceCoarsely(shrinker: Shrinker): void {
   for (const pass of passes) if (shrinker.elements.length > fewElements) pass(shrinker);
 }
 
-function isChance({ kind }: Element): boolean {
+function isRandomDecision({ kind }: Element): boolean {
   return kind === 'chance';
 }
 
 /** Removes the random decisions and the random faults of packets; or only the former; or those after heal. */
 function dropDecisions(shrinker: Shrinker): void {
-  if (dropAll(shrinker, (element) => isChance(element) || element.link !== undefined)) return;
-  if (dropAll(shrinker, isChance)) return;
+  if (dropAll(shrinker, (element) => isRandomDecision(element) || element.link !== undefined)) return;
+  if (dropAll(shrinker, isRandomDecision)) return;
   const { prepared, schedule } = shrinker.failing;
-  const plain = withoutElements(schedule, namesOf(shrinker.elements.filter(isChance)));
+  const plain = withoutElements(schedule, namesOf(shrinker.elements.filter(isRandomDecision)));
   // With other timing a program makes other writes, so a decision about "the 6th write" may miss.
   if (prepared.scenario.programs && shrinker.tryCandidate({ schedule: withAllUnsyncedSectorsLost(plain) })) return;
   healAt(shrinker, schedule.healAtUs ?? 0);
@@ -43,18 +43,18 @@ function withAllUnsyncedSectorsLost(schedule: Schedule): Schedule {
 
 /** The timing around the last fault often matters, and the timing long before it does not. */
 function keepLateDecisions(shrinker: Shrinker): void {
-  const chance = shrinker.elements.filter(isChance);
-  for (let kept = 8; 2 * kept < chance.length; kept *= 4) if (shrinker.drop(chance.slice(0, -kept))) return;
+  const decisions = shrinker.elements.filter(isRandomDecision);
+  for (let kept = 8; 2 * kept < decisions.length; kept *= 4) if (shrinker.drop(decisions.slice(0, -kept))) return;
 }
 
 /**
- * Bisects the time of heal. The run stays the same until then, so this works even if exact timing matters. Later passes
- * remove little of such a run, so its time is found exactly.
+ * Bisects the time of heal, at which faults end. The run stays the same until then, so this works even if exact timing
+ * matters. Later passes remove little of such a run, so its time is found exactly.
  */
 function healEarlier(shrinker: Shrinker): void {
   const timesUs = plannedTimesUs(shrinker);
   const keep = (kept: number) => healAt(shrinker, Math.max(0, (timesUs[kept] as number) - 1));
-  bisect(timesUs.length, keep, shrinker.elements.some(isChance) ? 0 : roughShare);
+  bisect(timesUs.length, keep, shrinker.elements.some(isRandomDecision) ? 0 : defaultTolerance);
 }
 
 function healAt(shrinker: Shrinker, healAtUs: number): boolean {
@@ -72,7 +72,7 @@ function startLater(shrinker: Shrinker): void {
 }
 
 /** Looks for the smallest number of items that `keep` accepts. It tries small numbers first, whose runs are cheap. */
-function bisect(count: number, keep: (kept: number) => boolean, tolerance = roughShare): void {
+function bisect(count: number, keep: (kept: number) => boolean, tolerance = defaultTolerance): void {
   let [tooFew, enough] = [0, count];
   while (enough - tooFew > Math.max(1, tolerance * enough)) {
     const kept = tooFew === 0 ? Math.ceil(enough / 4) : Math.floor((tooFew + enough) / 2);
@@ -86,7 +86,10 @@ function dropRules(shrinker: Shrinker): void {
   for (const name of classesOf(shrinker, 'fault')) dropAll(shrinker, (element) => element.class === name);
 }
 
-/** A stuck run often needs no operation at all, because probes follow. Other runs need the first or the last few. */
+/**
+ * A stuck run often needs no operation at all, because probe messages are sent after heal. Other runs need the first or
+ * the last few.
+ */
 function dropOperations(shrinker: Shrinker): void {
   const operations = shrinker.elements.filter(({ kind }) => kind === 'operation');
   for (const kept of [0, 2, 8]) {
@@ -102,7 +105,7 @@ export function classesOf({ elements }: Shrinker, ...kinds: readonly Element['ki
   return [...sizes].sort(([, a], [, b]) => b - a).map(([name]) => name);
 }
 
-/** Of faults and operations, ascending. */
+/** The times of all faults and operations, ascending. */
 function plannedTimesUs({ failing: { schedule, timesUs } }: Shrinker): number[] {
   const { faults = [], operations = [] } = schedule;
   const all = [...faults.map(({ fault }) => timesUs.get(fault) ?? 0), ...operations.map(({ atUs }) => atUs)];

@@ -1,7 +1,7 @@
 /**
  * The elements of a schedule that shrinking can remove: faults with their decisions, operations of clients, and random
- * decisions about packets, disks, clocks and random numbers. The random strength of faults is no element, because it
- * has no effect without the faults.
+ * decisions about packets, disks, clocks and random numbers. The random intensity of faults is not an element, because
+ * it has no effect without the faults.
  */
 import type { Schedule } from '../../random/index.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Tells failures of the same clause apart, so that shrinking does not replace one bug by another. Failures of one kind
- * break the same clause on the same kind of node. Errors in the protocol's code also have the same message and place.
+ * Distinguishes failures of the same clause (one condition of a property), so that shrinking does not replace one bug
+ * by another. Failures of one kind break the same clause on the same kind of node. Errors in the protocol's code also
+ * have the same message and source location.
  */
 import { isProbe } from '../../contract/index.ts';
 import type { FailureViolation } from '../../failures/failure.ts';
@@ -15,9 +16,9 @@ export function kindOfFailure({ signature, kind, nodes, related, where, error = 
 }
 
 /**
- * Equal for runs that wait in vain for one reason. The same program has ended with the same error. Shrinking adds no
- * reason: neither damage beyond the fault budget, nor a node that an operator leaves out of service. Undefined if the
- * run failed without waiting.
+ * Equal for runs that are stuck for the same reason: the same program has exited with the same error. It also keeps
+ * shrinking from adding a reason: damage beyond the fault budget, or a node that an operator leaves out of service.
+ * Undefined if the run failed without waiting.
  */
 export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;
@@ -45,7 +46,10 @@ function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): b
   return awaited.size > 0;
 }
 
-/** Whether the violation is about probes only, and not about a message of the workload. */
+/**
+ * Whether the violation is about probes only (messages sent after heal to test liveness), and not about a message of
+ * the workload.
+ */
 export function isAboutProbe({ token, related }: FailureViolation): boolean {
   return token !== undefined && isProbe(token) && isProbe(related ?? token);
 }

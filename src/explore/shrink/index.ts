@@ -1,8 +1,8 @@
 /**
- * Reduces a failure to the few elements that it needs. First every random decision becomes an explicit element of the
- * schedule. Then classes, spans of time, halves and single elements are removed until each remaining one is needed. Last, the rest is
- * simplified. If it stays long, shrinking tries other seeds and smaller scenarios. Deterministic, with a bounded number
- * of runs.
+ * Shrinks a failure to the few elements (faults, operations, random decisions) that it needs. First every random
+ * decision becomes explicit in the schedule. Then classes, spans of time, halves and single elements are removed until
+ * each remaining one is needed, and the rest is simplified. If the result stays long, other seeds and smaller scenarios
+ * are tried. Shrinking is deterministic, with a bounded number of runs.
  */
 import {
   type CounterexampleElement,
@@ -12,7 +12,6 @@ import {
   lastEventOf,
 } from '../../failures/failure.ts';
 import { aboutFinding, drawnFor, type PreparedScenario, withShortTimeLimit } from '../../loader/prepare.ts';
-import { describeElements, Shrinker } from './best.ts';
 import { classesOf, reduceCoarsely } from './coarse.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
@@ -26,7 +25,8 @@ import {
   splitPatterns,
 } from './passes.ts';
 import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
-import { inSmallerCluster, reduceTopology } from './smaller-world.ts';
+import { describeElements, Shrinker } from './shrinker.ts';
+import { inSmallerCluster, reduceTopology } from './smaller-scenario.ts';
 import { type FailingCandidate, Trials } from './trials.ts';
 
 /** The size of the smallest failure so far, and the number of runs. */
@@ -41,7 +41,7 @@ export interface ShrinkOptions {
   readonly runs?: number | undefined;
   /** Called for each smaller failure. */
   readonly progress?: ((input: ShrinkProgress) => void) | undefined;
-  /** Called before each run, with the number of runs so far. Returning true ends shrinking, but not before the first run. */
+  /** Called before each run, with the number of runs so far. True ends shrinking, though never before the first run. */
   readonly isStopped?: ((runs: number) => boolean) | undefined;
 }
 
@@ -53,7 +53,7 @@ const runsPerAttempt = 400;
 /** The most runs for shrinking with new seeds. */
 const newSeedRuns = 800;
 
-/** The most events for each of these, as a share of all. Four of them leave enough to reduce the best candidate. */
+/** The share of the event budget that one attempt may use. Four attempts leave enough to reduce the best candidate. */
 const attemptShare = 0.2;
 
 /** A failure that needs more random decisions depends on their interplay, and they can hardly be removed one by one. */
@@ -107,7 +107,7 @@ function shrinkWith(
   if (whole === undefined) return undefined;
   const onImprovement = ({ schedule, result }: FailingCandidate) =>
     progress?.({ elements: elementsOf(schedule).length, events: result.events, runs: trials.runs });
-  const coarse = new Shrinker(withoutAftermath(whole, trials), trials, onImprovement);
+  const coarse = new Shrinker(healedAtViolation(whole, trials), trials, onImprovement);
   reduceCoarsely(coarse);
   const start = coarse.failing;
   const reduceFully = (failing: FailingCandidate, maxRuns: number, shareOfEvents: number): Reduction => {
@@ -154,8 +154,8 @@ function shrinkWith(
   return toFailure(withFewerLines(shortest, trials), trials, failure, elementsOf(whole.schedule).length);
 }
 
-/** A run may go on after its violation, to name it. Operations and faults of that time are seldom needed. */
-function withoutAftermath(failing: FailingCandidate, trials: Trials): FailingCandidate {
+/** A run may go on after its violation, to classify it. Operations and faults after the violation are seldom needed. */
+function healedAtViolation(failing: FailingCandidate, trials: Trials): FailingCandidate {
   const { prepared, schedule, result } = failing;
   const healAtUs = result.violations[0]?.atUs ?? result.virtualUs;
   if (healAtUs >= Math.min(result.virtualUs, schedule.healAtUs ?? 0)) return failing;
@@ -164,7 +164,7 @@ function withoutAftermath(failing: FailingCandidate, trials: Trials): FailingCan
 
 interface Reduction {
   readonly shrinker: Shrinker;
-  /** Whether each element is needed. */
+  /** Whether every element is needed. */
   readonly isMinimal: boolean;
 }
 
@@ -272,9 +272,9 @@ function toFailure(
   const shrunk = failureOf(withOwnTimeLimit, schedule, failure.tool);
   if (shrunk === undefined) return undefined;
   // The order of keys in failure files.
-  const { checkpoints, ...facts } = shrunk;
+  const { checkpoints, ...fields } = shrunk;
   const counterexample = { elements, elementsBefore, runs: trials.runs, isMinimal };
-  return { ...facts, counterexample, found: foundOf(failure), ...(checkpoints && { checkpoints }) };
+  return { ...fields, counterexample, found: foundOf(failure), ...(checkpoints && { checkpoints }) };
 }
 
 function foundOf({ found, scenario, schedule, violation, world, events, digest }: Failure): FailureAsFound {

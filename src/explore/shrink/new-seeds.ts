@@ -5,8 +5,8 @@
 
 import type { PreparedScenario } from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
-import { Shrinker } from './best.ts';
-import { fewerBroadcasts, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-world.ts';
+import { Shrinker } from './shrinker.ts';
+import { fewerBroadcasts, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
 import type { Candidate, FailingCandidate, TrialRunner, Trials } from './trials.ts';
 
 /** Numbers of broadcasts to try. */
@@ -44,8 +44,8 @@ export function* findOtherFailures({ original, trials, shortestLength }: Failure
     // A failure that needs a full window or log needs fewer messages if the window or log is small.
     const withSmallerWindows =
       withFewerBroadcasts && smallerWindows(withFewerBroadcasts, broadcasts / workload.broadcasts);
-    for (const world of [withSmallerWindows, withFewerBroadcasts]) {
-      const found = world && earliestFailure(world, trials, maxEvents);
+    for (const variant of [withSmallerWindows, withFewerBroadcasts]) {
+      const found = variant && earliestFailure(variant, trials, maxEvents);
       if (found !== undefined) yield found;
     }
   }
@@ -93,11 +93,11 @@ export function shrinkWithNewSeeds(
   onImprovement: (smaller: FailingCandidate) => void,
 ): FailingCandidate | undefined {
   const { prepared, schedule, result } = start;
-  const worlds = [noNetworkFaults(prepared), prepared].filter((world) => world !== undefined);
+  const variants = [noNetworkFaults(prepared), prepared].filter((variant) => variant !== undefined);
   const startTrials = new ResampledTrials(trials, seedsForStart);
   let shrinker: Shrinker | undefined;
-  for (const world of worlds) {
-    const failing = startTrials.reproduce({ prepared: world, schedule }, 2 * result.events);
+  for (const variant of variants) {
+    const failing = startTrials.reproduce({ prepared: variant, schedule }, 2 * result.events);
     if (failing === undefined) continue;
     shrinker = new Shrinker(failing, new ResampledTrials(trials, seedsPerCandidate), onImprovement);
     break;

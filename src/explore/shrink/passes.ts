@@ -3,8 +3,8 @@
 import { makeMessage } from '../../contract/index.ts';
 import { EventNames } from '../../faults/index.ts';
 import { type Override, patternOf, type Schedule } from '../../random/index.ts';
-import { type Shrinker, traceUntilHeal } from './best.ts';
 import { elementOf } from './elements.ts';
+import { type Shrinker, traceUntilHeal } from './shrinker.ts';
 
 /** Replaces details by simpler ones: default values, empty messages, round times. */
 export function simplify(shrinker: Shrinker): void {
@@ -43,8 +43,8 @@ function roundTimes(shrinker: Shrinker): void {
   if (shrinker.tryCandidate({ schedule: { ...schedule, operations } })) return;
   for (let nth = 0; nth < operations.length; nth++) {
     const now = shrinker.failing.schedule;
-    const others = now.operations?.map((timed, place) =>
-      place === nth ? { ...timed, atUs: rounded(timed.atUs) } : timed,
+    const others = now.operations?.map((timed, index) =>
+      index === nth ? { ...timed, atUs: rounded(timed.atUs) } : timed,
     );
     if (others !== undefined) shrinker.tryCandidate({ schedule: { ...now, operations: others } });
   }
@@ -148,24 +148,24 @@ function mostCommonValue(members: readonly Override[]): Override['value'] {
   return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0] ?? 0;
 }
 
-/** Numbers to try: of operations to keep, and for the lowest decision. */
+/** Values to try, both for the number of operations to keep and for the lowest number in a decision id. */
 const smallNumbers = [1, 2, 3, 5, 8, 13] as const;
 
 /** Such as the 17 in `sync s2 log #17`. */
 const numberPattern = /#(\d+)/g;
 
 /** With more nodes and links than these, trying them one by one rarely helps. */
-const maxPlaces = 8;
+const maxTargets = 8;
 
 /**
  * Decisions have numbers, such as "the 17th sync". With fewer operations, the same sync has a lower number. So this
  * pass removes operations and lowers numbers together.
  */
 export function renumber(shrinker: Shrinker): void {
-  const places = numberedPlaces(shrinker.failing.schedule);
-  if (places.length > maxPlaces) return;
-  for (const where of places) {
-    if ((shrinker.failing.schedule.operations ?? []).length > 1) lowerNumbers(shrinker, where);
+  const targets = numberedTargets(shrinker.failing.schedule);
+  if (targets.length > maxTargets) return;
+  for (const target of targets) {
+    if ((shrinker.failing.schedule.operations ?? []).length > 1) lowerNumbers(shrinker, target);
   }
 }
 
@@ -180,19 +180,19 @@ export function readFromStart(shrinker: Shrinker): void {
 }
 
 /** Nodes and links that have decisions with numbers above 1. */
-function numberedPlaces({ overrides }: Schedule): readonly string[] {
-  return [...new Set(overrides.filter(({ decision }) => lowestNumber(decision) > 1).map(placeOf))];
+function numberedTargets({ overrides }: Schedule): readonly string[] {
+  return [...new Set(overrides.filter(({ decision }) => lowestNumber(decision) > 1).map(targetOf))];
 }
 
-function lowerNumbers(shrinker: Shrinker, where: string): boolean {
+function lowerNumbers(shrinker: Shrinker, target: string): boolean {
   const { schedule } = shrinker.failing;
   const { operations = [], overrides } = schedule;
   const lowest = Math.min(
-    ...overrides.filter((one) => placeOf(one) === where).map(({ decision }) => lowestNumber(decision)),
+    ...overrides.filter((one) => targetOf(one) === target).map(({ decision }) => lowestNumber(decision)),
   );
   for (const operationCount of smallNumbers.filter((count) => count < operations.length)) {
     for (const newLowest of smallNumbers.filter((number) => number < lowest)) {
-      const lowered = overrides.map((one) => (placeOf(one) === where ? shiftNumbers(one, lowest - newLowest) : one));
+      const lowered = overrides.map((one) => (targetOf(one) === target ? shiftNumbers(one, lowest - newLowest) : one));
       for (const part of [operations.slice(-operationCount), operations.slice(0, operationCount)]) {
         if (shrinker.tryCandidate({ schedule: { ...schedule, overrides: lowered, operations: part } })) return true;
       }
@@ -201,7 +201,7 @@ function lowerNumbers(shrinker: Shrinker, where: string): boolean {
   return false;
 }
 
-function placeOf({ decision }: Override): string {
+function targetOf({ decision }: Override): string {
   return decision.split(' ', 2)[1] ?? '';
 }
 

@@ -1,7 +1,7 @@
 /** Removes the lines of a scenario that a failure does not need, so that its file shows what matters. */
 import { ruleLabels } from '../../faults/index.ts';
 import { type PreparedScenario, prepareWith } from '../../loader/prepare.ts';
-import type { Shrinker } from './best.ts';
+import type { Shrinker } from './shrinker.ts';
 
 /** The schedule lists all operations. Those of the scenario would only keep their nodes and rooms in the cluster. */
 export function dropScriptedOperations(shrinker: Shrinker): void {
@@ -11,7 +11,7 @@ export function dropScriptedOperations(shrinker: Shrinker): void {
 
 /** Removes fault rules that inject nothing, and returns settings, links, disks and clocks to their defaults. */
 export function dropUnusedLines(shrinker: Shrinker): void {
-  dropIdleRules(shrinker);
+  dropUnusedRules(shrinker);
   for (const name of ['atLeast', 'settings', 'network', 'disk', 'clocks']) {
     const { [name]: section, ...rest } = shrinker.failing.prepared.data;
     if (section === undefined || tryData(shrinker, rest)) continue;
@@ -24,8 +24,8 @@ export function dropUnusedLines(shrinker: Shrinker): void {
   }
 }
 
-/** Labels change with it: `crash-leader/2` becomes `crash-leader`. */
-function dropIdleRules(shrinker: Shrinker): void {
+/** Removing a rule can change the labels of the others: `crash-leader/2` becomes `crash-leader`. */
+function dropUnusedRules(shrinker: Shrinker): void {
   const { prepared, schedule } = shrinker.failing;
   const { faults = [], overrides } = schedule;
   const labels = ruleLabels(prepared.scenario.faults);

@@ -1,7 +1,7 @@
 /**
- * Runs candidates up to their first finding, and accepts those that fail like the original. A candidate in another
- * world, with fewer nodes or other settings, must also need something to happen: a world that fails by itself has
- * another bug. Caches the results.
+ * Runs candidates up to their first finding, and accepts those that fail like the original. A candidate with a changed
+ * scenario (fewer nodes, other settings) is rejected if that scenario gains a failure without any faults or operations:
+ * that is another bug. Caches the results.
  */
 import { createHash } from 'node:crypto';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../../failures/failure.ts';
@@ -50,8 +50,8 @@ const endlessEvents = 100_000;
 const maxTotalEvents = 4_000_000;
 const minFullRuns = 20;
 
-/** No faults and no operations. Only the probes at the end remain. */
-const nothingHappens: Schedule = { base: 'defaults', overrides: [], operations: [], faults: [], healAtUs: 0 };
+/** No faults and no operations. Only the probes remain: messages sent at the end to test liveness. */
+const emptySchedule: Schedule = { base: 'defaults', overrides: [], operations: [], faults: [], healAtUs: 0 };
 
 interface TrialOptions {
   readonly runs: number;
@@ -64,7 +64,7 @@ interface TrialOptions {
 
 export class Trials implements TrialRunner {
   runs: number;
-  /** Of all runs together. */
+  /** Events of all runs together. */
   events = 0;
   readonly #signature: string;
   readonly #kind: string;
@@ -79,12 +79,12 @@ export class Trials implements TrialRunner {
   #runLimit: number;
   #totalEventLimit: number;
   readonly #isStopped: (runs: number) => boolean;
-  /** Of a single run. Ends runs that seem endless. */
+  /** The most events of a single run. Ends runs that seem endless. */
   #eventLimit = Number.POSITIVE_INFINITY;
   /** Results of the rejected candidates, by a hash of scenario and schedule, and the limit if one mattered. */
   readonly #verdicts = new Map<string, string>();
-  /** Kinds of the failures of worlds in which nothing happens. */
-  readonly #kindsOfWorlds = new Map<string, string | undefined>();
+  /** By scenario, the kind of its failure without faults and operations. */
+  readonly #baselineKinds = new Map<string, string | undefined>();
 
   constructor(failure: Failure, options: TrialOptions) {
     this.#runsBefore = options.runsBefore ?? 0;
@@ -144,42 +144,42 @@ export class Trials implements TrialRunner {
     return failing;
   }
 
-  /** Keeps the verdict. One that a limit of the shrinker may have caused is no verdict of the candidate. */
+  /** Caches the verdict. If a limit of the shrinker may have caused it, it is cached for that limit only. */
   #reject(candidate: Candidate, name: string, tried: TrialRun | undefined, maxEvents: number): void {
-    const isHurried = this.#healWithinUs !== undefined && verdictOf(tried) !== 'held';
+    const mayNeedMoreTime = this.#healWithinUs !== undefined && verdictOf(tried) !== 'held';
     const isFinal = maxEvents === Number.POSITIVE_INFINITY && this.#original !== undefined;
     const options = { maxEvents: this.#eventLimit, healWithinUs: undefined };
-    const verdict = verdictOf(isHurried && isFinal ? this.#run(candidate, options) : tried);
-    const isLimited = !isFinal && (isHurried || tried?.isCutShort);
+    const verdict = verdictOf(mayNeedMoreTime && isFinal ? this.#run(candidate, options) : tried);
+    const isLimited = !isFinal && (mayNeedMoreTime || tried?.isCutShort);
     const key = isLimited ? `${name} ${maxEvents}` : name;
     this.#verdicts.set(key, verdict === this.#signature ? `another ${verdict}` : verdict);
   }
 
-  /** Whether the run shows the bug that was found, as far as a violation tells. */
+  /** Whether the run shows the bug that was found, as far as the violation shows. */
   #isSameFailure(tried: TrialRun, candidate: Candidate): boolean {
     const violation = violationOfTrial(tried);
     if (violation === undefined || kindOfFailure(violation) !== this.#kind) return false;
     if (this.#original === undefined) return true;
     const original = this.#original;
     if (original.cause !== undefined && causeOfWaiting(tried.result, tried.execution) !== original.cause) return false;
-    // A probe shows the same bug only if probes fail without any cause in the original world.
+    // A probe shows the same bug only if probes fail in the original scenario without faults and operations.
     const isOtherMessage = isAboutProbe(violation) && !original.isAboutProbe;
-    if (isOtherMessage && this.#kindIfNothingHappens(original) !== this.#kind) return false;
+    if (isOtherMessage && this.#baselineKind(original) !== this.#kind) return false;
     if (candidate.prepared.data === original.prepared.data) return true;
-    const kindOfWorld = this.#kindIfNothingHappens(candidate);
-    return kindOfWorld === undefined || kindOfWorld === this.#kindIfNothingHappens(original);
+    const baselineKind = this.#baselineKind(candidate);
+    return baselineKind === undefined || baselineKind === this.#baselineKind(original);
   }
 
-  /** The kind of failure of the candidate's world without faults and operations. Undefined if it holds. */
-  #kindIfNothingHappens({ prepared }: Candidate): string | undefined {
-    const quiet = { prepared, schedule: nothingHappens };
-    const name = hashOf(quiet);
-    if (!this.#kindsOfWorlds.has(name)) {
-      const tried = this.#run(quiet, { maxEvents: endlessEvents, healWithinUs: this.#healWithinUs });
+  /** The kind of failure of the candidate's scenario without faults and operations. Undefined if it holds. */
+  #baselineKind({ prepared }: Candidate): string | undefined {
+    const baseline = { prepared, schedule: emptySchedule };
+    const name = hashOf(baseline);
+    if (!this.#baselineKinds.has(name)) {
+      const tried = this.#run(baseline, { maxEvents: endlessEvents, healWithinUs: this.#healWithinUs });
       const violation = tried && violationOfTrial(tried);
-      this.#kindsOfWorlds.set(name, violation && kindOfFailure(violation));
+      this.#baselineKinds.set(name, violation && kindOfFailure(violation));
     }
-    return this.#kindsOfWorlds.get(name);
+    return this.#baselineKinds.get(name);
   }
 
   #run(candidate: Candidate, options: ExecuteOptions): TrialRun | undefined {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { blankAllButValue, placeOfValue } from '../../../src/failures/file.ts';
+import { blankAllButValue, locationOfValue } from '../../../src/failures/file.ts';
 
 const text = `{
   "a": { "b": [1, "x, ]}\\" \\\\", { "c": null }] },
@@ -22,7 +22,7 @@ describe('a value of a JSON text', () => {
     [['z'], 6, 8],
     [['scenario', 'nowhere', 3], 3, 15],
   ])('at %j stands in line %i, column %i', (path, line, column) => {
-    expect(placeOfValue(text, 'f', path)).toEqual({ file: 'f', line, column });
+    expect(locationOfValue(text, 'f', path)).toEqual({ file: 'f', line, column });
   });
 
   it('has a place if it is the whole text', () => {
@@ -44,6 +44,6 @@ describe('a value of a JSON text', () => {
   });
 
   it('is the last one of a repeated key, as for JSON.parse', () => {
-    expect(placeOfValue('{"a":1,"a":2}', 'f', ['a']).column).toBe(12);
+    expect(locationOfValue('{"a":1,"a":2}', 'f', ['a']).column).toBe(12);
   });
 });

@@ -1,6 +1,6 @@
 /**
  * Smaller versions of a scenario: fewer broadcasts, smaller windows and logs, constant latencies, fewer clients, rooms
- * and servers. Functions return undefined if the scenario needs what would be removed.
+ * and servers. Functions return undefined if the smaller scenario is invalid.
  */
 
 import { nameOfRoom, type RoomSpec } from '../../contract/index.ts';
@@ -14,7 +14,7 @@ import {
   type WorkloadPlan,
 } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
-import type { Shrinker } from './best.ts';
+import type { Shrinker } from './shrinker.ts';
 import type { FailingCandidate, Trials } from './trials.ts';
 
 type Section = Readonly<Record<string, unknown>>;
@@ -56,17 +56,17 @@ function isTime(setting: string): boolean {
 /** Constant latencies, and no lost, duplicated, corrupted or reordered packets. */
 export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | undefined {
   const { data, scenario } = prepared;
-  const always = (latency: LatencyPlan) => {
+  const constant = (latency: LatencyPlan) => {
     const latencyText = `${latencyDistribution(latency).medianUs}us`;
     return { min: latencyText, p50: latencyText, p90: latencyText, p99: latencyText, max: latencyText };
   };
-  const links = linkClasses.map((link) => [link, always(scenario.network[link].latency)] as const);
+  const links = linkClasses.map((link) => [link, constant(scenario.network[link].latency)] as const);
   const packets = { loss: '0%', duplicate: '0%', reorder: '0%', straggle: '0%', corrupt: '0%' };
   return prepareWith(prepared, {
     ...data,
     order: 'entry',
     network: { ...(data.network ?? {}), ...packets, latency: Object.fromEntries(links) },
-    disk: { ...(data.disk ?? {}), latency: always(scenario.disk.latency) },
+    disk: { ...(data.disk ?? {}), latency: constant(scenario.disk.latency) },
   });
 }
 
@@ -115,11 +115,14 @@ export function inSmallerCluster(
     const withFewerBroadcasts = withFewerClients && fewerBroadcasts(withFewerClients, broadcasts);
     const withSmallerWindows =
       withFewerBroadcasts && smallerWindows(withFewerBroadcasts, broadcasts / workload.broadcasts);
-    for (const world of [withSmallerWindows, withFewerClients]) {
-      for (let seed = 1; world !== undefined && seed <= seedsPerSize; seed++) {
+    for (const smallerScenario of [withSmallerWindows, withFewerClients]) {
+      for (let seed = 1; smallerScenario !== undefined && seed <= seedsPerSize; seed++) {
         const eventsLeft = untilEvents - trials.events;
         if (eventsLeft <= 0) return undefined;
-        const failing = trials.reproduce({ prepared: world, schedule: scheduleOfSeed(String(seed)) }, eventsLeft);
+        const failing = trials.reproduce(
+          { prepared: smallerScenario, schedule: scheduleOfSeed(String(seed)) },
+          eventsLeft,
+        );
         if (failing !== undefined) return failing;
       }
     }

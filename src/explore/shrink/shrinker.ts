@@ -1,4 +1,4 @@
-/** The smallest failing candidate so far, ways to reduce it further, and sentences for its elements. */
+/** The smallest failing candidate so far, ways to reduce it further, and descriptions of its elements. */
 
 import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
 import type { Schedule } from '../../random/index.ts';
@@ -45,7 +45,7 @@ export class Shrinker {
     return this.#adopt(this.#trials.reproduce({ prepared, schedule }, maxEvents));
   }
 
-  /** The same without a limit on events, which costs more. */
+  /** Like `tryCandidate` without a limit on events, which costs more. */
   tryAtAnyLength(schedule: Schedule, prepared: PreparedScenario = this.failing.prepared): boolean {
     return this.#adopt(this.#trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY));
   }
@@ -93,7 +93,7 @@ export class Shrinker {
   }
 }
 
-/** No fault happens after heal, and a stuck run waits there for long. */
+/** Traces a run until faults end (heal). A stuck run would wait for a long time after that. */
 export function traceUntilHeal({ prepared, schedule }: Candidate): {
   readonly execution: Execution;
   readonly entries: readonly TraceEntry[];
@@ -111,7 +111,7 @@ export function traceUntilHeal({ prepared, schedule }: Candidate): {
   return { execution, entries };
 }
 
-/** Says in a sentence what an element does in the run. */
+/** Describes what an element does in the run. */
 export type DescribeElement = (element: Element) => string;
 
 /** Runs the candidate to see the effects of its faults. */
@@ -120,15 +120,15 @@ export function describeElements(candidate: Candidate): DescribeElement {
   const { execution, entries } = traceUntilHeal(candidate);
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the world';
   const { originUs = 0 } = execution.phases;
-  const sentenceOf = new Map<string, string>();
+  const descriptions = new Map<string, string>();
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
-    const actEntries = entries.filter(
+    const faultEntries = entries.filter(
       ({ event, what, other }) => event > after && event <= until && what !== 'observe' && other === 0,
     );
-    const sentences = [...new Set(actEntries.map((entry) => describeEvent(entry, nodeName)))];
+    const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];
     // A burst has no event of its own.
-    const sentence = sentences.join(', ') || fault.replace(/^burst-([^/ ]+).*/, 'a burst of messages from $1');
-    sentenceOf.set(fault, `${sentence} (${formatDuration(atUs)})`);
+    const description = effects.join(', ') || fault.replace(/^burst-([^/ ]+).*/, 'a burst of messages from $1');
+    descriptions.set(fault, `${description} (${formatDuration(atUs)})`);
   }
   for (const timed of schedule.operations ?? []) {
     const entry = {
@@ -140,17 +140,17 @@ export function describeElements(candidate: Candidate): DescribeElement {
       what: 'perform',
       detail: timed.operation,
     } as const;
-    sentenceOf.set(
+    descriptions.set(
       operationName(timed),
       `${describeEvent(entry, () => timed.node)} (${formatDuration(originUs + timed.atUs)})`,
     );
   }
   for (const { decision, value } of schedule.overrides) {
     const element = elementOf(decision);
-    if (element !== undefined && !sentenceOf.has(element.name))
-      sentenceOf.set(element.name, describeDecision(decision, value));
+    if (element !== undefined && !descriptions.has(element.name))
+      descriptions.set(element.name, describeDecision(decision, value));
   }
-  return ({ name }) => sentenceOf.get(name) ?? name;
+  return ({ name }) => descriptions.get(name) ?? name;
 }
 
 /** A decision as a sentence, from its id. A pattern describes all decisions that it matches. */

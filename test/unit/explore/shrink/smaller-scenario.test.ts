@@ -5,7 +5,7 @@ import {
   fewerClients,
   noNetworkFaults,
   smallerWindows,
-} from '../../../../src/explore/shrink/smaller-world.ts';
+} from '../../../../src/explore/shrink/smaller-scenario.ts';
 import { preparedOf } from '../../../support/failures.ts';
 
 const crowd = preparedOf('room-100k', { set: ['settings.window=64'] });
