@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../src/protocols/rooms/state/entry.ts';
-import { soundRules } from '../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../src/protocols/rooms/state/rules.ts';
 import { initialState, readState, type State, writeState } from '../../src/protocols/rooms/state/state.ts';
 import { SnapshotTaker } from '../../src/protocols/rooms/storage/snapshots.ts';
 import type { Packet } from '../../src/protocols/rooms/wire/packets.ts';
@@ -32,7 +32,7 @@ class Lonely {
 
   constructor(world: WatchedDisk, retention: number) {
     this.#world = world;
-    this.#stateOptions = { rules: soundRules, retention, sessionUses: 10 };
+    this.#stateOptions = { rules: correctRules, retention, sessionUses: 10 };
     this.#recovered = world.recovered();
     this.#state = this.#stateAt(0);
     this.#snapshots = this.#taker();

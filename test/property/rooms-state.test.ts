@@ -12,7 +12,7 @@ import {
   type StoredState,
 } from '../../src/protocols/rooms/client/store.ts';
 import { type EntryBody, makeEntry } from '../../src/protocols/rooms/state/entry.ts';
-import { soundRules } from '../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../src/protocols/rooms/state/rules.ts';
 import { initialState, readState, type State, writeState } from '../../src/protocols/rooms/state/state.ts';
 import type { Packet } from '../../src/protocols/rooms/wire/packets.ts';
 import { hashText } from '../../src/random/index.ts';
@@ -40,7 +40,7 @@ const body: fc.Arbitrary<EntryBody> = fc.oneof(
 );
 
 it('a state goes on from its image as if nothing had happened', () => {
-  const options = { rules: soundRules, retention: 2, sessionUses: 3 };
+  const options = { rules: correctRules, retention: 2, sessionUses: 3 };
   const host = new FakeHost<Packet>(1);
   const apply = (state: State, bodies: readonly EntryBody[]) =>
     bodies.map((each) => state.apply(makeEntry(state.applied + 1, 1, each), host.observe));

@@ -6,7 +6,7 @@ import { makeMessage } from '../../src/contract/index.ts';
 import { Client } from '../../src/protocols/rooms/client/client.ts';
 import { Gateway } from '../../src/protocols/rooms/gateway/gateway.ts';
 import { type Effect, type EntryBody, makeEntry, type Request } from '../../src/protocols/rooms/state/entry.ts';
-import { soundRules } from '../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../src/protocols/rooms/state/rules.ts';
 import { codec } from '../../src/protocols/rooms/wire/codec.ts';
 import type { ClientMembership, Packet, PacketOf } from '../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
@@ -286,7 +286,7 @@ describe('any packets in any order', () => {
   it('do not make a client throw', () => {
     const law = fc.property(fc.array(packet, { maxLength: 40 }), (heard) => {
       const host = new FakeHost<Packet>(9);
-      const options = { rules: soundRules, settings: knobs(), gateways: [8], rooms: ['general'], isDurable: false };
+      const options = { rules: correctRules, settings: knobs(), gateways: [8], rooms: ['general'], isDurable: false };
       const client = new Client(host, options);
       const hello = host.sent.find(({ packet }) => packet.kind === 'hello')?.packet as PacketOf<'hello'>;
       const { nonce, connectionNumber } = hello;
@@ -307,7 +307,7 @@ describe('any packets in any order', () => {
     const law = fc.property(fc.array(fc.tuple(fc.nat(3), packet.filter(isOfClients)), { maxLength: 40 }), (heard) => {
       const shards = [{ shard: 1, replicas: [1, 2, 3] }];
       const gateway = new Gateway(new FakeHost<Packet>(8), {
-        rules: soundRules,
+        rules: correctRules,
         settings: knobs(),
         shards,
         gateways: [8],

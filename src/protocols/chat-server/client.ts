@@ -1,7 +1,6 @@
 /**
- * A client: sends one request at a time, again and again until it is answered. Its heartbeats say
- * which messages it has, so the server can send the rest. It keeps nothing over a restart.
- * Left out: giving up, and a limit on what waits.
+ * A client: sends one request at a time, and retransmits it until it is answered. Its heartbeats say which messages it
+ * has, so the server can send the rest. It keeps no state across a restart. Left out: a retry limit, and backpressure.
  */
 import { messageOf, tokenOf } from '../../bytes/index.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
@@ -9,9 +8,9 @@ import type { Change, Changes, Cursor, Fetch, Packet } from './packets.ts';
 
 const heartbeatUs = 200_000;
 const retryUs = 300_000;
-/** So many heartbeats without an answer, and the connection is lost. */
+/** The connection counts as lost after this many unanswered heartbeats. */
 const maxSilentHeartbeats = 3;
-/** In one request. */
+/** The most changes in one request. */
 const maxChanges = 50;
 
 export class Client implements Process<Packet> {
@@ -23,16 +22,16 @@ export class Client implements Process<Packet> {
   /** Changes and reads without an answer, in order. */
   readonly #changes: Change[] = [];
   readonly #reads: Extract<Operation, { kind: 'read' }>[] = [];
-  /** The request under way: the first changes, or the first read. */
+  /** The request in flight: the first changes, or the first read. */
   #request: Changes | Fetch | undefined;
   readonly #cursors = new Map<RoomId, Cursor>();
   /** Whether the user wants to be connected. */
   #isOnline = false;
-  /** The restart number of the server to which it is connected. */
-  #boot: number | undefined;
+  /** The boot id of the server process; undefined while disconnected. */
+  #serverBootId: number | undefined;
   #silentHeartbeats = 0;
-  /** A heartbeat is under way, which also asks for missing messages. */
-  #isAsking = false;
+  /** Whether a heartbeat is unanswered. A heartbeat also requests missing messages. */
+  #isHeartbeatPending = false;
 
   constructor(host: Host<Packet>, server: NodeId) {
     this.#host = host;
@@ -73,7 +72,7 @@ export class Client implements Process<Packet> {
     switch (packet.kind) {
       case 'alive':
         this.#silentHeartbeats = 0;
-        this.#isAsking = false;
+        this.#isHeartbeatPending = false;
         this.#setConnection(packet.boot);
         break;
       case 'messages':
@@ -102,7 +101,7 @@ export class Client implements Process<Packet> {
   }
 
   #sendHeartbeat(): void {
-    this.#isAsking = true;
+    this.#isHeartbeatPending = true;
     this.#host.send(this.#server, { kind: 'heartbeat', cursors: [...this.#cursors.values()] });
     this.#host.setTimer('heartbeat', heartbeatUs, () => {
       this.#silentHeartbeats++;
@@ -111,11 +110,11 @@ export class Client implements Process<Packet> {
     });
   }
 
-  /** `boot` is the server's restart number; undefined when the connection is lost. */
+  /** `boot` is the server's boot id; undefined when the connection is lost. */
   #setConnection(boot: number | undefined): void {
-    if (boot === this.#boot) return;
-    if (this.#boot !== undefined) this.#host.observe.disconnected();
-    this.#boot = boot;
+    if (boot === this.#serverBootId) return;
+    if (this.#serverBootId !== undefined) this.#host.observe.disconnected();
+    this.#serverBootId = boot;
     if (boot !== undefined) this.#host.observe.connected(this.#server);
   }
 
@@ -131,10 +130,10 @@ export class Client implements Process<Packet> {
       this.#host.observe.delivered(room, cursor, messageOf(bytes));
     }
     this.#cursors.set(room, { room, since, cursor });
-    if (cursor < head && !this.#isAsking) this.#sendHeartbeat();
+    if (cursor < head && !this.#isHeartbeatPending) this.#sendHeartbeat();
   }
 
-  /** Sends the request under way again, or the next one. */
+  /** Retransmits the request in flight, or sends the next one. */
   #sendRequest(): void {
     this.#request ??= this.#nextRequest();
     if (this.#request === undefined || !this.#isOnline) return;

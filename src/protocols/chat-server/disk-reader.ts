@@ -1,4 +1,4 @@
-/** Shows the checker which messages are safe: those in the synced bytes of the server's file. */
+/** Shows the checker which messages are durable: those in the synced bytes of the server's file. */
 import { digest, FileImage, tokenOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
 import { readBatches } from './log.ts';
@@ -6,7 +6,7 @@ import { readBatches } from './log.ts';
 export class LogReader implements DiskReader {
   readonly #server: NodeId;
   readonly #file = new FileImage();
-  /** For each change in the log: where its batch ends in the file, and its message if it has one. */
+  /** For each change in the log: the file offset at which its batch ends, and its message if it has one. */
   readonly #changes: { readonly end: number; readonly message: DurableMessage | undefined }[] = [];
   readonly #slots = new Map<MessageId, Slot>();
 

@@ -1,7 +1,7 @@
 /**
- * A small chat server: start here to see what a protocol looks like. One server keeps the rooms
- * and a file to recover them from; clients retry until they are answered. `mutants` has the
- * mistake that many chat servers begin with.
+ * A small chat server: start here to see what a protocol looks like. One server keeps the rooms and a file to recover
+ * them from; clients retry until they are answered. Its mutant (a variant with a known bug) acknowledges before the
+ * sync, as many chat servers do.
  */
 import type { NodeSpec, Protocol, Topology } from '../../contract/index.ts';
 import { Client } from './client.ts';

@@ -1,4 +1,7 @@
-/** The server's file: the requests of all clients that changed rooms, in order. Those written together share a frame. */
+/**
+ * The server's file: the requests of all clients that changed rooms, in order. Requests that are written together share
+ * one checksummed frame.
+ */
 import { ByteReader, ByteWriter, readFrame, writeFrame } from '../../bytes/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { type Changes, codec } from './packets.ts';
@@ -23,7 +26,7 @@ export function encodeBatch(entries: readonly LogEntry[]): Uint8Array {
   return writeFrame(writer.finish());
 }
 
-/** Reads batches from `offset` on, up to the first that is not whole: a power loss can tear the last write. */
+/** Reads batches from `offset` on, up to the first that is incomplete: a power loss can tear the last write. */
 export function* readBatches(bytes: Uint8Array, offset: number): Iterable<Batch> {
   let begin = offset;
   for (let frame = readFrame(bytes, begin); frame !== undefined; frame = readFrame(bytes, begin)) {

@@ -1,4 +1,4 @@
-/** What clients and the server send each other, and its binary form. */
+/** The packets between clients and the server, and their binary format. */
 import {
   byteString,
   framed,
@@ -22,7 +22,7 @@ const change = variants({
 });
 export type Change = ValueOf<typeof change>;
 
-/** A client that joined `room` behind position `since` has every message up to `cursor`. */
+/** A client that joined `room` after position `since` has every message up to `cursor`. */
 const cursor = record({ room: text, since: u53, cursor: u53 });
 export type Cursor = ValueOf<typeof cursor>;
 
@@ -30,17 +30,17 @@ export type Cursor = ValueOf<typeof cursor>;
 const range = { from: u53, head: u53, items: listToEnd(byteString) };
 
 const packets = {
-  /** Changes that a client asks for, in order. When it sends them again, it keeps the `id`. */
+  /** Changes that a client asks for, in order. A retransmission has the same `id`. */
   changes: { id: text, changes: listToEnd(change) },
   /** Asks for a page of history. */
   fetch: { id: text, room: text, from: u53, limit: u53 },
   /** Client to server, five times a second. */
   heartbeat: { cursors: listToEnd(cursor) },
-  /** Server to client: the answer to a heartbeat. `boot` is another number after each restart. */
+  /** Server to client: the answer to a heartbeat. `boot` is a random id that changes with each restart. */
   alive: { boot: u32 },
   /** Server to client: new messages of a room. */
   messages: { room: text, since: u53, ...range },
-  /** Server to client: the changes with this id are safe. */
+  /** Server to client: the changes with this id are durable. */
   ack: { id: text },
   /** Server to client: the answer to a fetch. */
   page: { id: text, ...range },

@@ -1,19 +1,19 @@
 /**
- * A chat server: all rooms in memory, and one file to recover them from. A change to a room is
- * written and synced first; only then the server acknowledges it and shows it to the members.
- * Left out: retention, a second server, and files that rot or disappear.
+ * A chat server: all rooms in memory, and one file to recover them from. A change to a room is written and synced
+ * first; only then does the server acknowledge it and send it to the members. Left out: retention, a second server, and
+ * corrupted or missing files.
  */
 import { messageOf } from '../../bytes/index.ts';
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
 import { encodeBatch, type LogEntry, logFile, readBatches } from './log.ts';
 import type { Change, Cursor, Packet } from './packets.ts';
 
-/** Messages in one packet. */
+/** The most messages in one packet. */
 const packetMessages = 50;
-/** From an error of the disk to the next attempt. */
+/** Delay before a failed disk operation is retried. */
 const retryUs = 100_000;
 
-/** A member gets the messages behind position `since`, and up to `until` if it has left. */
+/** A member gets the messages after position `since`, and up to `until` if it has left. */
 interface Membership {
   readonly since: number;
   readonly until: number;
@@ -21,14 +21,14 @@ interface Membership {
 
 interface Room {
   readonly messages: Uint8Array[];
-  /** Also of clients that have left: the last messages may still be on their way to them. */
+  /** Includes clients that have left: their last messages may still be in flight. */
   readonly memberships: Map<NodeId, Membership>;
 }
 
 export interface ServerOptions {
   /** Every room, with its first members. */
   readonly rooms: ReadonlyMap<RoomId, readonly NodeId[]>;
-  /** The step after which a change counts. Only `sync` is safe: a power loss takes what is just written. */
+  /** The step after which a change is acknowledged. Only `sync` is safe: a power loss drops unsynced writes. */
   readonly confirmAfter: 'write' | 'sync';
 }
 
@@ -36,8 +36,8 @@ export class Server implements Process<Packet> {
   readonly #host: Host<Packet>;
   readonly #confirmAfter: ServerOptions['confirmAfter'];
   readonly #rooms: Map<RoomId, Room>;
-  /** Differs after each restart. */
-  readonly #boot: number;
+  /** A random id of this process, so that clients notice a restart. */
+  readonly #bootId: number;
   /** Clients that have sent a heartbeat since the server started. */
   readonly #online = new Set<NodeId>();
   /** Ids of all requests that changed something. A client repeats a request until it is acknowledged. */
@@ -50,7 +50,7 @@ export class Server implements Process<Packet> {
   constructor(host: Host<Packet>, { rooms, confirmAfter }: ServerOptions) {
     this.#host = host;
     this.#confirmAfter = confirmAfter;
-    this.#boot = Math.floor(host.random('boot') * 2 ** 32);
+    this.#bootId = Math.floor(host.random('boot') * 2 ** 32);
     this.#rooms = new Map(
       [...rooms].map(([room, members]) => [
         room,
@@ -61,7 +61,7 @@ export class Server implements Process<Packet> {
   }
 
   receive(from: NodeId, packet: Packet): void {
-    // Clients ask again.
+    // Clients retry.
     if (!this.#isRecovered) return;
     switch (packet.kind) {
       case 'changes': {
@@ -81,13 +81,13 @@ export class Server implements Process<Packet> {
       }
       case 'heartbeat':
         this.#online.add(from);
-        this.#host.send(from, { kind: 'alive', boot: this.#boot });
+        this.#host.send(from, { kind: 'alive', boot: this.#bootId });
         this.#sendMissing(from, packet.cursors);
         break;
     }
   }
 
-  /** Saves all requests that wait, in one write. One write at a time, so that the file has no holes. */
+  /** Saves all queued requests in one write. One write at a time, so that the file has no holes. */
   #saveNext(): void {
     if (this.#isSaving || this.#waiting.length === 0) return;
     this.#isSaving = true;
@@ -101,7 +101,7 @@ export class Server implements Process<Packet> {
     });
   }
 
-  /** Appends `bytes` to the file. After an error it starts again: a failed sync can lose what was written. */
+  /** Appends `bytes` to the file. Retries the write too after a failed sync, which can drop the written bytes. */
   #save(bytes: Uint8Array, done: (step: 'write' | 'sync') => void): void {
     const { disk } = this.#host;
     const retry = () => this.#host.setTimer('disk', retryUs, () => this.#save(bytes, done));
@@ -123,7 +123,7 @@ export class Server implements Process<Packet> {
     }
   }
 
-  /** From now on the changes are part of their rooms. */
+  /** Applies the changes of a saved request. */
   #confirm({ client, request }: LogEntry): void {
     this.#requests.set(request.id, 'confirmed');
     for (const change of request.changes) this.#apply(client, change);
@@ -147,7 +147,7 @@ export class Server implements Process<Packet> {
     }
   }
 
-  /** Sends what a client lacks. A cursor from an earlier membership does not count. */
+  /** Sends the messages that a client lacks. Ignores cursors of earlier memberships. */
   #sendMissing(client: NodeId, cursors: readonly Cursor[]): void {
     for (const [room, { memberships }] of this.#rooms) {
       const since = memberships.get(client)?.since ?? 0;
@@ -156,7 +156,7 @@ export class Server implements Process<Packet> {
     }
   }
 
-  /** Sends the messages behind position `cursor`, if the client is online and has a right to them. */
+  /** Sends the messages after position `cursor`, if the client is online and its membership covers them. */
   #sendMessages(client: NodeId, name: RoomId, cursor: number): void {
     const { messages, memberships } = this.#room(name);
     const { since, until } = memberships.get(client) ?? { since: 0, until: 0 };
@@ -167,8 +167,8 @@ export class Server implements Process<Packet> {
   }
 
   /**
-   * Reads the file and cuts off a torn end. Saves the last batch once more: bytes that can be read
-   * after a restart may still be unsynced.
+   * Reads the file and truncates a torn write at its end. Saves the last batch once more: bytes that can be read after
+   * a restart may still be unsynced.
    */
   #recover(): void {
     const { disk } = this.#host;
@@ -192,7 +192,7 @@ export class Server implements Process<Packet> {
     });
   }
 
-  /** The room, which is new and empty when it is first used. */
+  /** Creates the room on first use. */
   #room(name: RoomId): Room {
     const known = this.#rooms.get(name);
     if (known !== undefined) return known;

@@ -1,10 +1,14 @@
+/**
+ * A client of the newsfeed. It sends posts without waiting for an answer, and delivers each received post once, in
+ * order of arrival. Positions count the client's own deliveries.
+ */
+
 import { messageOf } from '../../bytes/index.ts';
 import type { Boot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
 /**
- * Sends posts without waiting for an answer, and delivers each received post once, in order of arrival.
- * Positions count the client's own deliveries.
+ *
  */
 export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<Packet> {
   return (host) => {

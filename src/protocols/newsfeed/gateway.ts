@@ -1,10 +1,12 @@
+/**
+ * A gateway of the newsfeed. It forwards each post of its clients to all other gateways, once, and sends every post to
+ * its own clients. It stores nothing, so a lost packet is a lost post.
+ */
+
 import type { Boot, NodeId, RoomId } from '../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
-/**
- * Forwards each post of its clients to all other gateways, once, and sends every post to its own clients. It
- * stores nothing, so lost packets are lost posts.
- */
+/** `peers`: all gateways, this one included. */
 export function gateway(
   peers: readonly NodeId[],
   initialFollowers: ReadonlyMap<RoomId, readonly NodeId[]>,

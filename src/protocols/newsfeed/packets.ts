@@ -1,3 +1,5 @@
+/** The packets of the newsfeed, and their binary format. */
+
 import { byteString, flag, text, type ValueOf, variants } from '../../bytes/format.ts';
 import { ByteReader, ByteWriter, tokenOf } from '../../bytes/index.ts';
 import type { Codec } from '../../contract/index.ts';

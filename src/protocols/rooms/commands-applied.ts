@@ -1,5 +1,6 @@
 /**
- * **commands-applied**: operators get what they asked for last: who votes, where a room lives, what is deleted.
+ * **commands-applied**: once faults have ended, the voters, the shard of each room and its deletion match the
+ * operators' last commands.
  *
  * A command lives in the memory of the process that got it. It is *binding* while that process runs,
  * however long it is cut off, and once its effect was seen. Otherwise it may take effect or not. A
@@ -36,10 +37,10 @@ interface Command {
   readonly earlier: readonly Command[];
   isDone: boolean;
   /** Whether a running process has to carry it out. */
-  isHeld: boolean;
+  isInRunningProcess: boolean;
 }
 
-/** One thing that commands set, with its value in words. */
+/** One value that commands write: a shard's voters, a room's shard, or whether a room is deleted. */
 class Register {
   value: string;
   readonly commands: Command[] = [];
@@ -52,12 +53,12 @@ class Register {
     const earlier = this.commands.filter(
       (each) => each.isDone || (each.node === node && each.incarnation === incarnation),
     );
-    const command = { node, incarnation, value, earlier, isDone: false, isHeld: true };
+    const command = { node, incarnation, value, earlier, isDone: false, isInRunningProcess: true };
     this.commands.push(command);
     return command;
   }
 
-  /** If several commands can explain a change, each of them may still be under way. */
+  /** If several commands can explain a change, each of them may still be in progress. */
   observe(value: string): void {
     if (value === this.value) return;
     this.value = value;
@@ -65,9 +66,9 @@ class Register {
     if (cause !== undefined && other === undefined) cause.isDone = true;
   }
 
-  /** The commands of which one must determine the value, if none of them does. */
+  /** The commands that are not superseded, if the value matches none of them. Otherwise empty. */
   unmet(): readonly Command[] {
-    const binding = this.commands.filter(({ isDone, isHeld }) => isDone || isHeld);
+    const binding = this.commands.filter(({ isDone, isInRunningProcess }) => isDone || isInRunningProcess);
     const superseded = new Set(binding.flatMap(({ earlier }) => earlier));
     const last = this.commands.filter((each) => !superseded.has(each));
     return binding.length === 0 || last.some(({ value }) => value === this.value) ? [] : last;
@@ -128,7 +129,7 @@ class CommandsApplied implements Property {
   }
 
   crashed(node: NodeId): void {
-    for (const command of this.#commands.get(node) ?? []) command.isHeld = false;
+    for (const command of this.#commands.get(node) ?? []) command.isInRunningProcess = false;
     this.#commands.delete(node);
   }
 
@@ -175,7 +176,7 @@ class CommandsApplied implements Property {
 
   #add(register: Register, node: NodeId, value: string, canBind = true): Command {
     const command = register.add(node, this.#context.history.incarnationOf(node), value);
-    command.isHeld = canBind && !this.#retired.has(node);
+    command.isInRunningProcess = canBind && !this.#retired.has(node);
     getOrCreate(this.#commands, node, () => []).push(command);
     return command;
   }
@@ -193,7 +194,7 @@ class CommandsApplied implements Property {
     return getOrCreate(this.#placements, room, () => new Register(`in shard ${shardOf(room, this.#replicas.size)}`));
   }
 
-  /** Reads the disks first: the voters are those at the newest end of a log that a majority of them holds. */
+  /** Reads the disks first: the voters are those at the newest log end that a majority of them has on disk. */
   #votersOf(shard: number): Register {
     const replicas = this.#replicas.get(shard)!;
     const describe = (sets: readonly (readonly NodeId[])[] = []) =>

@@ -33,7 +33,7 @@ export class RoomsDiskReader implements DiskReader {
   #snapshotMessages: number | undefined = 0;
   /** In log order. */
   #messages: DurableMessage[] = [];
-  /** By room and token. If the log has a message twice, the first counts. */
+  /** By room and message id. If the log has a message twice, the first counts. */
   #rooms = new Map<RoomId, Map<MessageId, DurableMessage>>();
 
   constructor(shard: number, voters: readonly NodeId[]) {
@@ -73,7 +73,7 @@ export class RoomsDiskReader implements DiskReader {
     return index === 0 ? undefined : this.#slot(index, term);
   }
 
-  /** Detached entries count as well: the disk still has them. */
+  /** Detached entries (valid ones after a corrupted part of the log) count too: the disk still has them. */
   holds({ log, epoch, index }: Slot): boolean {
     const { items, detachedTerms } = this.#currentLog();
     if (log !== this.#log || index < 1) return false;

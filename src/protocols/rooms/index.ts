@@ -19,7 +19,7 @@ import { RoomsDiskReader } from './disk-reader.ts';
 import { Gateway } from './gateway/gateway.ts';
 import { mutants } from './mutants.ts';
 import { bootReplica } from './replica/replica.ts';
-import { type Rules, soundRules } from './state/rules.ts';
+import { correctRules, type Rules } from './state/rules.ts';
 import { readSettings, settingDefinitions, shardOf } from './state/settings.ts';
 import { hardStateFiles } from './storage/hard-state.ts';
 import { format } from './storage/recovery.ts';
@@ -195,4 +195,4 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
   };
 }
 
-export const rooms: Protocol<Packet> = { ...roomsWith(soundRules), mutants: mutants(roomsWith) };
+export const rooms: Protocol<Packet> = { ...roomsWith(correctRules), mutants: mutants(roomsWith) };

@@ -1,9 +1,9 @@
-/** Disks behind a broken driver: each hides an error of the real disk, or leaves out an act. */
+/** Disk wrappers for mutants (variants with a known bug): each hides an error, or skips an operation. */
 import type { Disk } from '../../contract/index.ts';
 
 /** Reports a failed sync as done. */
 export function ignoresSyncErrors(disk: Disk): Disk {
-  return changed(disk, { sync: (file, done) => disk.sync(file, () => done(undefined, undefined)) });
+  return diskWith(disk, { sync: (file, done) => disk.sync(file, () => done(undefined, undefined)) });
 }
 
 /** Repeats a failed sync until the disk reports success. The first failure has already lost the bytes. */
@@ -11,17 +11,17 @@ export function repeatsSyncs(disk: Disk): Disk {
   const sync: Disk['sync'] = (file, done) => {
     disk.sync(file, (error) => (error === undefined ? done(undefined, undefined) : sync(file, done)));
   };
-  return changed(disk, { sync });
+  return diskWith(disk, { sync });
 }
 
 /** Reports a failed write as done. */
 export function ignoresWriteErrors(disk: Disk): Disk {
   const write: Disk['write'] = (file, offset, bytes, done) =>
     disk.write(file, offset, bytes, () => done(undefined, undefined));
-  return changed(disk, { write });
+  return diskWith(disk, { write });
 }
 
-/** Leaves out a write of bytes that the file already shows. They may be in the cache only. */
+/** Skips a write if the file already has these bytes. They may be in the page cache only. */
 export function skipsEqualWrites(disk: Disk): Disk {
   const write: Disk['write'] = (file, offset, bytes, done) => {
     disk.read(file, offset, bytes.length, (error, found) => {
@@ -30,20 +30,20 @@ export function skipsEqualWrites(disk: Disk): Disk {
       else disk.write(file, offset, bytes, done);
     });
   };
-  return changed(disk, { write });
+  return diskWith(disk, { write });
 }
 
-/** Shows an unreadable file as an empty one. */
+/** Reports an unreadable file as empty. */
 export function readsErrorsAsEmpty(disk: Disk): Disk {
   const read: Disk['read'] = (file, offset, length, done) =>
     disk.read(file, offset, length, (error, bytes) => done(undefined, error === undefined ? bytes : new Uint8Array(0)));
-  return changed(disk, { read });
+  return diskWith(disk, { read });
 }
 
 /** Does not make a new name durable after a rename. */
 export function forgetsRenames(disk: Disk): Disk {
   let isRenamed = false;
-  return changed(disk, {
+  return diskWith(disk, {
     rename: (from, to, done) => {
       isRenamed = true;
       disk.rename(from, to, done);
@@ -56,7 +56,7 @@ export function forgetsRenames(disk: Disk): Disk {
   });
 }
 
-function changed(disk: Disk, parts: Partial<Disk>): Disk {
+function diskWith(disk: Disk, parts: Partial<Disk>): Disk {
   return {
     list: (done) => disk.list(done),
     size: (file, done) => disk.size(file, done),

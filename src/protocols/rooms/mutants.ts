@@ -1,6 +1,6 @@
 /**
- * Known bugs as mutants, most of them of other systems: each replaces a rule, or wraps a role. The summaries
- * cite the original reports.
+ * Mutants: variants of the protocol with a known bug, most of them from other systems. Each replaces a rule, or wraps
+ * the processes of a role. The summaries cite the original reports.
  */
 import {
   type Disk,
@@ -25,7 +25,7 @@ import {
   repeatsSyncs,
   skipsEqualWrites,
 } from './mutant-disks.ts';
-import { type Rules, soundRules } from './state/rules.ts';
+import { correctRules, type Rules } from './state/rules.ts';
 import type { Packet, PacketOf } from './wire/packets.ts';
 
 type Boot = NodeSpec<Packet>['boot'];
@@ -70,7 +70,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
   },
   'append-after-torn-tail': {
     summary: 'A torn write stays in the log, and new batches follow it (fak#11857).',
-    rules: { nextBatchOffset: (_soundEnd, sizeBytes) => sizeBytes, isTornTail: () => true },
+    rules: { nextBatchOffset: (_validEnd, sizeBytes) => sizeBytes, isTornTail: () => true },
   },
   'late-completion-confirms': {
     summary: 'A completed sync confirms entries that have replaced the synced ones (ra#516).',
@@ -91,7 +91,9 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'commit-unverified-tail': {
     summary:
       'A commit index is applied to entries that the append did not verify (copycat#265, ra#508, scylladb#9965).',
-    rules: { followerCommitIndex: (commit, leaders, _verified, last) => Math.max(commit, Math.min(leaders, last)) },
+    rules: {
+      followerCommitIndex: (commit, leaderCommit, _verified, last) => Math.max(commit, Math.min(leaderCommit, last)),
+    },
   },
   'commit-older-term-by-count': {
     summary: 'Entries of earlier terms are committed by counting copies (CCF#5674; Raft, figure 8).',
@@ -103,13 +105,13 @@ const table: Readonly<Record<string, MutantEntry>> = {
   },
   'fresh-by-empty-log': {
     summary: 'A log that is completely covered by a snapshot ends in term 0 (NuRaft#668).',
-    rules: { voterLogEnd: (last, isUnderSnapshot) => (isUnderSnapshot ? { ...last, term: 0 } : last) },
+    rules: { voterLogEnd: (last, isCoveredBySnapshot) => (isCoveredBySnapshot ? { ...last, term: 0 } : last) },
   },
   'log-under-snapshot': {
     summary: 'Old entries stay after a received snapshot, and count as the leader’s (openraft#753).',
     rules: {
       keepsSuffix: () => true,
-      verifiedThrough: (end, last, isBehindSnapshot) => (isBehindSnapshot ? last : end),
+      verifiedThrough: (end, last, followsSnapshot) => (followsSnapshot ? last : end),
     },
   },
   // A joint configuration would hide this bug, so the mutant does without it.
@@ -242,39 +244,38 @@ const table: Readonly<Record<string, MutantEntry>> = {
     wrap: ['replica', onDisk(forgetsRenames)],
   },
   'nonce-from-wall-clock': {
-    summary:
-      'A client identifies its process by the time of its start, and a clock that stands gives the same time twice.',
+    summary: 'A client identifies its process by the time of its start, and a stopped clock gives the same time twice.',
     breaks: ['persisted', 'exactly-once', 'all-or-nothing'],
-    wrap: ['client', draws('nonce', (host) => (host.wallClockUs() % 2 ** 31) / 2 ** 31)],
+    wrap: ['client', withComputedRandom('nonce', (host) => (host.wallClockUs() % 2 ** 31) / 2 ** 31)],
     rules: { isSameDigest: () => true },
   },
   'nonce-outlives-process': {
     summary: 'A client that restarts counts from 1 again in the session of the process before it.',
     breaks: ['persisted', 'exactly-once', 'all-or-nothing'],
-    wrap: ['client', draws('nonce', () => 0.5)],
+    wrap: ['client', withComputedRandom('nonce', () => 0.5)],
     rules: { isSameDigest: () => true },
   },
   'expires-by-wall-clock': {
-    summary: 'A client gives a message up after 30 s by its wall clock, and the message is committed all the same.',
+    summary: 'A client reports a message as refused after 30 s by its wall clock, but the message is committed.',
     breaks: ['all-or-nothing'],
     wrap: ['client', expiresByWallClock],
   },
   'takes-former-answer': {
-    summary: 'A client takes the answer for its own that its process before the restart was sent.',
+    summary: 'A client accepts a response that was sent to its process before the restart.',
     breaks: ['persisted', 'all-or-nothing', 'liveness'],
-    wrap: ['client', takesFormerAnswers],
+    wrap: ['client', acceptsStaleResponses],
     rules: { isSameDigest: () => true },
   },
   'old-link-acknowledges': {
     summary: 'A gateway counts what a client acknowledged under a former connection, or before it restarted.',
     breaks: ['all-or-nothing'],
-    wrap: ['gateway', hearsFormerCursors],
+    wrap: ['gateway', acceptsStaleAcks],
   },
   'gateway-numbers-repeat': {
     summary:
-      'A gateway that restarts has the number of the process before it (the quiet time of RFC 9293 is against that).',
+      'A restarted gateway reuses the id of its previous process (the quiet time of RFC 9293 prevents that in TCP).',
     breaks: ['persisted', 'all-or-nothing', 'liveness', 'bounded-latency'],
-    wrap: ['gateway', draws('gatewayId', () => 0.5)],
+    wrap: ['gateway', withComputedRandom('gatewayId', () => 0.5)],
   },
   'late-page-follows': {
     summary: 'A page that comes late is taken for the one that was asked for last.',
@@ -293,7 +294,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
   },
   'answers-every-response': {
     summary:
-      'A leader answers each response with another append, even an empty one; copies that the network makes live on.',
+      'A leader answers each response with another append, even an empty one; duplicated packets circulate for ever.',
     breaks: ['contract'],
     rules: { mayContinue: () => true },
   },
@@ -303,7 +304,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
     rules: { continuesChange: () => true },
   },
   'drops-second-command': {
-    summary: 'A replica drops a change of voters while its previous one is under way.',
+    summary: 'A replica drops a change of voters while its previous one is in progress.',
     breaks: ['commands-applied'],
     rules: { queuedChange: () => [] },
   },
@@ -313,13 +314,13 @@ const table: Readonly<Record<string, MutantEntry>> = {
   },
 };
 
-/** The mutants, by name. `roomsUnder` builds the protocol with the given rules. */
-export function mutants(roomsUnder: (rules: Rules) => Protocol<Packet>): Readonly<Record<string, Mutant<Packet>>> {
+/** The mutants, by name. `roomsWith` builds the protocol with the given rules. */
+export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly<Record<string, Mutant<Packet>>> {
   const asMutant = ({ breaks = lossProperties, rules, wrap, ...described }: MutantEntry): Mutant<Packet> => ({
     ...described,
     breaks,
     apply(protocol) {
-      const { layout } = rules === undefined ? protocol : roomsUnder({ ...soundRules, ...rules });
+      const { layout } = rules === undefined ? protocol : roomsWith({ ...correctRules, ...rules });
       if (wrap === undefined) return { ...protocol, layout };
       const [role, wrapBoot] = wrap;
       const wrapSpec = (spec: NodeSpec<Packet>) => (spec.role === role ? { ...spec, boot: wrapBoot(spec.boot) } : spec);
@@ -333,23 +334,23 @@ export function mutants(roomsUnder: (rules: Rules) => Protocol<Packet>): Readonl
 function acceptsStaleConnection(boot: Boot): Boot {
   return (host) => {
     const heads = new Map<RoomId, number>();
-    let welcome: GatewayEpoch = { gatewayId: 0, connectionEpoch: 0 };
+    let epoch: GatewayEpoch = { gatewayId: 0, connectionEpoch: 0 };
     const delivered: Observer['delivered'] = (room, position, message) => {
       heads.set(room, position);
       host.observe.delivered(room, position, message);
     };
     const inner = boot(hostWith(host, { observe: { ...observerCopy(host.observe), delivered } }));
-    const asNews = (packet: PacketOf<'page'>): Packet => {
+    const asNextPage = (packet: PacketOf<'page'>): Packet => {
       const from = (heads.get(packet.page.room) ?? packet.page.from - 1) + 1;
-      return { ...packet, ...welcome, page: { ...packet.page, from } };
+      return { ...packet, ...epoch, page: { ...packet.page, from } };
     };
     return withReceive(inner, (from, packet) => {
       if (packet.kind === 'helloResponse')
-        welcome = { gatewayId: packet.gatewayId, connectionEpoch: packet.connectionEpoch };
+        epoch = { gatewayId: packet.gatewayId, connectionEpoch: packet.connectionEpoch };
       const isFormer =
         packet.kind === 'page' &&
-        (packet.gatewayId !== welcome.gatewayId || packet.connectionEpoch < welcome.connectionEpoch);
-      inner.receive(from, isFormer ? asNews(packet) : packet);
+        (packet.gatewayId !== epoch.gatewayId || packet.connectionEpoch < epoch.connectionEpoch);
+      inner.receive(from, isFormer ? asNextPage(packet) : packet);
     });
   };
 }
@@ -375,19 +376,19 @@ function mixesConnections(boot: Boot): Boot {
         else if (packet.connectionNumber > known.newest)
           links.set(from, { former: known.newest, newest: packet.connectionNumber, turn: 0 });
       }
-      // The request to send again is dropped.
+      // Drops requests for retransmission.
       if (packet.kind !== 'ack' || !packet.isIncomplete) inner.receive(from, packet);
     });
   };
 }
 
-/** A process on a disk with a broken driver. */
+/** A process whose disk is wrapped by `driver`. */
 function onDisk(driver: (disk: Disk) => Disk): (boot: Boot) => Boot {
   return (boot) => (host) => boot(hostWith(host, { disk: driver(host.disk) }));
 }
 
 /** A process that does not draw the random number `name`, but computes it. The result is at least 0 and below 1. */
-function draws(name: string, compute: (host: Host<Packet>) => number): (boot: Boot) => Boot {
+function withComputedRandom(name: string, compute: (host: Host<Packet>) => number): (boot: Boot) => Boot {
   return (boot) => (host) =>
     boot(hostWith(host, { random: (drawn) => (drawn === name ? compute(host) : host.random(drawn)) }));
 }
@@ -413,8 +414,8 @@ function expiresByWallClock(boot: Boot): Boot {
   };
 }
 
-/** A client that takes an answer for its own that was sent to the process before it. */
-function takesFormerAnswers(boot: Boot): Boot {
+/** A client that accepts responses that were sent to its previous process. */
+function acceptsStaleResponses(boot: Boot): Boot {
   return (host) => {
     let own = { nonce: 0, connectionNumber: 0 };
     const send: Host<Packet>['send'] = (to, packet) => {
@@ -429,7 +430,7 @@ function takesFormerAnswers(boot: Boot): Boot {
 }
 
 /** A gateway that counts what a client has acknowledged under a former connection, or before it restarted. */
-function hearsFormerCursors(boot: Boot): Boot {
+function acceptsStaleAcks(boot: Boot): Boot {
   return (host) => {
     const newest = new Map<NodeId, { readonly nonce: number; readonly connectionNumber: number }>();
     const inner = boot(host);
@@ -462,11 +463,11 @@ function mixesUpPages(boot: Boot): Boot {
   };
 }
 
-/** The same observer as a plain object, of which parts can be replaced. */
+/** The same observer as a plain object, so that methods can be replaced. */
 function observerCopy(observe: Observer): Observer {
   const report = (name: ObservationName) => {
-    const method = observe[name] as (...facts: unknown[]) => void;
-    return [name, (...facts: unknown[]) => method.apply(observe, facts)] as const;
+    const method = observe[name] as (...args: unknown[]) => void;
+    return [name, (...args: unknown[]) => method.apply(observe, args)] as const;
   };
   return Object.fromEntries(observationNames.map(report)) as unknown as Observer;
 }

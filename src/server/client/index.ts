@@ -13,7 +13,7 @@ import {
   type Protocol,
 } from '../../contract/index.ts';
 import { Client } from '../../protocols/rooms/client/client.ts';
-import { soundRules } from '../../protocols/rooms/state/rules.ts';
+import { correctRules } from '../../protocols/rooms/state/rules.ts';
 import type { Settings } from '../../protocols/rooms/state/settings.ts';
 import { codec as roomsCodec } from '../../protocols/rooms/wire/codec.ts';
 import { realHost } from '../host.ts';
@@ -92,7 +92,7 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
         problem = description;
         if (isFinal) fail(description);
       },
-      onWelcome(welcome) {
+      onHelloResponse(welcome) {
         if (welcome.protocol !== (protocol?.name ?? 'rooms'))
           return fail(`the cluster runs ${welcome.protocol}: pass it as the option protocol`);
         const unknown = Object.keys(options.after ?? {}).find((room) => !welcome.shape.rooms.includes(room));
@@ -228,7 +228,7 @@ function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }:
   const settings = shape.settings as Settings;
   const flight = Math.min(settings.flight, Math.floor(maxFrameBytes / (maxTextBytes + overheadBytes)));
   return new Client(host, {
-    rules: soundRules,
+    rules: correctRules,
     settings: { ...settings, flight },
     rooms: shape.rooms,
     isDurable: false,

@@ -28,7 +28,7 @@ export async function loadSocketClass(): Promise<SocketClass> {
 }
 
 export interface LinkEvents {
-  onWelcome(welcome: Welcome): void;
+  onHelloResponse(welcome: Welcome): void;
   onBytes(from: NodeId, bytes: Uint8Array): void;
   /** `isFinal`: another try would fail in the same way. */
   onProblem(description: string, isFinal: boolean): void;
@@ -140,7 +140,7 @@ export class Links {
     this.#urls.set(welcome.server, url);
     link.server = welcome.server;
     for (const bytes of link.waiting.splice(0)) link.socket.send(bytes);
-    if (isFirst) this.#events.onWelcome(welcome);
+    if (isFirst) this.#events.onHelloResponse(welcome);
   }
 
   #drop(url: string): void {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type AnyPacket, type Host, type Operation, type Protocol, run, scheduleOfSeed } from '../../../src/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms, roomsWith } from '../../../src/protocols/rooms/index.ts';
-import { soundRules } from '../../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../../src/protocols/rooms/state/rules.ts';
 import { type Packet, relay } from '../../fixtures/protocols/relay.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -95,7 +95,7 @@ describe('a stuck run without any failure', () => {
 });
 
 describe('in core mode', () => {
-  const waitsForEveryone = roomsWith({ ...soundRules, isQuorum: (sets, agrees) => sets.flat().every(agrees) });
+  const waitsForEveryone = roomsWith({ ...correctRules, isQuorum: (sets, agrees) => sets.flat().every(agrees) });
   const named = (...faults: readonly string[]) =>
     outcome(`heal: { mode: core, within: 2s }, faults: [${faults.join(', ')}]`, waitsForEveryone).reason;
 

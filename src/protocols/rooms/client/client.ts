@@ -28,7 +28,7 @@ export interface ClientOptions {
   readonly rooms: readonly RoomId[];
   /** Whether the client stores delivered messages on disk. */
   readonly isDurable: boolean;
-  /** For a client without a disk: how far its application has got. */
+  /** For a client without a disk: the positions that its application has already delivered. */
   readonly cursors?: readonly Cursor[];
 }
 
@@ -70,8 +70,8 @@ export class Client implements Process<Packet>, ConnectionOwner {
       this.#connection.connect();
       return;
     }
-    ClientStore.open({ disk: host.disk, storeBytes: settings.storeBytes }, (store, left) => {
-      this.#rooms.restore(store, left);
+    ClientStore.open({ disk: host.disk, storeBytes: settings.storeBytes }, (store, stored) => {
+      this.#rooms.restore(store, stored);
       this.#isStoreOpen = true;
       if (this.#isOnline) this.#connection.connect();
     });
@@ -104,11 +104,11 @@ export class Client implements Process<Packet>, ConnectionOwner {
       case 'broadcast': {
         const { room, message } = operation;
         const outbox = this.#outboxOf(room);
-        const { outbox: outboxMost } = this.#options.settings;
+        const { outbox: outboxLimit } = this.#options.settings;
         observe.broadcast(room, message.token);
         if (outbox === undefined || outbox.isRoomDeleted)
           observe.outcome(room, message.token, 'refused', 'there is no such room');
-        else if (outbox.length >= (outbox.isBusy ? outboxMost / busyDivisor : outboxMost)) {
+        else if (outbox.length >= (outbox.isBusy ? outboxLimit / busyDivisor : outboxLimit)) {
           // The message was never sent, so it cannot be committed.
           observe.outcome(room, message.token, 'refused', `${outbox.length} others wait`);
         } else this.#addRequest({ kind: 'message', room, bytes: message.bytes });
@@ -141,7 +141,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
         else this.#earlyPages = [...this.#earlyPages.slice(1 - maxEarlyPages), packet];
         break;
       case 'helloResponse':
-        this.#connection.onWelcome(packet);
+        this.#connection.onHelloResponse(packet);
         this.#takeEarly();
         break;
       case 'sessionProgress':

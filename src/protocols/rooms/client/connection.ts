@@ -1,7 +1,7 @@
 /**
- * A client's connection to a gateway. The client says hello at intervals, with its cursors. If the
- * gateway does not answer, the client connects to the next one, with a new connection number, and
- * ignores packets of earlier connections. Retries back off exponentially, with jitter.
+ * A client's connection to a gateway. The client periodically sends a `hello`: a keep-alive packet with its cursors. If
+ * the gateway does not answer, the client connects to the next one, with a new connection number, and ignores packets
+ * of earlier connections. Retries back off exponentially, with jitter.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { GatewayEpoch } from '../gateway/clients.ts';
@@ -85,9 +85,9 @@ export class ClientConnection {
     return this.#isUp && gatewayId === this.#gatewayId && connectionEpoch >= this.#connectionEpoch;
   }
 
-  onWelcome(packet: PacketOf<'helloResponse'>): void {
+  onHelloResponse(packet: PacketOf<'helloResponse'>): void {
     if (!this.isCurrentConnection(packet)) return;
-    // Only the first welcome counts, unless the gateway has restarted.
+    // Only the first response counts, unless the gateway has restarted.
     if (!this.#isUp || packet.gatewayId !== this.#gatewayId) this.#connectionEpoch = packet.connectionEpoch;
     this.#gatewayId = packet.gatewayId;
     this.onGatewayHeard();

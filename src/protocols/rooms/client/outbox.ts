@@ -1,9 +1,9 @@
 /**
- * A client's unanswered requests to one room. They are numbered within a session of the room, and
- * repeated, through any gateway, until they are known to be committed. If the session has expired,
- * the client asks which of its requests were applied, and sends the others in a new session. It can
- * only remain in doubt if the room no longer keeps the messages of that time. Progress reports
- * carry a digest of the requests, because another process may have used the same numbers.
+ * A client's unanswered requests to one room. They are numbered within a session of the room, and repeated, through any
+ * gateway, until they are known to be committed. If the session has expired, the client asks which of its requests were
+ * applied, and sends the others in a new session. An outcome stays unknown only if the room no longer keeps the
+ * messages of that time. Progress reports carry a digest of the requests, because another process may have used the
+ * same numbers.
  */
 import type { Host, Outcome, RoomId } from '../../../contract/index.ts';
 import type { Request } from '../state/entry.ts';
@@ -83,11 +83,11 @@ export class Outbox {
     const [oldest] = this.#pending;
     if (oldest === undefined) return;
     const { host, nonce, room, send } = this.#options;
-    const asker = { client: host.id, nonce, room };
+    const sender = { client: host.id, nonce, room };
     const session = this.#session;
     if (this.#isSessionUncertain)
-      send({ kind: 'sessionStatus', ...asker, session, floor: Math.max(oldest.floor, this.#floor) });
-    else if (session === 0) send({ kind: 'openSession', ...asker, previousSession: this.#previousSession });
+      send({ kind: 'sessionStatus', ...sender, session, floor: Math.max(oldest.floor, this.#floor) });
+    else if (session === 0) send({ kind: 'openSession', ...sender, previousSession: this.#previousSession });
     else {
       const requests = this.#nextBatch().map(({ request }) => request);
       this.#highestSent = Math.max(this.#highestSent, this.#first + requests.length - 1);
@@ -105,8 +105,8 @@ export class Outbox {
   }
 
   /** Requests of the session are committed up to `through`. */
-  onProgress(done: SessionProgress): void {
-    const { session, floor, through } = done;
+  onProgress(progress: SessionProgress): void {
+    const { session, floor, through } = progress;
     if (session <= this.#previousSession) return;
     if (this.#session === 0) {
       this.#session = session;
@@ -116,7 +116,7 @@ export class Outbox {
       this.checkSession(this.#session);
       return;
     } else if (through < this.#first) return;
-    if (!this.#acceptThrough(done)) this.#endSession();
+    if (!this.#acceptThrough(progress)) this.#endSession();
     if (this.#canSendMore) this.send();
   }
 
@@ -153,7 +153,7 @@ export class Outbox {
     this.send();
   }
 
-  /** Learns from a confirmed read what became of the session. */
+  /** Learns the state of the session from a linearizable read. */
   onSessionStatus(packet: PacketOf<'sessionStatusResponse'>): void {
     const { session, isOpen, isExact, isComplete, through, joinRequest } = packet;
     if (!this.#isSessionUncertain || session !== this.#session) return;

@@ -1,7 +1,7 @@
 /**
- * What a client has delivered: one cursor per room and membership. Each message is delivered once
- * and in order, even if pages arrive late, twice or out of order. Pages that arrive early wait, up
- * to a window. A durable client delivers a message when it is on disk.
+ * A client's delivery state: one cursor per room and membership. Each message is delivered once and in order, even if
+ * pages arrive late, twice or out of order. Pages that arrive early wait, up to a window. A durable client delivers a
+ * message when it is on disk.
  */
 import type { Message, Observer, RoomId } from '../../../contract/index.ts';
 import type { DeliveryRules } from '../state/rules.ts';
@@ -15,7 +15,7 @@ interface RoomCursor {
   received: number;
   /** Delivered up to here. Less than `received` while the store is writing. */
   delivered: number;
-  /** The cursor that the gateway was told last. */
+  /** The cursor last reported to the gateway. */
   reported: number;
   /** The newest position that the client knows of. */
   head: number;
@@ -39,11 +39,11 @@ export interface ClientRoomsOptions {
   readonly window: number;
   readonly connection: {
     /** `isIncomplete`: messages after the cursor are missing. */
-    acknowledge(cursor: Cursor, again: boolean): void;
+    acknowledge(cursor: Cursor, isIncomplete: boolean): void;
   };
 }
 
-/** After so many requests without a page the room may be deleted. If it is not, hellos bring the missing messages. */
+/** The most requests without an answer: the room may be deleted. If not, the next hello triggers retransmission. */
 const maxRequests = 4;
 
 /** Shared by all cursors, because most never need a list of their own. */
@@ -176,8 +176,8 @@ export class ClientRooms {
   /** Delivers the page, and early pages that follow it. */
   #deliver(room: RoomCursor, page: Page): void {
     for (let next: Page | undefined = page; next !== undefined; next = takeNextPage(room)) {
-      const had = room.received + 1 - next.from;
-      this.#take(room, had === 0 ? next.items : next.items.slice(had));
+      const duplicateCount = room.received + 1 - next.from;
+      this.#take(room, duplicateCount === 0 ? next.items : next.items.slice(duplicateCount));
     }
   }
 

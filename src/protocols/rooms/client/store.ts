@@ -1,9 +1,8 @@
 /**
- * The disk of a durable client: delivered messages with their positions. A message is delivered
- * when it is durable here, and acknowledged after that. So a restarted client counts everything in
- * the store as delivered. Batches are appended to one file. A restarted client rewrites the file,
- * and one that is too large is replaced by its cursors. After a disk error nothing more is
- * delivered until a restart.
+ * The disk of a durable client: delivered messages with their positions. A message is delivered when it is durable
+ * here, and acknowledged after that. So a restarted client counts everything in the store as delivered. Batches are
+ * appended to one file. A restarted client rewrites the file, and a file that grows too large is compacted to its
+ * cursors. After a disk error nothing more is delivered until a restart.
  */
 import { ByteReader, ByteWriter, digest, FileImage, readFrame, tokenOf, writeFrame } from '../../../bytes/index.ts';
 import type {
@@ -33,7 +32,7 @@ export interface SkippedRange {
   readonly to: number;
 }
 
-/** What earlier processes have stored. */
+/** The state that earlier processes have stored. */
 export interface StoredState {
   readonly cursors: readonly Cursor[];
   readonly skipped: readonly SkippedRange[];
@@ -51,7 +50,7 @@ export class ClientStore {
   #size = 0;
   #isBusy = false;
   /** Records that wait for the disk, with their callbacks. */
-  #pending: { readonly kept: readonly StoredRecord[]; readonly then: () => void }[] = [];
+  #pending: { readonly records: readonly StoredRecord[]; readonly then: () => void }[] = [];
 
   private constructor(options: StoreOptions) {
     this.#options = options;
@@ -62,17 +61,17 @@ export class ClientStore {
     const { disk } = options;
     const begin = (found: Uint8Array) => {
       const store = new ClientStore(options);
-      const { kept, end } = readRecords(found, 0);
+      const { records, end } = readRecords(found, 0);
       const skipped: SkippedRange[] = [];
-      for (const { room, joinNumber, position, bytes } of kept) {
+      for (const { room, joinNumber, position, bytes } of records) {
         const before = store.#cursors.get(room);
         const hasSkipped = bytes === undefined && before?.joinNumber === joinNumber && before.position < position;
         if (hasSkipped) skipped.push({ room, from: before.position + 1, to: position });
         store.#cursors.set(room, { room, joinNumber, position });
       }
       // Written again, because the previous process may have failed to sync it.
-      const left = { cursors: [...store.#cursors.values()], skipped };
-      store.#rewrite(found.subarray(0, end), () => done(store, left));
+      const stored = { cursors: [...store.#cursors.values()], skipped };
+      store.#rewrite(found.subarray(0, end), () => done(store, stored));
     };
     disk.size(storeFile, (error, size) => {
       if (error?.code === 'missing') begin(new Uint8Array(0));
@@ -81,8 +80,8 @@ export class ClientStore {
   }
 
   /** Calls `then` when the records are durable. */
-  append(kept: readonly StoredRecord[], then: () => void): void {
-    this.#pending.push({ kept, then });
+  append(records: readonly StoredRecord[], then: () => void): void {
+    this.#pending.push({ records, then });
     this.#writeNext();
   }
 
@@ -97,12 +96,12 @@ export class ClientStore {
     }
     this.#isBusy = true;
     const batch = this.#pending.splice(0);
-    const bytes = writeRecords(batch.length === 1 ? batch[0]!.kept : batch.flatMap(({ kept }) => kept));
+    const bytes = writeRecords(batch.length === 1 ? batch[0]!.records : batch.flatMap(({ records }) => records));
     const synced = ifSuccessful(() => {
       this.#isBusy = false;
       this.#size += bytes.length;
-      for (const { kept, then } of batch) {
-        for (const { room, joinNumber, position } of kept) this.#cursors.set(room, { room, joinNumber, position });
+      for (const { records, then } of batch) {
+        for (const { room, joinNumber, position } of records) this.#cursors.set(room, { room, joinNumber, position });
         then();
       }
       this.#writeNext();
@@ -119,8 +118,8 @@ export class ClientStore {
       this.#size = bytes.length;
       then();
     });
-    const named = ifSuccessful(() => disk.syncDirectory(renamed));
-    const synced = ifSuccessful(() => disk.rename(temporaryFile, storeFile, named));
+    const syncDirectory = ifSuccessful(() => disk.syncDirectory(renamed));
+    const synced = ifSuccessful(() => disk.rename(temporaryFile, storeFile, syncDirectory));
     const written = ifSuccessful(() => disk.sync(temporaryFile, synced));
     const write = ifSuccessful(() => disk.write(temporaryFile, 0, bytes, written));
     // An interrupted rewrite may have left bytes.
@@ -133,9 +132,9 @@ export class ClientStore {
   }
 }
 
-function writeRecords(kept: readonly StoredRecord[]): Uint8Array {
+function writeRecords(records: readonly StoredRecord[]): Uint8Array {
   const writer = new ByteWriter(256);
-  for (const { room, joinNumber, position, bytes } of kept) {
+  for (const { room, joinNumber, position, bytes } of records) {
     const fields = new ByteWriter(64 + (bytes?.length ?? 0)).text(room).u53(joinNumber).u53(position);
     writer.raw(writeFrame((bytes === undefined ? fields : fields.bytes(bytes)).view));
   }
@@ -146,18 +145,18 @@ function writeRecords(kept: readonly StoredRecord[]): Uint8Array {
 function readRecords(
   bytes: Uint8Array,
   offset: number,
-): { readonly kept: readonly StoredRecord[]; readonly end: number } {
-  const kept: StoredRecord[] = [];
+): { readonly records: readonly StoredRecord[]; readonly end: number } {
+  const records: StoredRecord[] = [];
   let end = offset;
   for (;;) {
     const frame = readFrame(bytes, end);
-    if (frame === undefined) return { kept, end };
+    if (frame === undefined) return { records, end };
     const reader = new ByteReader(frame.payload);
     const room = reader.text();
     const joinNumber = reader.u53();
     const position = reader.u53();
-    kept.push(reader.atEnd ? { room, joinNumber, position } : { room, joinNumber, position, bytes: reader.view() });
-    if (!reader.atEnd) return { kept: kept.slice(0, -1), end };
+    records.push(reader.atEnd ? { room, joinNumber, position } : { room, joinNumber, position, bytes: reader.view() });
+    if (!reader.atEnd) return { records: records.slice(0, -1), end };
     end = frame.next;
   }
 }
@@ -181,9 +180,9 @@ export class ClientStoreReader implements DiskReader {
       this.#end = 0;
       this.#messages = [];
     }
-    const { kept, end } = readRecords(this.#image.bytes, this.#end);
+    const { records, end } = readRecords(this.#image.bytes, this.#end);
     this.#end = end;
-    for (const { room, bytes } of kept) {
+    for (const { room, bytes } of records) {
       if (bytes === undefined) continue;
       const slot = { log: 'store', epoch: 0, index: this.#messages.length + 1 };
       this.#messages.push({ room, token: tokenOf(bytes), slot, digest: digest(bytes) });

@@ -6,10 +6,10 @@ import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
 import type { ClientProcess, Cursor, Packet, PacketOf, SessionProgress } from '../wire/packets.ts';
 
-/** A client is gone after this many hellos are overdue. */
+/** A client is disconnected after this many missed hellos (keep-alive packets). */
 const maxMissedHellos = 4;
 
-/** The progress of a session in one room, and what the client was told of it. */
+/** The progress of a session in one room, and the value last reported to the client. */
 interface ReportedProgress {
   current: SessionProgress;
   reported: SessionProgress | undefined;
@@ -19,10 +19,10 @@ export class Connection implements ClientProcess {
   readonly client: NodeId;
   readonly nonce: number;
   readonly connectionNumber: number;
-  heardUs = 0;
+  lastHelloUs = 0;
   /** How far the client has delivered, as of its last hello. */
   cursors: readonly Cursor[] = [];
-  /** The rooms of which the client is a member. */
+  /** The rooms that the client is a member of. */
   rooms: readonly RoomId[] = [];
   /** By room. Undefined for the many clients that only listen. */
   #progress: Map<RoomId, ReportedProgress> | undefined;
@@ -51,31 +51,30 @@ export class Connection implements ClientProcess {
     return this.#progress?.get(room)?.current;
   }
 
-  /** The same, and marks it as reported to the client. */
+  /** Like `progressIn`, and marks the progress as reported to the client. */
   takeProgress(room: RoomId): SessionProgress | undefined {
     const known = this.#progress?.get(room);
     if (known !== undefined) known.reported = known.current;
     return known?.current;
   }
 
-  /** Whether the client was not told the newest progress. */
   hasUnreportedProgress(room: RoomId): boolean {
     const known = this.#progress?.get(room);
     return known !== undefined && known.reported !== known.current;
   }
 
   isCommitted(room: RoomId, session: number, number: number): boolean {
-    const done = this.#progress?.get(room)?.current;
-    return done?.session === session && done.through >= number;
+    const progress = this.#progress?.get(room)?.current;
+    return progress?.session === session && progress.through >= number;
   }
 
   /** Whether the client's session in the room is newer than `previousSession`. */
-  hasNewerSession(room: RoomId, former: number): boolean {
-    return (this.#progress?.get(room)?.current.session ?? 0) > former;
+  hasNewerSession(room: RoomId, previousSession: number): boolean {
+    return (this.#progress?.get(room)?.current.session ?? 0) > previousSession;
   }
 }
 
-/** Tells packets for a connection from packets for the client's earlier ones. */
+/** Distinguishes packets for a connection from packets for the client's earlier ones. */
 export interface GatewayEpoch {
   /** Names the gateway's process. Random, below 2^31. */
   readonly gatewayId: number;
@@ -91,7 +90,7 @@ export class GatewayClients implements GatewayEpoch {
   readonly #onClosed: (connection: Connection) => void;
   readonly #connections = new Map<NodeId, Connection>();
   #isDraining = false;
-  /** In the current window. */
+  /** Accepted in the current rate-limit window. */
   #newConnections = 0;
   #windowStartUs = 0;
 
@@ -141,7 +140,7 @@ export class GatewayClients implements GatewayEpoch {
       this.#connections.set(client, connection);
       this.connectionEpoch++;
     }
-    connection.heardUs = this.#host.monotonicUs();
+    connection.lastHelloUs = this.#host.monotonicUs();
     connection.cursors = packet.cursors;
     return { connection, isNew };
   }
@@ -190,7 +189,7 @@ export class GatewayClients implements GatewayEpoch {
     const { helloUs } = this.#settings;
     const nowUs = this.#host.monotonicUs();
     for (const connection of this.#connections.values()) {
-      if (nowUs - connection.heardUs > maxMissedHellos * helloUs) this.#close(connection);
+      if (nowUs - connection.lastHelloUs > maxMissedHellos * helloUs) this.#close(connection);
     }
     this.#host.setTimer('sweep', helloUs, () => this.#closeSilent());
   }

@@ -202,12 +202,12 @@ export class Gateway implements Process<Packet> {
   #addMembership(
     shard: GatewayShard,
     connection: Connection,
-    { epoch, head, member, ...done }: ClientMembership,
+    { epoch, head, member, ...progress }: ClientMembership,
   ): GatewayRoom | undefined {
-    this.#reroute(done.room, shard, epoch);
-    connection.recordProgress(done);
-    if (member === undefined || this.#routes.to(done.room) !== shard) return undefined;
-    const room = this.#roomOf(done.room);
+    this.#reroute(progress.room, shard, epoch);
+    connection.recordProgress(progress);
+    if (member === undefined || this.#routes.to(progress.room) !== shard) return undefined;
+    const room = this.#roomOf(progress.room);
     room.advanceHead(head);
     room.addMember(connection, member);
     return room;
@@ -253,7 +253,7 @@ export class Gateway implements Process<Packet> {
     else if (change.kind === 'message') this.#rooms.get(name)?.addMessage(change.position, change.bytes);
   }
 
-  /** The room has moved to another shard, so all that is known of it has to be looked up there. */
+  /** The room has moved to another shard, so its memberships must be looked up there. */
   #reroute(room: RoomId, shard: GatewayShard | undefined, epoch: number): void {
     if (shard === undefined || !this.#routes.update(room, shard, epoch)) return;
     this.#host.observe.sometimes('room-rerouted');
@@ -287,9 +287,9 @@ export class Gateway implements Process<Packet> {
     return room;
   }
 
-  #removeMember(name: RoomId, client: NodeId, interval?: number): void {
+  #removeMember(name: RoomId, client: NodeId, joinNumber?: number): void {
     const room = this.#rooms.get(name);
-    room?.removeMember(client, interval);
+    room?.removeMember(client, joinNumber);
     if (room?.isIdle) this.#rooms.delete(name);
   }
 }
@@ -307,8 +307,9 @@ export interface GatewaySignalsOptions {
 }
 
 /**
- * Typing and presence. Gateways tell each other, and each tells its own clients, after all messages. Signals are
- * dropped rather than queued: a room sees only a few members typing per window, and a large room none.
+ * Typing and presence. Gateways forward these signals to each other, and to their own clients that are not behind on
+ * messages. Signals are dropped rather than queued: a room sees only a few members typing per time window, and a large
+ * room none.
  */
 export class GatewaySignals {
   readonly #options: GatewaySignalsOptions;
@@ -353,7 +354,7 @@ export class GatewaySignals {
     if (this.#showTyping(room, typing)) for (const other of this.#otherGateways) host.send(other, typing);
   }
 
-  /** Tells the room's members at this gateway. False if they know it, or a limit is reached. */
+  /** Tells the room's members at this gateway. False if they were already notified, or a limit is reached. */
   #showTyping(room: GatewayRoom, packet: PacketOf<'typing'>): boolean {
     const { clients } = this.#options;
     this.#renewWindow();
@@ -378,10 +379,10 @@ export class GatewaySignals {
   #hasBudget(packets: number): boolean {
     const { host, settings } = this.#options;
     this.#renewWindow();
-    const isMore = this.#sentInWindow + packets <= settings.signals;
-    if (isMore) this.#sentInWindow += packets;
+    const isAllowed = this.#sentInWindow + packets <= settings.signals;
+    if (isAllowed) this.#sentInWindow += packets;
     else host.observe.sometimes('signal-dropped');
-    return isMore;
+    return isAllowed;
   }
 }
 

@@ -19,7 +19,7 @@ export class OperatorRequests {
   readonly #host: Host<Packet>;
   readonly #settings: Settings;
   readonly #routes: RoutingTable;
-  /** Only the first of a room is under way. */
+  /** Only the first request of each room is in flight. */
   readonly #queues = new Map<RoomId, OperatorRequest[]>();
 
   constructor(host: Host<Packet>, settings: Settings, routes: RoutingTable) {

@@ -1,8 +1,8 @@
 /**
- * A room at a gateway: its newest messages, and the members connected here. Each member has one
- * cursor, for catching up and for live messages alike. The gateway sends pages from there, at most
- * a window ahead of what the client has acknowledged. A slow client misses nothing and delays
- * nobody. Messages that the gateway does not have are fetched from a replica, once for all members.
+ * A room at a gateway: its newest messages, and the members connected here. Each member has one cursor, for catching up
+ * and for live messages alike. The gateway sends pages (runs of consecutive messages) from there, at most a window
+ * ahead of what the client has acknowledged. A slow client misses nothing and delays nobody. Messages that the gateway
+ * does not have are fetched from a replica, once for all members.
  */
 import { messageOf } from '../../../bytes/index.ts';
 import type { Host, Message, NodeId, RoomId } from '../../../contract/index.ts';
@@ -21,7 +21,7 @@ interface Reader {
   acknowledged: number;
   /** Sent up to here. Invariant: acknowledged <= sent. */
   sent: number;
-  /** The value of `sent` at the client's previous hello. */
+  /** The value of `sent` at the client's previous hello (keep-alive). */
   sentAtHello: number;
 }
 
@@ -131,25 +131,25 @@ export class GatewayRoom {
   }
 
   /** Ends the membership with this join number, or any if none is given. */
-  removeMember(client: NodeId, interval = Number.POSITIVE_INFINITY): void {
+  removeMember(client: NodeId, joinNumber = Number.POSITIVE_INFINITY): void {
     const reader = this.#readers.get(client);
-    if (reader === undefined || reader.joinNumber > interval) return;
+    if (reader === undefined || reader.joinNumber > joinNumber) return;
     this.#readers.delete(client);
     reader.connection.rooms = reader.connection.rooms.filter((name) => name !== this.#options.room);
   }
 
   /** `isIncomplete`: the client misses messages after `cursor`. */
-  acknowledge(client: NodeId, interval: number, cursor: number, again: boolean): void {
+  acknowledge(client: NodeId, joinNumber: number, cursor: number, isIncomplete: boolean): void {
     const reader = this.#readers.get(client);
-    if (reader?.joinNumber !== interval) return;
+    if (reader?.joinNumber !== joinNumber) return;
     advanceCursor(reader, cursor);
-    if (again) reader.sent = reader.acknowledged;
+    if (isIncomplete) reader.sent = reader.acknowledged;
     this.#advance(reader);
   }
 
   /**
-   * Continues for a client that said hello. Messages that were sent before its previous hello and are not
-   * delivered are lost, and sent again.
+   * Handles a client's hello. Messages that were sent before its previous hello and are still unacknowledged count as
+   * lost, and are retransmitted.
    */
   resume(connection: Connection): void {
     const reader = this.#readers.get(connection.client);
@@ -163,7 +163,7 @@ export class GatewayRoom {
 
   addFetched(packet: PacketOf<'fetchResponse'>): void {
     const { from, items, oldest } = packet;
-    // The replica has no news. Asking again at once would not change that.
+    // The replica has no new messages. Asking again at once would not change that.
     if (items.length === 0 && oldest <= this.#oldest) return;
     for (const asked of this.#pendingPages) {
       if (asked <= from && from <= Math.max(asked, oldest)) this.#pendingPages.delete(asked);
@@ -175,7 +175,7 @@ export class GatewayRoom {
     this.advance();
   }
 
-  /** Sends to each member what comes next. */
+  /** Sends each member its next pages. */
   advance(): void {
     for (const reader of this.#readers.values()) this.#advance(reader);
   }
@@ -185,15 +185,15 @@ export class GatewayRoom {
     const { page, window } = settings;
     while (reader.sent < this.#head) {
       const from = Math.max(reader.sent + 1, this.#oldest);
-      const underWay = from - 1 - Math.max(reader.acknowledged, this.#oldest - 1);
-      const limit = Math.min(page, window - underWay, this.#head + 1 - from);
+      const inFlight = from - 1 - Math.max(reader.acknowledged, this.#oldest - 1);
+      const limit = Math.min(page, window - inFlight, this.#head + 1 - from);
       if (limit <= 0) {
         advanceCursor(reader, rules.resumePoint(reader.acknowledged, this.#head));
         return;
       }
       const packet = this.#pageFor(reader, from, limit);
       if (packet === undefined) {
-        this.#fetch(from, from + window - underWay - 1);
+        this.#fetch(from, from + window - inFlight - 1);
         return;
       }
       reader.sent = from + packet.page.items.length - 1;
@@ -218,8 +218,8 @@ export class GatewayRoom {
   #fetch(first: number, last: number): void {
     const { requestPage, host, settings, room } = this.#options;
     const nowUs = host.monotonicUs();
-    for (const [from, askedUs] of this.#requestedPages) {
-      if (nowUs - askedUs < settings.retryUs) break;
+    for (const [from, requestedUs] of this.#requestedPages) {
+      if (nowUs - requestedUs < settings.retryUs) break;
       this.#requestedPages.delete(from);
       this.#pendingPages.delete(from);
     }

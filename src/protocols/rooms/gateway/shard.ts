@@ -1,8 +1,8 @@
 /**
- * A gateway's view of one shard: its leader, and the newest committed effects. The gateway
- * subscribes at the leader, again and again; if that is silent, at all replicas. When a client
- * connects, the gateway looks up its memberships, and from then on follows the effects. Both refer
- * to a log index, so a client that has left never sees later messages.
+ * A gateway's view of one shard: its leader, and the newest effects (changes that committed entries made to rooms). The
+ * gateway subscribes at the leader periodically; if the leader is silent, at all replicas. When a client connects, the
+ * gateway looks up its memberships, and from then on follows the effects. Both refer to a log index, so a client that
+ * has left never sees later messages.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
@@ -96,10 +96,10 @@ export class GatewayShard {
       this.#subscribeEarly();
       return [];
     }
-    const news = effects.filter(({ index }) => index > known);
-    this.#recentEffects.add(through, news);
+    const newEffects = effects.filter(({ index }) => index > known);
+    this.#recentEffects.add(through, newEffects);
     if (effects.length === this.#options.settings.append) this.#subscribe();
-    return news;
+    return newEffects;
   }
 
   lookUpMemberships({ client, nonce }: ClientProcess): void {
@@ -116,10 +116,10 @@ export class GatewayShard {
   onMemberships({ index, clients }: PacketOf<'membershipsResponse'>): readonly Effect[] | undefined {
     const known = index > this.#recentEffects.through ? undefined : this.#recentEffects.effectsAfter(index);
     const since = known?.some(({ change }) => change.kind === 'movedIn') === true ? undefined : known;
-    for (const guest of clients) {
-      if (this.#pendingLookups.get(guest.client)?.nonce !== guest.nonce) continue;
-      if (since === undefined) this.lookUpMemberships(guest);
-      else this.#pendingLookups.delete(guest.client);
+    for (const lookup of clients) {
+      if (this.#pendingLookups.get(lookup.client)?.nonce !== lookup.nonce) continue;
+      if (since === undefined) this.lookUpMemberships(lookup);
+      else this.#pendingLookups.delete(lookup.client);
     }
     return since;
   }

@@ -11,8 +11,7 @@ export type VoterSets = readonly (readonly NodeId[])[];
 export interface Configuration {
   readonly sets: VoterSets;
   /**
-   * The voters that the change leads to; empty if no change is in progress. Those that do not vote yet are
-   * learners.
+   * The voters that the change leads to; empty if no change is in progress. Nodes that do not vote yet are learners.
    */
   readonly targetVoters: readonly NodeId[];
   /** How many changes operators have requested, including this one. */
@@ -27,7 +26,7 @@ export interface LoggedConfiguration extends Configuration {
 /** All configurations of one log, in log order. */
 export class ConfigurationHistory {
   #all: [LoggedConfiguration, ...LoggedConfiguration[]];
-  /** The last answer of `recipientsFrom`. */
+  /** The cached result of `recipientsFrom`. */
   #recipients:
     | { readonly first: LoggedConfiguration; readonly last: LoggedConfiguration; readonly nodes: ReadonlySet<NodeId> }
     | undefined;
@@ -39,7 +38,7 @@ export class ConfigurationHistory {
 
   /** The configurations of the entries up to `index`. */
   through(index: number): readonly LoggedConfiguration[] {
-    return this.#all.filter((placed) => placed.index > 0 && placed.index <= index);
+    return this.#all.filter((logged) => logged.index > 0 && logged.index <= index);
   }
 
   /** Replaces all configurations but the initial one. */
@@ -63,7 +62,7 @@ export class ConfigurationHistory {
   /** The configuration that applies at this index. */
   at(index: number): LoggedConfiguration {
     const { current } = this;
-    return current.index <= index ? current : this.#all.findLast((placed) => placed.index <= index)!;
+    return current.index <= index ? current : this.#all.findLast((logged) => logged.index <= index)!;
   }
 
   /** All voters and learners of the configurations from this index on. They receive the log. */

@@ -1,6 +1,6 @@
 /**
- * Log entries of a shard, the effects that gateways hear about, and their binary formats.
- * Two entries with the same index and term are identical (Raft, section 5.3).
+ * Log entries of a shard, the effects (changes to rooms) that are sent to gateways, and their binary formats. Two
+ * entries with the same index and term are identical (Raft, section 5.3).
  */
 import {
   byteString,
@@ -26,7 +26,7 @@ const requests = { message: { room: text, bytes: byteView }, join: joinOrLeave, 
 export type Request = VariantsOf<typeof requests>;
 export const requestFormat = variants(requests);
 
-/** The client process that sent a request, and the request's place in its session of the room. */
+/** The client process that sent a request, and the request's sequence number in its session of the room. */
 export interface Sender {
   readonly client: NodeId;
   /** Names the client's process. Random, below 2^31. */
@@ -38,7 +38,7 @@ export interface Sender {
   readonly digest: number;
 }
 
-/** Written out, because every message has a sender. */
+/** Handwritten for speed: every message has a sender. */
 export const senderFormat: Format<Sender> = {
   write(writer, { client, nonce, session, number, digest }) {
     writer.u32(client).u32(nonce).u53(session).u53(number).u32(digest);
@@ -55,8 +55,9 @@ export const senderFormat: Format<Sender> = {
 export const configurationFields = { sets: list(list(u32)), targetVoters: list(u32), changeCount: u53 };
 
 /**
- * Moves a room to another shard. The source seals it; the target receives its state (`receiveRoom`) and its messages
- * (`receiveMessage`); then the source releases it. `epoch` counts the room's moves, this one included.
+ * Moves a room to another shard. The source seals it against new requests; the target receives its state
+ * (`receiveRoom`) and its messages (`receiveMessage`); then the source releases it. `epoch` counts the room's moves,
+ * this one included.
  */
 const migrationBodies = {
   startMigration: { room: text, epoch: u53, targetShard: u32 },
@@ -155,11 +156,12 @@ export type Change = VariantsOf<typeof changes>;
  * late is harmless, because positions, join numbers and request numbers only grow.
  */
 export const effectFormat = record({
-  /** Of the log entry. */
+  /** The index of the log entry. */
   index: u53,
   room: text,
   /**
-   * Its request `number` is now applied; 0 if its session was opened. Undefined if no client asked for the change.
+   * The sender's request `number` is now applied; `number` is 0 if its session was opened. Undefined if no client asked
+   * for the change.
    */
   sender: optional(senderFormat),
   change: variants(changes),

@@ -1,6 +1,6 @@
 /**
- * The newest effects of a shard's log. Replicas keep them for gateways that are slightly behind.
- * Gateways keep them for clients that connect while more effects arrive.
+ * The newest effects of a shard's log: what committed entries changed in rooms. Replicas keep them for gateways that
+ * are slightly behind. Gateways keep them for clients that connect while more effects arrive.
  */
 import type { Effect } from './entry.ts';
 
@@ -11,8 +11,8 @@ export class RecentEffects {
   #after: number;
   #through: number;
 
-  constructor(atMost: number, through: number) {
-    this.#capacity = atMost;
+  constructor(capacity: number, through: number) {
+    this.#capacity = capacity;
     this.#after = through;
     this.#through = through;
   }
@@ -27,9 +27,9 @@ export class RecentEffects {
     for (const effect of effects) this.#effects.push(effect);
     // Drops many at once, because each removal copies the rest.
     if (this.#effects.length <= 2 * this.#capacity) return;
-    const forgotten = this.#effects.length - this.#capacity;
-    this.#after = this.#effects[forgotten - 1]?.index ?? through;
-    this.#effects = this.#effects.slice(forgotten);
+    const dropCount = this.#effects.length - this.#capacity;
+    this.#after = this.#effects[dropCount - 1]?.index ?? through;
+    this.#effects = this.#effects.slice(dropCount);
   }
 
   /** Effects of the entries after `index`, at most `limit`; undefined if some of them were dropped. */

@@ -1,7 +1,6 @@
 /**
- * One room's state: message positions, members and client sessions. Messages themselves stay in the
- * log; a room only knows their log indexes. Sessions make each request count once (Raft, section 8;
- * Ongaro's thesis, section 6.3).
+ * One room's state: message positions, members and client sessions. Messages themselves stay in the log; a room only
+ * knows their log indexes. Sessions deduplicate requests (Raft, section 8; Ongaro's thesis, section 6.3).
  */
 
 import { ByteWriter, continueCrc32c } from '../../../bytes/index.ts';
@@ -41,15 +40,15 @@ export class Room {
   #messageIndexes: number[];
   #oldest: number;
 
-  constructor(options: RoomOptions, past: RoomContents = {}) {
+  constructor(options: RoomOptions, contents: RoomContents = {}) {
     this.#retention = options.retention;
-    this.epoch = past.epoch ?? 0;
-    this.targetShard = past.targetShard;
-    this.joinCount = past.joinCount ?? 0;
-    this.members = new Map(past.members);
-    this.sessions = past.sessions ?? new Sessions(options.sessionUses);
-    this.#messageIndexes = [...(past.messageIndexes ?? [])];
-    this.#oldest = past.oldest ?? 1;
+    this.epoch = contents.epoch ?? 0;
+    this.targetShard = contents.targetShard;
+    this.joinCount = contents.joinCount ?? 0;
+    this.members = new Map(contents.members);
+    this.sessions = contents.sessions ?? new Sessions(options.sessionUses);
+    this.#messageIndexes = [...(contents.messageIndexes ?? [])];
+    this.#oldest = contents.oldest ?? 1;
   }
 
   /** Position of the newest message; 0 if there was none. */
@@ -86,7 +85,7 @@ export class Room {
   }
 }
 
-/** How far a session has got. */
+/** The last applied request of a session. */
 export interface LastRequest {
   /** Number of the newest applied request; 0 before the first. */
   last: number;
@@ -120,7 +119,7 @@ export class Sessions {
 
   /** `sessions` is ordered from least to most recently used. */
   constructor(
-    keptFor: number,
+    expiryUses: number,
     {
       opened = 0,
       uses = 0,
@@ -129,7 +128,7 @@ export class Sessions {
     } = {},
   ) {
     this.#endedSessions = new Map(ends);
-    this.#expiryUses = keptFor;
+    this.#expiryUses = expiryUses;
     this.#opened = opened;
     this.#uses = uses;
     for (const session of sessions) this.#sessions.set(sessionKey(session), session);
@@ -150,7 +149,7 @@ export class Sessions {
     return [...this.#endedSessions];
   }
 
-  /** How far a session has got, open or expired; undefined if the room no longer remembers it. */
+  /** The last applied request of an open or expired session; undefined if the room no longer remembers it. */
   lastRequestOf(client: NodeId, nonce: number, number: number): Readonly<LastRequest> | undefined {
     const session = this.find(client, nonce);
     return session?.number === number ? session : this.#endedSessions.get(number);
@@ -165,9 +164,9 @@ export class Sessions {
   }
 
   /** Returns the process's session if it is newer than `previousSession`; otherwise opens one. `floor` is the room's head. */
-  open({ client, nonce }: Pick<Session, 'client' | 'nonce'>, former: number, floor: number): Session {
+  open({ client, nonce }: Pick<Session, 'client' | 'nonce'>, previousSession: number, floor: number): Session {
     const known = this.find(client, nonce);
-    const isKnown = known !== undefined && known.number > former;
+    const isKnown = known !== undefined && known.number > previousSession;
     if (known !== undefined && !isKnown) this.#expire(known);
     const session = isKnown ? known : { client, nonce, floor, number: ++this.#opened, last: 0, digest: 0, usedAt: 0 };
     this.touch(session);
@@ -201,9 +200,9 @@ function sessionKey({ client, nonce }: Pick<Session, 'client' | 'nonce'>): numbe
 }
 
 /**
- * Extends the digest of a session's requests by one more. A repeated request has the same digest; another
- * request under the same number has a different one. The digest finds clients that count wrong, not forgers. It
- * is below 2^31, because engines store such numbers without an object.
+ * Extends the digest of a session's requests by one more. A repeated request has the same digest; another request under
+ * the same number has a different one. The digest detects numbering bugs, not forgery. It is below 2^31, so that
+ * JavaScript engines store it unboxed.
  */
 export function nextDigest(before: number, request: Request): number {
   if (request.kind === 'message') return continueCrc32c(before, request.bytes) >>> 1;

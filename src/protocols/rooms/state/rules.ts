@@ -1,7 +1,7 @@
 /**
- * The decisions that safety depends on, as pure functions. The rest of the code takes them as an
- * argument, so a mutant is the same code with one rule replaced. "Raft" is the paper by Ongaro and
- * Ousterhout (2014); "thesis" is Ongaro's dissertation (2014).
+ * The decisions that safety depends on, as pure functions. The rest of the code takes them as an argument, so a mutant
+ * (a variant with a known bug) is the same code with one rule replaced. "Raft" is the paper by Ongaro and Ousterhout
+ * (2014); "thesis" is Ongaro's dissertation (2014).
  */
 
 import type { DiskError, NodeId } from '../../../contract/index.ts';
@@ -15,38 +15,38 @@ export interface DeliveryRules {
   /** The newest request of a session that the leader must not append again: applied, or already in its log. */
   lastKnownRequest(applied: number, proposed: number): number;
   /**
-   * Up to which request a session's client may hear success. An uncommitted request can still be lost in an
-   * election.
+   * The last request of a session that may be acknowledged to its client. An uncommitted request can still be lost in
+   * an election.
    */
   committedThrough(applied: number, proposed: number): number;
   /** Whether two digests of a session's requests match. */
   isSameDigest(known: number, own: number): boolean;
-  /** Up to which request a restored snapshot knows a session. Clients may repeat any request, so it must be `last`. */
+  /** A session's last request as restored from a snapshot. Clients may repeat any request, so it must be `last`. */
   lastRequestInSnapshot(last: number): number;
   /**
    * Whether a client may replace its session with this many requests unanswered. Request numbers belong to a
    * session.
    */
-  mayReplaceSession(underWay: number): boolean;
+  mayReplaceSession(inFlight: number): boolean;
   /** The session that follows an expired one; 0 to request a new one. */
-  sessionAfter(former: number): number;
-  /** Which effects to apply to a client's memberships after looking them up. `effects` happened during the lookup. */
+  sessionAfter(expired: number): number;
+  /** The effects to apply to a client's memberships after looking them up. `effects` happened during the lookup. */
   effectsSince(effects: readonly Effect[]): readonly Effect[];
   /** The position after which a client resumes: the last that it delivered, not the newest that it received. */
   resumeCursor(delivered: number, newest: number): number;
   /** The client's cursor after a page. The page may end before the room's head. */
   cursorAfterPage(lastOfPage: number, head: number): number;
-  /** Where a gateway continues for a client whose window is full. Slow readers miss nothing. */
+  /** The position after which a gateway continues for a client whose window is full. No message may be skipped. */
   resumePoint(sent: number, head: number): number;
 }
 
-export const soundDeliveryRules: DeliveryRules = {
+export const correctDeliveryRules: DeliveryRules = {
   isNext: (number, last) => number === last + 1,
   lastKnownRequest: (applied, proposed) => Math.max(applied, proposed),
   committedThrough: (applied) => applied,
   isSameDigest: (known, own) => known === own,
   lastRequestInSnapshot: (last) => last,
-  mayReplaceSession: (underWay) => underWay === 0,
+  mayReplaceSession: (inFlight) => inFlight === 0,
   sessionAfter: () => 0,
   effectsSince: (effects) => effects,
   resumeCursor: (delivered) => delivered,
@@ -54,7 +54,7 @@ export const soundDeliveryRules: DeliveryRules = {
   resumePoint: (sent) => sent,
 };
 
-/** A place in a log. If two logs have the same term at an index, they are identical up to there (Raft, section 5.3). */
+/** Identifies a log entry. Two logs with the same term at an index are identical up to there (Raft, section 5.3). */
 export interface LogPosition {
   readonly term: number;
   readonly index: number;
@@ -68,25 +68,25 @@ export interface TermAndVote {
 
 export interface Rules extends DeliveryRules {
   /** Whether to vote for the candidate: once per term (Raft, figure 2 and section 5.2). */
-  mayVote(given: TermAndVote, term: number, candidate: NodeId): boolean;
+  mayVote(own: TermAndVote, term: number, candidate: NodeId): boolean;
   /** Whether to grant a pre-vote: only for a later term, and if no leader was heard recently (thesis, section 9.6). */
-  mayPreVote(given: TermAndVote, term: number, hearsLeader: boolean): boolean;
+  mayPreVote(own: TermAndVote, term: number, hasRecentLeader: boolean): boolean;
   /** Whether a log ending at `last` is at least as up to date as the own log (Raft, section 5.4.1). */
   isUpToDate(last: LogPosition, own: LogPosition): boolean;
   /** Whether a message that depends on term and vote may be sent. Both must be on disk first (Raft, figure 2). */
   mayAnswer(saved: TermAndVote | undefined, current: TermAndVote): boolean;
-  /** What to write to disk when term or vote change: both together (Raft, figure 2). */
+  /** The value to persist when term or vote change: both together (Raft, figure 2). */
   hardStateToWrite(current: TermAndVote, saved: TermAndVote | undefined): TermAndVote;
   /** The log end that a candidate reports: the term of its last entry, not its current term (Raft, section 5.4.1). */
   candidateLogEnd(last: LogPosition, term: number): LogPosition;
   /** The log end that a voter compares with, even if a snapshot covers the whole log (Raft, section 7). */
-  voterLogEnd(last: LogPosition, isUnderSnapshot: boolean): LogPosition;
+  voterLogEnd(last: LogPosition, isCoveredBySnapshot: boolean): LogPosition;
   /**
    * Whether these nodes are a majority of the voters; while a change is joint, of both sets (Raft, sections 5.2
    * and 6).
    */
   isQuorum(sets: VoterSets, agrees: (node: NodeId) => boolean): boolean;
-  /** Whose majorities commit the entry at `index`: those in force there (Raft, section 6). */
+  /** The voter sets that commit the entry at `index`: those of the configuration at that index (Raft, section 6). */
   votersAt(configurations: ConfigurationHistory, index: number): VoterSets;
   /**
    * Whether every majority, since the last configuration known to be committed, includes one of these nodes. If
@@ -100,13 +100,13 @@ export interface Rules extends DeliveryRules {
   mayCommitByCounting(term: number, current: number): boolean;
   /** Whether a leader answers a follower's response with the next append: only if it has more entries. */
   mayContinue(hasMore: boolean): boolean;
-  /** Up to which entry a leader counts itself: those on its disk (thesis, section 10.2.1). */
+  /** The leader's own match index: its last durable entry (thesis, section 10.2.1). */
   leaderMatchIndex(durable: number, last: number): number;
-  /** Up to which entry a follower acknowledges: those that match the leader's and are on disk (Raft, figure 2). */
+  /** The index that a follower acknowledges: its last durable entry that matches the leader's (Raft, figure 2). */
   followerMatchIndex(verified: number, durable: number): number;
   /** A follower's commit index after an append that matched up to `verified` (Raft, figure 2, AppendEntries 5). */
-  followerCommitIndex(commit: number, leaders: number, verified: number, last: number): number;
-  /** Up to which entry a leader applies: the committed ones, not all that are on its disk. */
+  followerCommitIndex(commit: number, leaderCommit: number, verified: number, last: number): number;
+  /** The index up to which a leader applies entries: the commit index, not its last durable entry. */
   leaderApplyIndex(committed: number, durable: number): number;
   /** The state that a new leader starts with: the one that it built as a follower. */
   initialLeaderState<State>(applied: State, fresh: () => State): State;
@@ -115,22 +115,22 @@ export interface Rules extends DeliveryRules {
   /** Whether the log may be truncated from `index` on. Committed entries stay (Raft, section 5.4.3). */
   mayTruncate(index: number, commit: number): boolean;
   /** Whether a completed write covers the entry that is now at its index. Another entry may have replaced it. */
-  isSyncCurrent(itsTerm: number, term: number): boolean;
+  isSyncCurrent(writtenTerm: number, term: number): boolean;
   /**
    * Whether a leader knows the commit index, and so may serve reads: after an entry of its own term is
    * committed (Raft, section 8; thesis, section 6.4).
    */
   knowsCommitIndex(commitTerm: number, term: number): boolean;
   /** The voter sets between an old and a new configuration: both (joint consensus; Raft, section 6). */
-  transitionalVoters(voters: readonly NodeId[], wanted: readonly NodeId[]): VoterSets;
+  transitionalVoters(voters: readonly NodeId[], target: readonly NodeId[]): VoterSets;
   /**
    * Whether the leader may append a configuration: after the last one and an entry of its own term are
    * committed (Ongaro on raft-dev, 2015).
    */
-  mayChangeVoters(isSettled: boolean, commitTerm: number, term: number): boolean;
-  /** The voters that a replica asks for after its change that is under way: those of the latest command. */
+  mayChangeVoters(isLastCommitted: boolean, commitTerm: number, term: number): boolean;
+  /** The voters that a replica requests once its pending change is done: those of the latest command. */
   queuedChange(voters: readonly NodeId[]): readonly NodeId[];
-  /** Whether a change of voters goes on: not once exactly the wanted replicas vote. */
+  /** Whether a change of voters continues: only until exactly the target replicas vote. */
   continuesChange(isReached: boolean): boolean;
   /**
    * Whether a read may be answered: after a majority has answered a heartbeat sent since it arrived (thesis,
@@ -147,15 +147,15 @@ export interface Rules extends DeliveryRules {
    * Created Equal).
    */
   waitsForFileName(isNewSegment: boolean): boolean;
-  /** Where the next batch goes: after the last valid one, over a torn one (Alagappan et al. 2018, section 3.4). */
-  nextBatchOffset(soundEnd: number, sizeBytes: number): number;
+  /** The offset of the next batch: after the last valid one, over a torn one (Alagappan et al. 2018, section 3.4). */
+  nextBatchOffset(validEnd: number, sizeBytes: number): number;
   /**
-   * Whether bad bytes are a torn write at the end of the log. If a valid batch follows them, they are damage
+   * Whether bad bytes are a torn write at the end of the log. If a valid batch follows them, they are corruption
    * (Alagappan et al. 2018, section 3.4).
    */
-  isTornTail(isFollowed: boolean): boolean;
-  /** Up to which index the log matches the leader's after an append that ends at `end`. */
-  verifiedThrough(end: number, last: number, isBehindSnapshot: boolean): number;
+  isTornTail(hasLaterBatch: boolean): boolean;
+  /** The index up to which the log matches the leader's after an append that ends at `end`. */
+  verifiedThrough(end: number, last: number, followsSnapshot: boolean): number;
   /** Whether to keep the entries after a received snapshot: only if the log has its last entry (Raft, section 7). */
   keepsSuffix(own: number, term: number): boolean;
 }
@@ -166,10 +166,10 @@ function isMajority(voters: readonly NodeId[], agrees: (voter: NodeId) => boolea
   return count * 2 > voters.length;
 }
 
-export const soundRules: Rules = {
-  ...soundDeliveryRules,
-  mayVote: (given, term, candidate) => term === given.term && (given.vote === 0 || given.vote === candidate),
-  mayPreVote: (given, term, hearsLeader) => term > given.term && !hearsLeader,
+export const correctRules: Rules = {
+  ...correctDeliveryRules,
+  mayVote: (own, term, candidate) => term === own.term && (own.vote === 0 || own.vote === candidate),
+  mayPreVote: (own, term, hasRecentLeader) => term > own.term && !hasRecentLeader,
   isUpToDate: (last, own) => last.term > own.term || (last.term === own.term && last.index >= own.index),
   mayAnswer: (saved, { term, vote }) => saved?.term === term && saved.vote === vote,
   hardStateToWrite: (current) => current,
@@ -188,22 +188,22 @@ export const soundRules: Rules = {
   mayContinue: (hasMore) => hasMore,
   leaderMatchIndex: (durable) => durable,
   followerMatchIndex: (verified, durable) => Math.min(verified, durable),
-  followerCommitIndex: (commit, leaders, verified) => Math.max(commit, Math.min(leaders, verified)),
+  followerCommitIndex: (commit, leaderCommit, verified) => Math.max(commit, Math.min(leaderCommit, verified)),
   leaderApplyIndex: (committed) => committed,
   initialLeaderState: (applied) => applied,
   conflicts: (own, appended) => own !== undefined && own !== appended,
   mayTruncate: (index, commit) => index > commit,
-  isSyncCurrent: (itsTerm, term) => itsTerm === term,
+  isSyncCurrent: (writtenTerm, term) => writtenTerm === term,
   knowsCommitIndex: (commitTerm, term) => commitTerm === term,
-  transitionalVoters: (voters, wanted) => [voters, wanted],
-  mayChangeVoters: (isSettled, commitTerm, term) => isSettled && commitTerm === term,
+  transitionalVoters: (voters, target) => [voters, target],
+  mayChangeVoters: (isLastCommitted, commitTerm, term) => isLastCommitted && commitTerm === term,
   queuedChange: (voters) => voters,
   continuesChange: (isReached) => !isReached,
   mayAnswerRead: (needed, confirmed) => confirmed >= needed,
   continuesAfter: (error) => error === undefined,
   waitsForFileName: (isNewSegment) => isNewSegment,
-  nextBatchOffset: (soundEnd) => soundEnd,
-  isTornTail: (isFollowed) => !isFollowed,
+  nextBatchOffset: (validEnd) => validEnd,
+  isTornTail: (hasLaterBatch) => !hasLaterBatch,
   verifiedThrough: (end) => end,
   keepsSuffix: (own, term) => own === term,
 };

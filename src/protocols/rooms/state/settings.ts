@@ -5,7 +5,7 @@ import { LayoutError, type RoomId, type Setting, type Topology } from '../../../
 
 export const settingDefinitions = {
   heartbeatUs: {
-    summary: 'Gap between two heartbeats of a leader.',
+    summary: 'Interval between heartbeats of a leader.',
     default: 100_000,
     min: 1_000,
     max: 10_000_000,
@@ -26,7 +26,7 @@ export const settingDefinitions = {
     chaos: { min: 0, max: 100_000 },
   },
   append: { summary: 'Most entries in one packet between servers.', default: 64, min: 1, max: 10_000 },
-  pipeline: { summary: 'Most packets with entries on their way to one follower.', default: 8, min: 1, max: 1_000 },
+  pipeline: { summary: 'Most packets with entries in flight to one follower.', default: 8, min: 1, max: 1_000 },
   waiting: {
     summary: "Most uncommitted entries in a leader's log; further requests are rejected as busy.",
     default: 1_024,
@@ -60,7 +60,7 @@ export const settingDefinitions = {
   },
   page: { summary: 'Most messages in one packet to a client.', default: 32, min: 1, max: 1_000 },
   window: {
-    summary: 'Most unacknowledged messages on their way to one member of a room.',
+    summary: 'Most unacknowledged messages in flight to one member of a room.',
     default: 128,
     min: 1,
     max: 10_000,
@@ -81,7 +81,7 @@ export const settingDefinitions = {
   },
   storeBytes: { summary: 'Size at which such a client compacts its store.', default: 16_384, min: 64, max: 1 << 28 },
   helloUs: {
-    summary: 'Gap between two hellos of a client to its gateway.',
+    summary: 'Interval between keep-alive packets (hellos) of a client to its gateway.',
     default: 1_000_000,
     min: 10_000,
     max: 60_000_000,

@@ -60,13 +60,13 @@ export class State {
     return this.#applied;
   }
 
-  /** Ascending. */
+  /** The log indexes of all retained messages, ascending. */
   keptMessageIndexes(): readonly number[] {
     const rooms = [...this.rooms.values(), ...Array.from(this.migrations.movingIn.values(), ({ room }) => room)];
     return rooms.flatMap(({ messageIndexes }) => messageIndexes).sort((a, b) => a - b);
   }
 
-  /** Applies the next entry and reports observations. Returns what gateways have to know, if anything. */
+  /** Applies the next entry and reports observations. Returns its effect for the gateways, if it has one. */
   apply({ index, body }: Entry, observe: Observer): Effect | undefined {
     if (index !== this.#applied + 1)
       throw new Error(`the next entry must have index ${this.#applied + 1}, not ${index}`);
@@ -152,10 +152,10 @@ function performRequest(room: Room, index: number, client: NodeId, request: Requ
     observe.memberJoined(request.room, client, request.request, head);
     return { kind: 'joined', member };
   }
-  const interval = members.get(client)?.joinNumber ?? 0;
+  const joinNumber = members.get(client)?.joinNumber ?? 0;
   members.delete(client);
   observe.memberLeft(request.room, client, request.request, head);
-  return { kind: 'left', joinNumber: interval };
+  return { kind: 'left', joinNumber };
 }
 
 const sessionsFormat = record({
@@ -248,15 +248,15 @@ interface MovedAway {
   readonly epoch: number;
 }
 
-/** A room on its way in. It is complete when its last message, at `head`, is here. */
+/** A room that is being migrated to this shard. It is complete when its last message, at `head`, is here. */
 interface MovingIn {
   readonly room: Room;
   readonly head: number;
 }
 
 /**
- * Rooms that move between shards. A room is here, or sealed here while the target shard copies it, or gone.
- * Moves are numbered (`epoch`), so late packets of one move never affect the next.
+ * Rooms that move between shards. A room is here, or sealed here (it accepts no requests) while the target shard copies
+ * it, or gone. Moves are numbered (`epoch`), so late packets of one move never affect the next.
  */
 class RoomMigrations {
   readonly movedAway: Map<RoomId, MovedAway>;
@@ -313,7 +313,7 @@ class RoomMigrations {
     }
   }
 
-  /** The move number with which the room is, or last was, here; -1 if it never was. */
+  /** The epoch in which the room is, or last was, in this shard; -1 if it never was, and infinite if it is deleted. */
   epochOf(room: RoomId): number {
     if (this.#deleted.has(room)) return Number.POSITIVE_INFINITY;
     return this.#rooms.get(room)?.epoch ?? this.movedAway.get(room)?.epoch ?? -1;

@@ -4,9 +4,9 @@
  * so truncating and appending happen in one atomic write. A batch is written after the one before
  * it is durable; so only the last one can be torn.
  *
- * Each header names the batch's own place, so a copy of its bytes elsewhere does not count; the
- * checksum of the batch before it; and the term of the entry before it. If that term matches, the
- * log is complete up to the batch (Raft, section 5.3), even if batches between were lost.
+ * Each header holds the batch's own segment and offset, so a misdirected write is detected; the checksum of the batch
+ * before it; and the term of the entry before it. If that term matches, the log is complete up to the batch (Raft,
+ * section 5.3), even if batches between were lost.
  */
 import {
   ByteReader,
@@ -59,7 +59,9 @@ export function writeBatch(head: BatchHeader, entries: readonly Entry[]): Uint8A
   return writeFrame(writer.view);
 }
 
-/** The batch at `from`; undefined if its bytes are incomplete, damaged, or were written for another place. */
+/**
+ * The batch at `from`; undefined if its bytes are incomplete, damaged, or were written for another offset or segment.
+ */
 export function readBatch(bytes: Uint8Array, segment: number, from: number): Batch | undefined {
   const reader = new ByteReader(bytes, from + frameOverheadBytes);
   if (reader.u53() !== segment || reader.u53() !== from) return undefined;

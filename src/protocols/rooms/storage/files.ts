@@ -64,11 +64,11 @@ export function removeFiles(options: DiskOptions, files: readonly string[], then
 export function readWholeFile(options: DiskOptions, file: string, then: (bytes: Uint8Array) => void): void {
   const { disk } = options;
   const read = unlessFailed(options, then);
-  const measured = unlessFailed(options, (size: number) => disk.read(file, 0, size, read));
-  disk.size(file, measured);
+  const onSize = unlessFailed(options, (size: number) => disk.read(file, 0, size, read));
+  disk.size(file, onSize);
 }
 
-/** The place of an entry's frame. */
+/** The location of an entry's frame on disk. */
 export interface FileRange {
   readonly file: string;
   readonly from: number;
@@ -87,8 +87,8 @@ interface MergedRange {
 }
 
 /**
- * Reads the ranges, neighbours together. Calls `then` with their unchecked bytes, or with undefined after a
- * read error.
+ * Reads the ranges, and coalesces nearby ones. Calls `then` with their unchecked bytes, or with undefined after a read
+ * error.
  */
 export function readRanges(
   disk: Disk,

@@ -62,7 +62,7 @@ export class HardState {
   #callbacks: (() => void)[] = [];
 
   /**
-   * Writes `found` again before it counts: the previous process may have failed to sync it. The write goes to
+   * Rewrites `found` before it counts as durable: the previous process may have failed to sync it. The write goes to
    * the same slot, because the other slot may hold the last durable value.
    */
   constructor(options: DiskOptions, found: FoundHardState) {

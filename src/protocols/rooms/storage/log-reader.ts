@@ -7,7 +7,7 @@
  */
 
 import type { Entry } from '../state/entry.ts';
-import { type LogPosition, type Rules, soundRules } from '../state/rules.ts';
+import { correctRules, type LogPosition, type Rules } from '../state/rules.ts';
 import { type Batch, findBatch, logStart, readBatch } from './batch.ts';
 
 export interface LogReaderOptions<Item> {
@@ -71,7 +71,7 @@ export class LogReader<Item extends { readonly term: number }> {
 
   /** Continues in the same segment after it has grown, or reads a later one. */
   read(segment: number, bytes: Uint8Array): void {
-    const { isTornTail = soundRules.isTornTail } = this.#options;
+    const { isTornTail = correctRules.isTornTail } = this.#options;
     if (segment !== this.#segment) {
       if (this.#isTorn) this.#isEndUnknown = true;
       if (this.#isTorn || segment !== this.#segment + 1) this.#expectedChecksum = undefined;
@@ -106,7 +106,9 @@ export class LogReader<Item extends { readonly term: number }> {
     if (!this.#isContiguous(batch)) {
       for (const { index, term } of entries) this.detachedTerms.set(index, term);
       const { index, term } = entries.at(-1)!;
-      this.#damagedThrough = soundRules.isUpToDate({ index, term }, damagedThrough) ? { index, term } : damagedThrough;
+      this.#damagedThrough = correctRules.isUpToDate({ index, term }, damagedThrough)
+        ? { index, term }
+        : damagedThrough;
       return;
     }
     const { base, add } = this.#options;

@@ -38,8 +38,8 @@ export class Log {
   /** More entries are durable. */
   onSynced: () => void = () => {};
   /**
-   * The last entry that others may count this replica for. Damage after it needs no repair. A leader sets it,
-   * because only its own commits rely on its new entries.
+   * The last entry for which a commit may have counted this replica's copy. Damage after it needs no repair. A leader
+   * sets it, because only its own commits rely on its new entries.
    */
   acknowledgedLimit: () => number = () => Number.POSITIVE_INFINITY;
   /** Durable entries were found damaged. The log now ends before them. */
@@ -135,7 +135,7 @@ export class Log {
     return after < Math.min(upTo, this.#evictedThrough) ? undefined : this.slice(after, upTo);
   }
 
-  /** The same, for entries that are known to be in memory: all that are not applied yet. */
+  /** Like `cachedEntries`, for entries that are known to be in memory: all that are not applied yet. */
   slice(after: number, upTo: number): readonly Entry[] {
     const { index: base } = this.base;
     return this.#entries.slice(after - base, Math.max(after, upTo) - base).map(({ entry }, nth) => {
@@ -308,7 +308,7 @@ function logSizeBytes(entries: readonly StoredEntry[]): number {
   return entries.reduce((sum, { entry, range }) => sum + (range?.sizeBytes ?? entry?.frame.length ?? 0), 0);
 }
 
-/** Where the next batch goes, and the checksum of the batch before it. */
+/** The segment and offset of the next batch, and the checksum of the batch before it. */
 export interface LogTail {
   readonly segment: number;
   readonly end: number;
@@ -342,8 +342,8 @@ class Segments {
   }
 
   /**
-   * Writes a batch, to a new segment if the last is full. Calls `onDurable` when it is durable. Returns the
-   * places of the entries.
+   * Writes a batch, to a new segment if the last is full. Calls `onDurable` when it is durable. Returns the locations
+   * of the entries.
    */
   append(
     entries: readonly Entry[],
@@ -364,9 +364,9 @@ class Segments {
       this.#durableSegment = segment;
       onDurable();
     };
-    const named = unlessFailed(this.#options, done);
+    const directorySynced = unlessFailed(this.#options, done);
     const synced = unlessFailed(this.#options, () => {
-      if (rules.waitsForFileName(isNew)) disk.syncDirectory(named);
+      if (rules.waitsForFileName(isNew)) disk.syncDirectory(directorySynced);
       else done();
     });
     const written = unlessFailed(this.#options, () => disk.sync(file, synced));

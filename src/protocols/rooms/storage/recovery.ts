@@ -1,15 +1,13 @@
 /**
- * What a replica does at boot: it reads term, vote, snapshot and log, removes a torn write at the
- * log's end, and makes the rest durable. It writes the last batch again, because the previous
- * process may have failed to sync it. Without a valid term and vote, or without its files, a
- * replica never takes part again: it might vote twice.
+ * Crash recovery. At boot a replica reads term, vote, snapshot and log, removes a torn write at the log's end, and
+ * makes the rest durable. It writes the last batch again, because the previous process may have failed to sync it.
+ * Without a valid term and vote, or without its files, a replica never takes part again: it might vote twice.
  *
- * Damage before the log's end is repaired from other replicas (Alagappan et al. 2018,
- * Protocol-Aware Recovery). The replica keeps the entries before the damage and remembers
- * `damagedThrough`, the end of its log before the loss. Until its log is repaired up to there, it
- * does not campaign, and it votes as if its log still ended there. So it never elects a leader that
- * lacks an entry it has acknowledged, which is what the proof in Raft, section 5.4.3 needs of a
- * voter.
+ * Damage (corruption before the log's end) is repaired from other replicas (Alagappan et al. 2018, Protocol-Aware
+ * Recovery). The replica keeps the entries before the damage and remembers `damagedThrough`, the end of its log before
+ * the loss. Until its log is repaired up to there, it does not campaign, and it votes as if its log still ended there.
+ * So it never elects a leader that lacks an entry it has acknowledged, which is what the proof in Raft, section 5.4.3
+ * needs of a voter.
  *
  * The damaged entries may never have been committed, and may exist nowhere else. With two voters,
  * the other one would then wait for this vote for ever. So a damaged replica also votes for a
@@ -141,13 +139,13 @@ class Recovery {
     const { disk } = this.#options;
     const file = segmentFile(segment);
     const rewritten = unlessFailed(this.#options, () => disk.sync(file, unlessFailed(this.#options, then)));
-    const cut = unlessFailed(this.#options, () => {
+    const truncated = unlessFailed(this.#options, () => {
       const { from, to } = last?.segment === segment ? last : { from: 0, to: 0 };
       disk.write(file, from, bytes.subarray(from, to), rewritten);
     });
     const next = this.#options.rules.nextBatchOffset(end, bytes.length);
-    if (isTorn && next < bytes.length) disk.truncate(file, next, cut);
-    else cut(undefined, undefined);
+    if (isTorn && next < bytes.length) disk.truncate(file, next, truncated);
+    else truncated(undefined, undefined);
   }
 
   #finish(

@@ -97,6 +97,7 @@ export interface StoredEntry {
   range: FileRange | undefined;
 }
 
+/** The part of the log that a snapshot replaces, and the entries that the snapshot retains. */
 export interface SnapshotCoverage extends SnapshotHeader {
   readonly sizeBytes: number;
   /** The entries in the snapshot's file, by index. */

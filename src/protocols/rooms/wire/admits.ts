@@ -1,4 +1,4 @@
-/** Which packets a client may send. Gateways and replicas believe every packet that they get. */
+/** Authorizes packets from clients. Gateways and replicas trust every packet that passes this check. */
 import type { ClientRights } from '../../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
@@ -21,7 +21,7 @@ export function admits(packet: Packet, { id, mayUseRoom, maySend }: ClientRights
     case 'presence':
       return packet.client === id && mayUseRoom(packet.room);
     case 'submit':
-      // Rights give no say over memberships, so joins and leaves are not admitted.
+      // `ClientRights` cannot grant membership changes, so joins and leaves are rejected.
       return (
         packet.client === id &&
         mayUseRoom(packet.room) &&

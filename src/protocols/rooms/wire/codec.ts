@@ -8,7 +8,9 @@ import { type Packet, packetFormat } from './packets.ts';
 
 export const codec: Codec<Packet> = { ...framed(packetFormat), key: packetKey };
 
-/** Distinguishes a packet from others of its kind, so that a recorded decision finds it again. */
+/**
+ * Distinguishes a packet from others of its kind, so that a replay applies a recorded loss or delay to the same packet.
+ */
 function packetKey(packet: Packet): string | undefined {
   switch (packet.kind) {
     case 'requestVote':

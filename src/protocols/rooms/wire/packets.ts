@@ -1,9 +1,8 @@
 /**
- * All packets of the protocol, with the binary format of their fields. Any of them may be lost,
- * duplicated, delayed by minutes or overtaken. These fields recur: `nonce` names a client's process
- * (random, below 2^31, because engines keep larger numbers in an object); `connectionNumber` counts
- * its connections, so that packets of earlier ones are recognised; `session` is the process's
- * session in a room.
+ * All packets of the protocol, with the binary format of their fields. Any of them may be lost, duplicated, delayed by
+ * minutes or reordered. These fields recur: `nonce` names a client's process (random, below 2^31, because JavaScript
+ * engines box larger numbers); `connectionNumber` counts its connections, so that packets of earlier ones are
+ * recognised; `session` is the process's session in a room.
  */
 import {
   byteString,
@@ -157,7 +156,7 @@ const signalPackets = {
    * in a page.
    */
   typing: { room: text, gatewayId: u32, connectionEpoch: u53, client: u32 },
-  /** Client to gateway, and on to the other gateways: who is present in the room? */
+  /** Client to gateway, and on to the other gateways: asks which members of the room are connected. */
   presence: roomConnection,
   /** The answer of each gateway: how many members are connected to it, and the names of some. */
   presenceResponse: { ...roomConnection, memberCount: u32, members: list(u32) },
@@ -200,8 +199,8 @@ const directPackets = {
   /** Gateway to client: connect to another gateway. */
   redirect: { nonce: u32, connectionNumber: u53 },
   /**
-   * Client to gateway: how far it has delivered in one room. `isIncomplete`: later messages are missing; send them
-   * again.
+   * Client to gateway: how far it has delivered in one room. `isIncomplete`: later messages are missing; retransmit
+   * them.
    */
   ack: { nonce: u32, connectionNumber: u53, isIncomplete: flag, cursor },
   /**
@@ -228,12 +227,12 @@ const directPackets = {
    * and no others will be; undefined if the room no longer remembers.
    */
   roomDeleted: { ...processId, room: text, session: u53, digest: u32, through: optional(u53) },
-  /** Client to replica: asks what became of a session, and of its requests since position `floor`. */
+  /** Client to replica: asks for the state of a session, and of its requests since position `floor`. */
   sessionStatus: { ...processId, room: text, session: u53, floor: u53 },
   /**
-   * The answer, a confirmed read. `isOpen`: the session is still in use. Otherwise the requests up to `through`
-   * were applied. `isExact`: no others were. `isComplete`: no messages after them were, because the room still
-   * keeps all messages since `floor`.
+   * The answer, a linearizable read. `isOpen`: the session is still in use. Otherwise the requests up to `through` were
+   * applied. `isExact`: no others were. `isComplete`: no messages after them were, because the room still keeps all
+   * messages since `floor`.
    */
   sessionStatusResponse: {
     ...processId,
@@ -264,7 +263,7 @@ const directPackets = {
   moveRoomResponse: { room: text, epoch: u53 },
   /** Gateway to leader: creates the room, or deletes it. */
   ensureRoom: { room: text, exists: flag },
-  /** The answer: done, or impossible for ever. */
+  /** The answer: done, or permanently impossible. */
   ensureRoomResponse: { room: text, exists: flag },
   /** Leader to the target's leader: asks how much of a moving room has arrived. */
   migrationStatus: { room: text, epoch: u53 },

@@ -8,7 +8,7 @@ import { RoomsDiskReader } from '../../../../src/protocols/rooms/disk-reader.ts'
 import { bootReplica } from '../../../../src/protocols/rooms/replica/replica.ts';
 import type { VoterSets } from '../../../../src/protocols/rooms/state/configuration.ts';
 import { type Entry, type EntryBody, makeEntry } from '../../../../src/protocols/rooms/state/entry.ts';
-import { soundRules } from '../../../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import { initialChecksum, logStart, writeBatch } from '../../../../src/protocols/rooms/storage/batch.ts';
 import { segmentFile } from '../../../../src/protocols/rooms/storage/files.ts';
 import { hardStateFile, hardStateFiles } from '../../../../src/protocols/rooms/storage/hard-state.ts';
@@ -77,7 +77,7 @@ export class Subject {
     // No two of a group wait equally long.
     this.host = new FakeHost(id, given.files ?? filesOf(given), id / 10);
     this.#process = bootReplica(this.host, {
-      rules: soundRules,
+      rules: correctRules,
       settings: knobs(settings),
       shard: 1,
       shards: [replicas],

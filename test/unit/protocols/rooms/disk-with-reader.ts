@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Slot } from '../../../../src/contract/index.ts';
 import { RoomsDiskReader } from '../../../../src/protocols/rooms/disk-reader.ts';
-import { soundRules } from '../../../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import type { DiskOptions } from '../../../../src/protocols/rooms/storage/files.ts';
 import { format, type RecoveredReplica, recover } from '../../../../src/protocols/rooms/storage/recovery.ts';
 import { hashText } from '../../../../src/random/index.ts';
@@ -40,7 +40,7 @@ export class WatchedDisk extends FakeDiskContext {
   /** The disk as the replica's current process sees it. */
   get options(): DiskOptions {
     const onFailure = () => expect.fail('no act of this disk fails');
-    return { disk: this.port, rules: soundRules, onFailure, isStopped: () => false };
+    return { disk: this.port, rules: correctRules, onFailure, isStopped: () => false };
   }
 
   recovered(): RecoveredReplica {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { roomsWith } from '../../../../src/protocols/rooms/index.ts';
-import { soundRules } from '../../../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import { runSeeds, signatures, verdicts } from '../scenarios.ts';
 
 /** Connections come and go while all clients talk. */
@@ -11,11 +11,11 @@ faults: [{ every: 50ms..150ms, disconnect: client, connect: 10ms..50ms }]
 `;
 
 it('clients that reuse request numbers notice it, and open a new session', () => {
-  const clientsLoseCount = roomsWith({ ...soundRules, sessionAfter: (former) => former });
+  const clientsLoseCount = roomsWith({ ...correctRules, sessionAfter: (former) => former });
   const results = runSeeds(clientsLoseCount, scenario, 2);
   expect(verdicts(results)).toEqual(['held']);
   for (const { outcomes } of results) expect(outcomes.accepted + outcomes.refused).toBe(120);
 
-  const nobodyLooks = roomsWith({ ...soundRules, sessionAfter: (former) => former, isSameDigest: () => true });
+  const nobodyLooks = roomsWith({ ...correctRules, sessionAfter: (former) => former, isSameDigest: () => true });
   expect(signatures(runSeeds(nobodyLooks, scenario, 1))).toContain('persisted/accepted-before-durable');
 });

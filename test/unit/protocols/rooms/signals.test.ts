@@ -6,7 +6,7 @@ import { GatewaySignals } from '../../../../src/protocols/rooms/gateway/gateway.
 import { GatewayRoom } from '../../../../src/protocols/rooms/gateway/room.ts';
 import { rooms } from '../../../../src/protocols/rooms/index.ts';
 import { initialMember } from '../../../../src/protocols/rooms/state/room.ts';
-import { soundDeliveryRules } from '../../../../src/protocols/rooms/state/rules.ts';
+import { correctDeliveryRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import type { Packet } from '../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../fake-host.ts';
 import { runSeeds } from '../scenarios.ts';
@@ -23,7 +23,7 @@ function scene(members: readonly NodeId[], settings: Parameters<typeof knobs>[0]
   const clients = new GatewayClients(host, shared.settings, () => {});
   const room = new GatewayRoom({
     ...shared,
-    rules: soundDeliveryRules,
+    rules: correctDeliveryRules,
     room: 'general',
     gatewayEpoch: clients,
     requestPage: () => {},

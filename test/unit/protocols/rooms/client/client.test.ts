@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../../src/contract/index.ts';
 import { Client } from '../../../../../src/protocols/rooms/client/client.ts';
-import { soundDeliveryRules } from '../../../../../src/protocols/rooms/state/rules.ts';
+import { correctDeliveryRules } from '../../../../../src/protocols/rooms/state/rules.ts';
 import type { Packet, PacketOf } from '../../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 import { knobs } from '../settings.ts';
@@ -12,7 +12,7 @@ const gateway = 4;
 function scene() {
   const host = new FakeHost<Packet>(9);
   const client = new Client(host, {
-    rules: soundDeliveryRules,
+    rules: correctDeliveryRules,
     settings: knobs({}),
     gateways: [gateway],
     rooms: ['general'],

@@ -3,7 +3,7 @@ import { makeMessage } from '../../../../../src/contract/index.ts';
 import { Outbox } from '../../../../../src/protocols/rooms/client/outbox.ts';
 import type { Request } from '../../../../../src/protocols/rooms/state/entry.ts';
 import { runningDigests } from '../../../../../src/protocols/rooms/state/room.ts';
-import { soundDeliveryRules } from '../../../../../src/protocols/rooms/state/rules.ts';
+import { correctDeliveryRules } from '../../../../../src/protocols/rooms/state/rules.ts';
 import type { Packet, PacketOf } from '../../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 
@@ -26,7 +26,7 @@ function scene() {
   const settled: string[] = [];
   const outbox = new Outbox({
     host: new FakeHost<Packet>(9),
-    rules: soundDeliveryRules,
+    rules: correctDeliveryRules,
     nonce: 5,
     room,
     maxPerPacket: 3,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../../src/contract/index.ts';
 import { ClientRooms } from '../../../../../src/protocols/rooms/client/rooms.ts';
 import type { ClientStore } from '../../../../../src/protocols/rooms/client/store.ts';
-import { soundDeliveryRules } from '../../../../../src/protocols/rooms/state/rules.ts';
+import { correctDeliveryRules } from '../../../../../src/protocols/rooms/state/rules.ts';
 import type { Packet, Page } from '../../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 
@@ -16,7 +16,7 @@ function scene() {
   const said: string[] = [];
   const rooms = new ClientRooms({
     observe: host.observe,
-    rules: soundDeliveryRules,
+    rules: correctDeliveryRules,
     window: 4,
     connection: {
       acknowledge: ({ position }, again) => said.push(`${again ? 'lacks what follows' : 'has'} ${position}`),

@@ -3,7 +3,7 @@ import { makeMessage } from '../../../../../src/contract/index.ts';
 import { Connection } from '../../../../../src/protocols/rooms/gateway/clients.ts';
 import { GatewayRoom } from '../../../../../src/protocols/rooms/gateway/room.ts';
 import { initialMember } from '../../../../../src/protocols/rooms/state/room.ts';
-import { soundDeliveryRules } from '../../../../../src/protocols/rooms/state/rules.ts';
+import { correctDeliveryRules } from '../../../../../src/protocols/rooms/state/rules.ts';
 import type { Packet } from '../../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 import { knobs } from '../settings.ts';
@@ -16,7 +16,7 @@ function scene() {
   const fetched: string[] = [];
   const room = new GatewayRoom({
     host,
-    rules: soundDeliveryRules,
+    rules: correctDeliveryRules,
     settings: knobs({ cache: 2, page: 2, window: 4 }),
     room: 'general',
     gatewayEpoch: { gatewayId: 7, connectionEpoch: 1 },

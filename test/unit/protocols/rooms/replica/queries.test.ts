@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { RoomQueries } from '../../../../../src/protocols/rooms/replica/queries.ts';
 import { type Entry, makeEntry } from '../../../../../src/protocols/rooms/state/entry.ts';
-import { soundRules } from '../../../../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../../../../src/protocols/rooms/state/rules.ts';
 import { initialState } from '../../../../../src/protocols/rooms/state/state.ts';
 import type { Packet } from '../../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
@@ -14,7 +14,7 @@ const status = { kind: 'sessionStatus', client: 9, nonce: 1, room, session: 1, f
 /** 3,000 messages, of which the first `own` belong to the forgotten session 1. */
 function replica(own = 0) {
   const host = new FakeHost<Packet>(1);
-  const state = initialState({ rules: soundRules, retention: Infinity, sessionUses: 1 }, new Map([[room, []]]));
+  const state = initialState({ rules: correctRules, retention: Infinity, sessionUses: 1 }, new Map([[room, []]]));
   for (let index = 1; index <= 3_000; index++) state.rooms.get(room)?.add(index);
   const entryAt = (index: number) => {
     const sender = { client: 9, nonce: 1, session: index <= own ? 1 : 2, number: index, digest: index };

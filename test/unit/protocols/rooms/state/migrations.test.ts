@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../../src/contract/index.ts';
 import { type EntryBody, makeEntry } from '../../../../../src/protocols/rooms/state/entry.ts';
-import { soundRules } from '../../../../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../../../../src/protocols/rooms/state/rules.ts';
 import { initialState, writeMigratingRoom } from '../../../../../src/protocols/rooms/state/state.ts';
 import type { Packet } from '../../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
@@ -11,7 +11,7 @@ const sender = { client: 9, nonce: 5, session: 1, number: 1, digest: 7 };
 
 function shard(members: ReadonlyMap<string, readonly number[]>) {
   const host = new FakeHost<Packet>(1);
-  const options = { rules: soundRules, retention: Number.POSITIVE_INFINITY, sessionUses: 10 };
+  const options = { rules: correctRules, retention: Number.POSITIVE_INFINITY, sessionUses: 10 };
   const state = initialState(options, members);
   const apply = (body: EntryBody) => state.apply(makeEntry(state.applied + 1, 1, body), host.observe)?.change.kind;
   const say = (nth: number) => {

@@ -1,6 +1,6 @@
 /** Each rule against the sentence of the paper that it implements. */
 import { describe, expect, it } from 'vitest';
-import { soundRules as rules } from '../../../../../src/protocols/rooms/state/rules.ts';
+import { correctRules as rules } from '../../../../../src/protocols/rooms/state/rules.ts';
 
 describe('a vote', () => {
   it('is given once per term, again to the same candidate, and never for another term (Raft, section 5.2)', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { soundRules } from '../../../../../src/protocols/rooms/state/rules.ts';
+import { correctRules } from '../../../../../src/protocols/rooms/state/rules.ts';
 import {
   HardState,
   hardStateFile,
@@ -19,7 +19,7 @@ it('a durable vote survives a crash, and a power loss during the next write', ()
   const found = () => newestHardState(hardStateFiles.map((file) => world.content(file)))!;
   const recovered = () => {
     const onFailure = () => expect.fail('no act of this disk fails');
-    return new HardState({ disk: world.port, rules: soundRules, onFailure, isStopped: () => false }, found());
+    return new HardState({ disk: world.port, rules: correctRules, onFailure, isStopped: () => false }, found());
   };
   const writeButNotSync = () => world.run(world.nowUs + 150);
 
