@@ -8,7 +8,7 @@ import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
 
 /** A line `options` in the log gives the defaults. */
-export interface JudgeOptions {
+export interface CheckOptions {
   readonly guarantees?: StatedGuarantees | undefined;
   readonly latencyMs?: number | undefined;
   /** The recording has every broadcast, join and fault. */
@@ -27,7 +27,7 @@ export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'at'> {
   readonly lines: readonly EvidenceLine[];
 }
 
-export interface Judgement {
+export interface CheckResult {
   readonly verdict: 'held' | 'violated' | 'vacuous';
   readonly guarantees: Guarantees;
   readonly nodes: number;
@@ -43,7 +43,7 @@ export interface Judgement {
 /** The latency limit if none is stated; scenarios have the same default. */
 const defaultLatencyMs = 5_000;
 
-export function judge(recording: Recording, options: JudgeOptions): Judgement {
+export function checkHistory(recording: Recording, options: CheckOptions): CheckResult {
   const { files, options: logged } = recording;
   const {
     latencyMs = logged?.latencyMs,

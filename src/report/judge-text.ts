@@ -1,11 +1,11 @@
 /** The result of `tutti judge` as text. */
-import type { HistoryViolation, Judgement } from '../history-files/check.ts';
+import type { CheckResult, HistoryViolation } from '../history-files/check.ts';
 import { countsLine, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';
 
 /** Prints each finding with the lines that show it. Without a final line end. */
-export function judgementText(judgement: Judgement, files: readonly string[], colors: Colors): string {
+export function judgementText(judgement: CheckResult, files: readonly string[], colors: Colors): string {
   const { verdict, nodes, messages, deliveries, violations, guarantees, counts, notChecked } = judgement;
   const [mark, paint] = { held: ['✓', colors.good], violated: ['✗', colors.bad], vacuous: ['?', colors.warn] }[
     verdict

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { messageClauses } from '../../src/checker/messages/anomalies.ts';
 import { historyLines } from '../../src/cli/history.ts';
 import type { Finding, Violation } from '../../src/contract/index.ts';
-import { judge } from '../../src/history-files/check.ts';
+import { checkHistory } from '../../src/history-files/check.ts';
 import { Recording } from '../../src/history-files/recording.ts';
 import { scheduleOfSeed } from '../../src/index.ts';
 import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
@@ -26,7 +26,12 @@ function runAndJudge(options: RunOptions) {
   const recording = new Recording();
   recording.read('run.jsonl', historyLines(execution));
   expect(recording.errors).toEqual([]);
-  return { result, execution, isFinished: recording.options?.unfinished === false, judgement: judge(recording, {}) };
+  return {
+    result,
+    execution,
+    isFinished: recording.options?.unfinished === false,
+    judgement: checkHistory(recording, {}),
+  };
 }
 
 const few = ['chat-server', 'http-chat'];

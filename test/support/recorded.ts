@@ -1,5 +1,5 @@
 /** Recorded histories in short: `a broadcast m1`, `b delivered m1`, `m1 accepted`, `b joined`; `m1=text` has a body. */
-import { type Judgement, type JudgeOptions, judge } from '../../src/history-files/check.ts';
+import { type CheckOptions, type CheckResult, checkHistory } from '../../src/history-files/check.ts';
 import { Recording } from '../../src/history-files/recording.ts';
 
 /** The line of a log. `in ROOM` may stand at the end. */
@@ -13,12 +13,12 @@ export function logLine(event: string): string {
 }
 
 /** Judges one text for each file, with an event on each line. */
-export function judgeLogs(texts: readonly string[], options: JudgeOptions = {}): Judgement {
+export function judgeLogs(texts: readonly string[], options: CheckOptions = {}): CheckResult {
   const recording = new Recording();
   for (const [index, text] of texts.entries()) {
     const lines = text.trim() === '' ? [] : text.trim().split('\n');
     recording.read(`${index + 1}.jsonl`, lines.map(logLine));
   }
   if (recording.errors.length > 0) throw new Error(recording.errors.map(({ message }) => message).join('; '));
-  return judge(recording, options);
+  return checkHistory(recording, options);
 }

@@ -1,7 +1,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { findContradiction, guaranteeValues, type StatedGuarantees } from '../../contract/index.ts';
 import { readLines } from '../../files/read.ts';
-import { type Judgement, type JudgeOptions, judge } from '../../history-files/check.ts';
+import { type CheckOptions, type CheckResult, checkHistory } from '../../history-files/check.ts';
 import { Recording } from '../../history-files/recording.ts';
 import { judgementText } from '../../report/index.ts';
 import { pickOne } from '../errors.ts';
@@ -36,7 +36,7 @@ export const judgeCommand = defineCommand({
 const exitCodes = { held: ExitCode.asExpected, violated: ExitCode.notAsExpected, vacuous: ExitCode.vacuous } as const;
 
 /** @throws InputError or FileError if a file is no history. */
-export function judgementOf(files: readonly string[], options: JudgeOptions, terminal: Terminal): Judgement {
+export function judgementOf(files: readonly string[], options: CheckOptions, terminal: Terminal): CheckResult {
   const recording = new Recording();
   for (const file of files) {
     terminal.progress(`reading ${file}`);
@@ -44,11 +44,11 @@ export function judgementOf(files: readonly string[], options: JudgeOptions, ter
     if (recording.errors.length > 0) throw new InputError(recording.errors);
   }
   terminal.progress('judging');
-  return judge(recording, options);
+  return checkHistory(recording, options);
 }
 
 /** @throws InputError for an unknown value, or guarantees that contradict each other. */
-function parseOptions(options: OptionValues<typeof judgeOptions>): JudgeOptions {
+function parseOptions(options: OptionValues<typeof judgeOptions>): CheckOptions {
   const pick = <Word extends string>(key: keyof StatedGuarantees, words: readonly Word[]) =>
     options[key] === undefined ? undefined : pickOne(`--${key}`, options[key], words);
   const persisted = pick('persisted', ['true', 'false']);

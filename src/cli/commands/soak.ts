@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { withFileErrors } from '../../files/file-error.ts';
 import { createFolder } from '../../files/write.ts';
-import type { Judgement } from '../../history-files/check.ts';
+import type { CheckResult } from '../../history-files/check.ts';
 import { rooms } from '../../protocols/rooms/index.ts';
 import { shellQuoted } from '../../report/command.ts';
 import { type Colors, formatCount, pluralize } from '../../report/format.ts';
@@ -63,7 +63,7 @@ export const soakCommand = defineCommand({
   },
 });
 
-function verdictOf({ problems, isFinished, faults }: SoakResult, { verdict }: Judgement, forMs: number): Verdict {
+function verdictOf({ problems, isFinished, faults }: SoakResult, { verdict }: CheckResult, forMs: number): Verdict {
   if (verdict === 'violated') return verdict;
   if (problems.length > 0) return 'failed';
   if (!isFinished) return 'interrupted';
@@ -75,7 +75,7 @@ function faultsText({ faults, faultsMs }: SoakFigures): string {
   return `${counts.join(', ')} in ${Math.round(faultsMs / 1_000)}s`;
 }
 
-function soakText(verdict: Verdict, result: SoakResult, judgement: Judgement, forMs: number, colors: Colors): string {
+function soakText(verdict: Verdict, result: SoakResult, judgement: CheckResult, forMs: number, colors: Colors): string {
   const { history, log, outcomes, elections, isFinished, problems } = result;
   const counts = Object.entries(outcomes).map(([outcome, count]) => `${formatCount(count)} ${outcome}`);
   const exercised = [

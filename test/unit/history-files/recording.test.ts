@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judge } from '../../../src/history-files/check.ts';
+import { checkHistory } from '../../../src/history-files/check.ts';
 import { Recording } from '../../../src/history-files/recording.ts';
 import { formatError } from '../../../src/scenario/index.ts';
 
@@ -63,10 +63,10 @@ describe('a log', () => {
     const lines = ['{"event":"broadcast","node":"ann","message":"m1"}', shown, '{"event":"joined","node":"bob"}'];
     const next = '{"event":"broadcast","node":"ann","message":"m2"}';
     const last = '{"event":"delivered","node":"ann","message":"m2"}';
-    expect(judge(read(...lines, next, last), { isUnfinished: false }).verdict).toBe('violated');
+    expect(checkHistory(read(...lines, next, last), { isUnfinished: false }).verdict).toBe('violated');
     const recording = read(...lines, next, last, '{"event":"deliv');
     expect(recording.errors).toEqual([]);
-    const { verdict, notChecked } = judge(recording, { isUnfinished: false });
+    const { verdict, notChecked } = checkHistory(recording, { isUnfinished: false });
     expect(verdict).toBe('held');
     expect(notChecked).toContain('whether the last messages reach everyone: chat.jsonl:6 is cut off');
     expect(errorsOf(...lines, '{"event":"deliv', last)).toHaveLength(1);
