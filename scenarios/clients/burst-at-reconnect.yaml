@@ -5,6 +5,6 @@ protocol: rooms
 topology: { replicas: 3, gateways: 2, clients: 3, rooms: 1 }
 workload: { broadcasts: 30, every: 100ms, alphabet: unicode }
 faults:
-  - { every: 500ms..800ms, disconnect: c1, connect: 200ms }
-  - { from: 600ms, after: { observed: connected, of: c1 }, times: 3, burst: c2, messages: 20, lasts: 10ms }
+  - { every: 500ms..800ms, disconnect: c1, for: 200ms }
+  - { from: 600ms, after: { observed: connected, of: c1 }, times: 3, burst: c2, messages: 20, for: 10ms }
 atLeast: { burst: 2 }

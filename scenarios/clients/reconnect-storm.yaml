@@ -11,8 +11,8 @@ workload: { broadcasts: 300, every: 10ms..20ms, membership: 20 }
 heal: { within: 30s }
 
 faults:
-  - { every: 700ms..1500ms, storm: clients, away: 200ms..600ms, connect: 0ms..20ms, atLeast: 2 }
-  - { every: 900ms..1800ms, storm: clients, share: 70%, away: 1ms..20ms, connect: 0ms..10ms }
+  - { every: 700ms..1500ms, storm: clients, for: 200ms..600ms, jitter: 0ms..20ms, atLeast: 2 }
+  - { every: 900ms..1800ms, storm: clients, share: 70%, for: 1ms..20ms, jitter: 0ms..10ms }
   # All gateways lose their caches just when all clients ask for old messages.
   - { after: { observed: disconnected, of: c1 }, times: 3, wait: 0us..5ms, crash: gateways, restart: 50ms..200ms, atLeast: 1 }
 

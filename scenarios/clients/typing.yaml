@@ -13,6 +13,6 @@ operations:
 
 faults:
   - { every: 400ms..900ms, crash: leader, restart: 50ms..300ms }
-  - { every: 200ms..600ms, disconnect: client, connect: 50ms..300ms }
+  - { every: 200ms..600ms, disconnect: client, for: 50ms..300ms }
 
 sometimes: [typing-shown, presence-shown, signal-dropped]

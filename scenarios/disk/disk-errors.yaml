@@ -13,8 +13,8 @@ faults:
   # A replica whose disk has failed serves again only after a restart.
   - { every: 200ms..500ms, crash: replica, restart: 10ms..100ms, atLeast: 3 }
   - { every: 500ms..1s, power-loss: replica, restart: 10ms..200ms, atLeast: 1 }
-  - { every: 700ms..1500ms, disk-stall: replica, lasts: 50ms..500ms, atLeast: 1 }
-  - { every: 700ms..1500ms, disk-full: replica, lasts: 200ms..1s, atLeast: 1 }
+  - { every: 700ms..1500ms, disk-stall: replica, for: 50ms..500ms, atLeast: 1 }
+  - { every: 700ms..1500ms, disk-full: replica, for: 200ms..1s, atLeast: 1 }
 
 atLeast:
   failed-read: { count: 1, of: 50% }

@@ -13,4 +13,4 @@ faults:
   - { after: { received: appendEntries, to: s1r2 }, nth: 20, times: 2, power-loss: it, restart: 10ms..60ms, atLeast: 1 }
   - { after: { observed: applied, of: s1r3 }, nth: 25, wait: 0us..5ms, crash: it, restart: 10ms..60ms, atLeast: 1 }
   # Only between an election and the first message that the new leader applies.
-  - { every: 1ms..3ms, between: [{ observed: becameLeader }, { observed: applied, of: leader }], pause: gw1, resume: 20ms..80ms, atLeast: { count: 1, of: 50% } }
+  - { every: 1ms..3ms, between: [{ observed: becameLeader }, { observed: applied, of: leader }], pause: gw1, for: 20ms..80ms, atLeast: { count: 1, of: 50% } }

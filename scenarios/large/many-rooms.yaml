@@ -8,5 +8,5 @@ settings: { helloUs: 5000000, retryUs: 600000 }
 network:
   latency: { client-gateway: mobile, gateway-replica: zone, replica-replica: zone }
   loss: { client-gateway: 0.1% }
-prompt: { within: 10s }
+deadlines: { delivery: 10s }
 workload: { broadcasts: 500, every: 1ms..3ms }

@@ -9,7 +9,7 @@ network:
   latency: { client-gateway: mobile, gateway-replica: zone, replica-replica: zone }
   loss: { client-gateway: 0.1% }
   duplicate: { client-gateway: 0.1% }
-prompt: { within: 15s }
+deadlines: { delivery: 15s }
 workload: { broadcasts: 100, every: 10ms..30ms }
 
 faults:

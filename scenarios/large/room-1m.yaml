@@ -9,7 +9,7 @@ network:
   latency: { client-gateway: mobile, gateway-replica: zone, replica-replica: zone }
   loss: { client-gateway: 0.1% }
   duplicate: { client-gateway: 0.1% }
-prompt: { within: 10s }
+deadlines: { delivery: 10s }
 workload: { broadcasts: 10, every: 10ms..30ms }
 
 # All nodes boot in one event, which takes minutes of real time.

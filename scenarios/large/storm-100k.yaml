@@ -7,7 +7,7 @@ topology: { shards: 1, replicas: 3, gateways: 10, clients: 100000, rooms: 1 }
 settings: { batchUs: 200000, helloUs: 5000000, retryUs: 600000 }
 network: { latency: { client-gateway: mobile, gateway-replica: zone, replica-replica: zone } }
 workload: { broadcasts: 40, every: 50ms..150ms }
-prompt: { within: 15s }
+deadlines: { delivery: 15s }
 
 faults:
   - { at: 1s, crash: gw1, restart: 3s }

@@ -9,7 +9,7 @@ workload: { broadcasts: 250, every: 5ms..15ms, reads: 20, membership: 20 }
 
 faults:
   - { every: 400ms..800ms, crash: leader, restart: 50ms..300ms, atLeast: 1 }
-  - { every: 300ms..700ms, disconnect: client, connect: 1ms..200ms, atLeast: 1 }
+  - { every: 300ms..700ms, disconnect: client, for: 1ms..200ms, atLeast: 1 }
   - { every: 500ms..1s, crash: client, restart: 10ms..100ms }
   - { every: 1s..2s, crash: gateway, restart: 50ms..200ms }
 

@@ -7,5 +7,5 @@ topology: { rooms: [general] }
 network: { loss: 1% }
 workload: { broadcasts: 30, every: 100ms }
 faults:
-  - { every: 500ms..1s, disconnect: client, connect: 100ms..2s }
+  - { every: 500ms..1s, disconnect: client, for: 100ms..2s }
   - { every: 1s..2s, crash: client, restart: 100ms..1s }

@@ -6,5 +6,5 @@ programs:
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
 faults:
-  - { at: 1s, disconnect: client, connect: 1s }
+  - { at: 1s, disconnect: client, for: 1s }
 expect: not-delivered

@@ -9,10 +9,10 @@ topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 120ms..180ms }
 faults:
   - { at: 1s, crash: gw, restart: 500ms }
-  - { at: 1s, partition: { isolate: s1r }, mend: 700ms }
+  - { at: 1s, partition: { isolate: s1r }, for: 700ms }
   - { at: 2s, crash: s1r, restart: 200ms }
   # All disks hang, and then the power fails. A server that does not wait for its sync loses messages here.
-  - { at: 3500ms, disk-stall: [s1r1, s1r2, s1r3], lasts: 550ms }
+  - { at: 3500ms, disk-stall: [s1r1, s1r2, s1r3], for: 550ms }
   # The gateways fail too, or their caches would answer the final read.
   - { at: 4s, power-loss: servers, restart: 100ms..300ms }
 heal: { within: 10s }

@@ -9,4 +9,4 @@ workload: { broadcasts: 20, every: 500ms }
 network: { loss: 1% }
 faults:
   - { every: 1s..4s, power-loss: server, restart: 200ms }
-  - { every: 2s..8s, partition: { isolate: client }, mend: 1s..5s }
+  - { every: 2s..8s, partition: { isolate: client }, for: 1s..5s }

@@ -9,6 +9,6 @@ topology: { rooms: 1 }
 # Only c1 talks, so nothing that is said can be lost on its way to the server.
 workload: { broadcasts: 10, every: 10s, senders: [c1] }
 faults:
-  - { every: 5s..60s, partition: { isolate: c2 }, mend: 25s..50s }
-  - { every: 5s..60s, partition: { isolate: c3 }, mend: 25s..50s }
+  - { every: 5s..60s, partition: { isolate: c2 }, for: 25s..50s }
+  - { every: 5s..60s, partition: { isolate: c3 }, for: 25s..50s }
 expect: not-delivered

@@ -12,11 +12,11 @@ workload: { broadcasts: 200, every: 5ms..15ms, reads: 20, membership: 10 }
 faults:
   - { every: 300ms..700ms, power-loss: leader, restart: 1ms..150ms }
   - { every: 500ms..1500ms, crash: replica, restart: 100ms..2s }
-  - { every: 500ms..1500ms, partition: { isolate: replica }, mend: 100ms..2s }
-  - { every: 500ms..1500ms, partition: { from: leader, to: replica }, mend: 100ms..2s }
-  - { every: 500ms..1500ms, clog: { isolate: replica }, release: 100ms..2s }
-  - { every: 500ms..1500ms, disk-stall: replica, lasts: 100ms..2s }
-  - { every: 500ms..1500ms, pause: replica, resume: 100ms..2s }
+  - { every: 500ms..1500ms, partition: { isolate: replica }, for: 100ms..2s }
+  - { every: 500ms..1500ms, partition: { from: leader, to: replica }, for: 100ms..2s }
+  - { every: 500ms..1500ms, clog: { isolate: replica }, for: 100ms..2s }
+  - { every: 500ms..1500ms, disk-stall: replica, for: 100ms..2s }
+  - { every: 500ms..1500ms, pause: replica, for: 100ms..2s }
 
 heal: { mode: core }
 atLeast: { retire: 1 }

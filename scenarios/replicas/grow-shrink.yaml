@@ -17,6 +17,6 @@ operations:
 faults:
   - { every: 400ms..900ms, crash: leader, restart: 10ms..200ms, atLeast: 2 }
   - { every: 400ms..900ms, power-loss: replica, restart: 10ms..200ms, atLeast: 1 }
-  - { every: 500ms..1s, partition: { isolate: replica }, mend: 100ms..400ms, atLeast: 1 }
+  - { every: 500ms..1s, partition: { isolate: replica }, for: 100ms..400ms, atLeast: 1 }
 
 sometimes: [voters-changed, removed-leader-left, transferee-elected]

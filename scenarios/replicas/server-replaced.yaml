@@ -14,5 +14,5 @@ faults:
   - { at: 1s, wipe: s1r1, atLeast: 1 }
   - { at: 8s, crash: leader, restart: 100ms..500ms }
 
-prompt: { within: 20s }
+deadlines: { delivery: 20s }
 sometimes: [voters-changed]

@@ -9,9 +9,9 @@ workload: { broadcasts: 200, every: 5ms..15ms, reads: 20 }
 
 faults:
   # Slower than packets arrive: queues grow, and answers come after the sender has given up.
-  - { every: 400ms..800ms, slow: replica, cost: 1ms..20ms, recover: 200ms..1s, atLeast: 2 }
-  - { every: 500ms..1s, slow: gateway, cost: 1ms..10ms, recover: 200ms..800ms, atLeast: 1 }
-  - { every: 1s..2s, slow: client, cost: 5ms..50ms, recover: 500ms..2s }
+  - { every: 400ms..800ms, slow: replica, cost: 1ms..20ms, for: 200ms..1s, atLeast: 2 }
+  - { every: 500ms..1s, slow: gateway, cost: 1ms..10ms, for: 200ms..800ms, atLeast: 1 }
+  - { every: 1s..2s, slow: client, cost: 5ms..50ms, for: 500ms..2s }
   # A slow leader that loses power also loses its queue.
   - { every: 1s..2s, power-loss: leader, restart: 10ms..200ms, atLeast: 1 }
 

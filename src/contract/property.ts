@@ -18,9 +18,9 @@ export interface NodeInfo {
 /** Time limits in virtual microseconds. */
 export interface Deadlines {
   /** From the request of a broadcast to its outcome. */
-  readonly answeredUs: number;
+  readonly responseUs: number;
   /** To a delivery, and from the request of a connection to the connection. */
-  readonly promptUs: number;
+  readonly deliveryUs: number;
 }
 
 /** Packets from any node of `from` to any node of `to` are lost, held or delayed. */

@@ -237,7 +237,7 @@ function relativeToFolder(path: string): string {
 
 /** One fault, operation, latency or random value that the failure needs. */
 export interface CounterexampleElement {
-  readonly kind: 'fault' | 'operation' | 'chance';
+  readonly kind: 'fault' | 'operation' | 'random';
   /** In a sentence: `c2 is asked to broadcast c2-1 in general`. */
   readonly description: string;
   /** The result of the run without this element: a verdict or another signature. Undefined if it was not tried. */

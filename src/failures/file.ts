@@ -76,7 +76,7 @@ const violationSchema = z.strictObject({
 const counterexampleSchema = z.strictObject({
   elements: z.array(
     z.strictObject({
-      kind: z.enum(['fault', 'operation', 'chance']),
+      kind: z.enum(['fault', 'operation', 'random']),
       description: z.string(),
       resultWithout: z.string().optional(),
     }),

@@ -98,7 +98,7 @@ export class Nemesis {
   /** Whether the rule held packets for an event that never came, so that only time released them. */
   neverTriggered(rule: number): boolean {
     const faultRule = this.#rules[rule];
-    return faultRule?.verb === 'hold' && !this.#injector.hasOccurred(faultRule.opens);
+    return faultRule?.verb === 'hold' && !this.#injector.hasOccurred(faultRule.releaseOn);
   }
 
   /** The names of the rules, as used in decision IDs. */

@@ -6,7 +6,7 @@ import type { HistoryLine } from './line.ts';
 
 export interface ExportedRun {
   readonly events: readonly HistoryEvent[];
-  readonly scenario: Pick<Scenario, 'guarantees' | 'prompt'>;
+  readonly scenario: Pick<Scenario, 'guarantees' | 'deadlines'>;
   readonly isFinished: boolean;
   nameOf(node: NodeId): string;
 }
@@ -16,8 +16,8 @@ const firstEventLine = 2;
 
 /** Each line has its line end. */
 export function* exportHistory({ events, scenario, isFinished, nameOf }: ExportedRun): Iterable<string> {
-  const { guarantees, prompt } = scenario;
-  const latencyMs = prompt.isStated === true ? prompt.withinUs / 1_000 : undefined;
+  const { guarantees, deadlines } = scenario;
+  const latencyMs = deadlines.isDeliveryStated === true ? deadlines.deliveryUs / 1_000 : undefined;
   yield format({ event: 'options', ...guarantees, latencyMs, complete: true, unfinished: !isFinished });
   for (const event of events) yield format({ ...lineOf(event, nameOf), time: event.atUs! / 1_000 });
 }

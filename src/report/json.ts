@@ -26,7 +26,7 @@ const failureSchema = z.strictObject({
     .strictObject({
       elements: z.array(
         z.strictObject({
-          kind: z.enum(['fault', 'operation', 'chance']),
+          kind: z.enum(['fault', 'operation', 'random']),
           description: z.string(),
           resultWithout: z.string().optional(),
         }),

@@ -254,9 +254,9 @@ function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): Checke
     protocol,
     layout,
     topology,
-    deadlines: { answeredUs: scenario.answered.withinUs, promptUs: scenario.prompt.withinUs },
+    deadlines: scenario.deadlines,
     guarantees: scenario.guarantees,
-    checksLatency: scenario.prompt.isStated === true,
+    checksLatency: scenario.deadlines.isDeliveryStated === true,
     clock,
   });
 }
@@ -336,11 +336,11 @@ function chaosEndOf(operations: readonly TimedOperation[], faults: readonly Faul
 const deployStartupUs = 2_000_000;
 
 function longestUs(rule: FaultRule, { nodes }: Layout): number {
-  if (rule.verb === 'roll-back') return rule.ageUs.max + rule.lastsUs.max;
-  if (rule.verb !== 'deploy') return rule.lastsUs.max;
+  if (rule.verb === 'roll-back') return rule.ageUs.max + rule.durationUs.max;
+  if (rule.verb !== 'deploy') return rule.durationUs.max;
   const { target } = rule;
   const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodes.length : 1;
-  return count * (rule.graceUs.max + rule.lastsUs.max + deployStartupUs);
+  return count * (rule.graceUs.max + rule.durationUs.max + deployStartupUs);
 }
 
 /** A fault that happens more often than this would fill the run. */

@@ -248,7 +248,7 @@ function directTargetsOf(act: FaultAct): readonly LocatedTarget[] {
   }
 }
 
-/** The events in `after`, `between` and `opens`, each with its path in the entry. */
+/** The events in `after`, `between` and `releaseOn`, each with its path in the entry. */
 export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, Path])[] {
   const { timing } = rule;
   const events: (readonly [EventPattern, Path])[] = [];
@@ -256,7 +256,7 @@ export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPatte
   if (timing.kind === 'every') {
     for (const [nth, event] of (timing.between ?? []).entries()) events.push([event, ['between', nth]]);
   }
-  if (rule.verb === 'hold') events.push([rule.opens, ['opens']]);
+  if (rule.verb === 'hold') events.push([rule.releaseOn, ['releaseOn']]);
   return events;
 }
 

@@ -71,8 +71,8 @@ function durationOrNeverField(defaultText: string, description: string) {
     .describe(`${description} never: it stays down, also after the chaos.`);
 }
 
-function durationOf(input: Range | 'never'): { readonly lastsUs: Range; readonly forGood?: true } {
-  return input === 'never' ? { lastsUs: { min: 0, max: 0 }, forGood: true } : { lastsUs: input };
+function durationOf(input: Range | 'never'): { readonly durationUs: Range; readonly forGood?: true } {
+  return input === 'never' ? { durationUs: { min: 0, max: 0 }, forGood: true } : { durationUs: input };
 }
 
 /** Time per handler or packet. */
@@ -185,21 +185,21 @@ const nodeFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'pause',
     targetSchema.describe('The process freezes: packets queue, timers fire late.'),
-    { resume: durationField('100ms..1s', 'Time until it continues.') },
-    (target, input) => ({ target, lastsUs: input.resume }),
+    { for: durationField('100ms..1s', 'Time until it continues.') },
+    (target, input) => ({ target, durationUs: input.for }),
   ),
   fault(
     'slow',
     targetSchema.describe('Each handler takes time. Packets queue meanwhile.'),
     {
       cost: costField('1ms..5ms', 'Time per handler.'),
-      recover: durationField('200ms..2s', 'Time until normal speed.'),
+      for: durationField('200ms..2s', 'Time until normal speed.'),
     },
-    (target, input) => ({ target, costUs: input.cost, lastsUs: input.recover }),
+    (target, input) => ({ target, costUs: input.cost, durationUs: input.for }),
   ),
   fault('wipe', targetSchema.describe('The node and its disk are gone for good.'), {}, (target) => ({
     target,
-    lastsUs: { min: 0, max: 0 },
+    durationUs: { min: 0, max: 0 },
   })),
 ]);
 
@@ -213,7 +213,7 @@ const programFaults: VerbSchemas<FaultRule> = new Map([
         .describe('The signal. For SIGKILL use crash, for SIGSTOP use pause.'),
       restart: durationField('50ms..500ms', 'If the signal ends the process: time until a new one starts.'),
     },
-    (target, input) => ({ target, name: input.name, lastsUs: input.restart }),
+    (target, input) => ({ target, name: input.name, durationUs: input.restart }),
   ),
   fault(
     'deploy',
@@ -222,7 +222,7 @@ const programFaults: VerbSchemas<FaultRule> = new Map([
       grace: durationField('10s', 'Time from SIGTERM to SIGKILL.'),
       restart: durationField('50ms..500ms', 'Time from the end of a process to the start of the new one.'),
     },
-    (target, input) => ({ target, graceUs: input.grace, lastsUs: input.restart }),
+    (target, input) => ({ target, graceUs: input.grace, durationUs: input.restart }),
   ),
 ]);
 
@@ -231,44 +231,44 @@ const clientFaults: VerbSchemas<FaultRule> = new Map([
     'disconnect',
     targetSchema.describe('The clients disconnect.'),
     {
-      connect: durationField('100ms..1s', 'Time until they connect again.'),
+      for: durationField('100ms..1s', 'Time until they connect again.'),
       silent: flag().optional().describe('For programs: packets vanish and no connection is reset, as in a tunnel.'),
     },
-    (target, input) => ({ target, lastsUs: input.connect, ...(input.silent && { isSilent: true }) }),
+    (target, input) => ({ target, durationUs: input.for, ...(input.silent && { isSilent: true }) }),
   ),
   fault(
     'storm',
     targetSchema.describe('The clients lose their connections at the same moment.'),
     {
       share: quantity(share).prefault('100%').describe('Probability for each client.'),
-      away: durationField('100ms..1s', 'Time until the first client connects again.'),
-      connect: quantityRange(duration).prefault('0ms..50ms').describe('Additional delay of each client.'),
+      for: durationField('100ms..1s', 'Time until the first client connects again.'),
+      jitter: quantityRange(duration).prefault('0ms..50ms').describe('Additional delay of each client.'),
     },
-    (target, input) => ({ target, sharePpm: input.share, connectUs: input.connect, lastsUs: input.away }),
+    (target, input) => ({ target, sharePpm: input.share, jitterUs: input.jitter, durationUs: input.for }),
   ),
   fault(
     'burst',
     targetSchema.describe('The clients send many short messages. With after, this aims them at a moment of the run.'),
     {
       messages: count(1, 10_000).prefault(10).describe('Number of messages of each client.'),
-      lasts: durationField('0s', 'Time over which the messages are spread evenly.'),
+      for: durationField('0s', 'Time over which the messages are spread evenly.'),
     },
-    (target, input) => ({ target, messages: input.messages, lastsUs: input.lasts }),
+    (target, input) => ({ target, messages: input.messages, durationUs: input.for }),
   ),
   fault(
     'stop-reading',
     targetSchema.describe('The clients receive no packets. Their timers and users continue.'),
-    { resume: durationField('300ms..2s', 'Time until they receive all queued packets at once.') },
-    (target, input) => ({ target, lastsUs: input.resume }),
+    { for: durationField('300ms..2s', 'Time until they receive all queued packets at once.') },
+    (target, input) => ({ target, durationUs: input.for }),
   ),
   fault(
     'slow-reader',
     targetSchema.describe('The clients take time for each packet.'),
     {
       cost: costField('5ms..50ms', 'Time per packet.'),
-      recover: durationField('500ms..3s', 'Time until normal speed.'),
+      for: durationField('500ms..3s', 'Time until normal speed.'),
     },
-    (target, input) => ({ target, costUs: input.cost, lastsUs: input.recover }),
+    (target, input) => ({ target, costUs: input.cost, durationUs: input.for }),
   ),
 ]);
 
@@ -282,7 +282,7 @@ const clockFaults: VerbSchemas<FaultRule> = new Map([
       by: quantityRange(duration).prefault('1s..1m').describe('Size of the jump.'),
       direction: keyword(['forward', 'back', 'either']).prefault('either').describe('Direction.'),
     },
-    (target, input) => ({ target, byUs: input.by, direction: input.direction, lastsUs: noDuration }),
+    (target, input) => ({ target, byUs: input.by, direction: input.direction, durationUs: noDuration }),
   ),
   fault(
     'clock-freeze',
@@ -291,9 +291,9 @@ const clockFaults: VerbSchemas<FaultRule> = new Map([
       clock: keyword(['wall', 'monotonic'])
         .prefault('wall')
         .describe('Which clock. While the monotonic clock stands still, no timer fires.'),
-      thaw: durationField('200ms..2s', 'Time until it continues from where it stopped.'),
+      for: durationField('200ms..2s', 'Time until it continues from where it stopped.'),
     },
-    (target, input) => ({ target, clock: input.clock, lastsUs: input.thaw }),
+    (target, input) => ({ target, clock: input.clock, durationUs: input.for }),
   ),
   fault(
     'clock-rate',
@@ -304,9 +304,9 @@ const clockFaults: VerbSchemas<FaultRule> = new Map([
         .prefault('1%..10%')
         .describe('Change of the rate, in addition to its drift. At most 40%.'),
       direction: keyword(['fast', 'slow', 'either']).prefault('either').describe('Direction.'),
-      recover: durationField('500ms..3s', 'Time until the normal rate.'),
+      for: durationField('500ms..3s', 'Time until the normal rate.'),
     },
-    (target, input) => ({ target, byPpm: input.by, direction: input.direction, lastsUs: input.recover }),
+    (target, input) => ({ target, byPpm: input.by, direction: input.direction, durationUs: input.for }),
   ),
 ]);
 
@@ -314,23 +314,23 @@ const linkFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'partition',
     cutSchema,
-    { mend: linkDurationField('200ms..2s', 'Time until the network is whole again.') },
-    (cut, input) => ({ cut, lastsUs: input.mend }),
+    { for: linkDurationField('200ms..2s', 'Time until the network is whole again.') },
+    (cut, input) => ({ cut, durationUs: input.for }),
   ),
   fault(
     'clog',
     cutSchema,
-    { release: linkDurationField('200ms..2s', 'Time until all held packets are sent on at once.') },
-    (cut, input) => ({ cut, lastsUs: input.release }),
+    { for: linkDurationField('200ms..2s', 'Time until all held packets are sent on at once.') },
+    (cut, input) => ({ cut, durationUs: input.for }),
   ),
   fault(
     'hold',
     cutSchema,
     {
-      opens: eventSchema.describe('The event that releases the held packets.'),
-      release: linkDurationField('1s..2s', 'Longest time to wait for the event.'),
+      releaseOn: eventSchema.describe('The event that releases the held packets.'),
+      for: linkDurationField('1s..2s', 'Longest time to wait for the event.'),
     },
-    (cut, input) => ({ cut, opens: input.opens, lastsUs: input.release }),
+    (cut, input) => ({ cut, releaseOn: input.releaseOn, durationUs: input.for }),
   ),
   fault(
     'flap',
@@ -338,9 +338,9 @@ const linkFaults: VerbSchemas<FaultRule> = new Map([
     {
       down: linkDurationField('20ms..100ms', 'Duration of each cut.'),
       up: linkDurationField('20ms..100ms', 'Time between two cuts.'),
-      mend: linkDurationField('500ms..2s', 'Time until the last cut ends.'),
+      for: linkDurationField('500ms..2s', 'Time until the last cut ends.'),
     },
-    (cut, input) => ({ cut, downUs: input.down, upUs: input.up, lastsUs: input.mend }),
+    (cut, input) => ({ cut, downUs: input.down, upUs: input.up, durationUs: input.for }),
   ),
   fault(
     'grey',
@@ -348,23 +348,23 @@ const linkFaults: VerbSchemas<FaultRule> = new Map([
     {
       loss: quantity(share).prefault('20%').describe('Additional share of packets lost.'),
       delay: quantityRange(duration).prefault('10ms..100ms').describe('Additional latency of each packet.'),
-      mend: durationField('500ms..2s', 'Time until the links are normal.'),
+      for: durationField('500ms..2s', 'Time until the links are normal.'),
     },
-    (target, input) => ({ target, lossPpm: input.loss, delayUs: input.delay, lastsUs: input.mend }),
+    (target, input) => ({ target, lossPpm: input.loss, delayUs: input.delay, durationUs: input.for }),
   ),
   fault(
     'swizzle',
     targetSchema.describe(
       'Each of these nodes is clogged with probability 1/2, one after another, and released in another order.',
     ),
-    { release: linkDurationField('500ms..2s', 'Time until the last node is released.') },
-    (target, input) => ({ target, lastsUs: input.release }),
+    { for: linkDurationField('500ms..2s', 'Time until the last node is released.') },
+    (target, input) => ({ target, durationUs: input.for }),
   ),
   fault(
     'half-open',
     targetSchema.describe('The links of these clients fail in one random direction.'),
-    { mend: linkDurationField('200ms..2s', 'Time until both directions work.') },
-    (target, input) => ({ target, lastsUs: input.mend }),
+    { for: linkDurationField('200ms..2s', 'Time until both directions work.') },
+    (target, input) => ({ target, durationUs: input.for }),
   ),
 ]);
 
@@ -372,14 +372,14 @@ const diskFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'disk-stall',
     targetSchema.describe('The disks complete no operation.'),
-    { lasts: durationField('100ms..1s', 'Time until they continue.') },
-    (target, input) => ({ target, lastsUs: input.lasts }),
+    { for: durationField('100ms..1s', 'Time until they continue.') },
+    (target, input) => ({ target, durationUs: input.for }),
   ),
   fault(
     'disk-full',
     targetSchema.describe('The disks are full: no file grows, none is created.'),
-    { lasts: durationField('100ms..1s', 'Time until there is space again.') },
-    (target, input) => ({ target, lastsUs: input.lasts }),
+    { for: durationField('100ms..1s', 'Time until there is space again.') },
+    (target, input) => ({ target, durationUs: input.for }),
   ),
   fault(
     'rot',
@@ -389,7 +389,7 @@ const diskFaults: VerbSchemas<FaultRule> = new Map([
         .prefault('budget')
         .describe('Data that does not rot: what the fault budget protects, the last synced batch, or nothing.'),
     },
-    (target, input) => ({ target, spares: input.spares, lastsUs: { min: 0, max: 0 } }),
+    (target, input) => ({ target, spares: input.spares, durationUs: { min: 0, max: 0 } }),
   ),
   fault(
     'roll-back',
@@ -398,7 +398,7 @@ const diskFaults: VerbSchemas<FaultRule> = new Map([
       age: quantityRange(duration).prefault('100ms..1s').describe('Age of that state.'),
       restart: durationField('50ms..500ms', 'Time until power returns.'),
     },
-    (target, input) => ({ target, ageUs: input.age, lastsUs: input.restart }),
+    (target, input) => ({ target, ageUs: input.age, durationUs: input.restart }),
   ),
 ]);
 

@@ -8,7 +8,7 @@ export function mapTargets(rule: FaultRule, replace: Replace): FaultRule {
   if (!('cut' in rule)) return { ...rule, timing, target: replace(rule.target) };
   const cut = mapCut(rule.cut, replace);
   return rule.verb === 'hold'
-    ? { ...rule, timing, cut, opens: mapEvent(rule.opens, replace) }
+    ? { ...rule, timing, cut, releaseOn: mapEvent(rule.releaseOn, replace) }
     : { ...rule, timing, cut };
 }
 

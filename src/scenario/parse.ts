@@ -66,9 +66,10 @@ export function parseScenario(
   const { programs = [], summary = '' } = whole.data;
   const faults = parts.faults.filter((rule) => rule !== undefined);
   const network = withProgramNodes(whole.data.network, programs);
-  const prompt = { ...whole.data.prompt, ...(source.has(['prompt', 'within']) && { isStated: true as const }) };
+  const isDeliveryStated = source.has(['deadlines', 'delivery']);
+  const deadlines = { ...whole.data.deadlines, ...(isDeliveryStated && { isDeliveryStated }) };
   return {
-    scenario: { ...whole.data, prompt, network, faults, name, summary, protocol, mutant, settings, sometimes },
+    scenario: { ...whole.data, deadlines, network, faults, name, summary, protocol, mutant, settings, sometimes },
     data: { name, ...(data as Readonly<Record<string, unknown>>) },
     ignored,
     errorAt: (path, message, remedy) => errorAt(source.locationOf(path), message, remedy),

@@ -98,7 +98,7 @@ function nameProblem(name: string, firstNode: string, taken: ReadonlySet<string>
 /** Programs notice a broken connection by heartbeats of many seconds, so they need longer than protocols to recover. */
 export const programDefaults = [
   [['heal', 'within'], '3m'],
-  [['answered', 'within'], '2m'],
+  [['deadlines', 'response'], '2m'],
 ] as const;
 
 /** Adds what follows from `programs`, where the file does not say it. */

@@ -47,7 +47,9 @@ function unknownKey(path: Path, allowed: readonly string[], source: SourceDocume
     const hint = suggestion === undefined ? '' : `; did you mean "${suggestion}"?`;
     return errorAt(location, `unknown path "${path.join('.')}"${hint}`, remedy);
   }
-  return errorAt(location, `unknown key "${key}"${didYouMean(key, allowed)}`, remedy);
+  // A fault that ends a process has `restart` in place of `for`.
+  const meant = key === 'for' && allowed.includes('restart') ? 'restart' : key;
+  return errorAt(location, `unknown key "${key}"${didYouMean(meant, allowed)}`, remedy);
 }
 
 function samePath(one: Path, other: Path): boolean {

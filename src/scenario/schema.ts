@@ -1,5 +1,6 @@
 /** The schema of scenario files, and its JSON Schema for editors. */
 
+import type { Deadlines } from '../contract/index.ts';
 import { chaosSchema, faultClasses } from './chaos.ts';
 import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
 import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
@@ -41,9 +42,16 @@ function timeLimit(defaultText: string, description: string) {
     .describe(description);
 }
 
-function timeLimitSection(defaultText: string, description: string) {
-  return mapping({ within: timeLimit(defaultText, description) }).transform((input) => ({ withinUs: input.within }));
-}
+const deadlinesSchema = mapping({
+  response: timeLimit(
+    '5s',
+    'Longest time without a response to a broadcast or an earlier request, while no fault interferes.',
+  ),
+  delivery: timeLimit(
+    '5s',
+    'Longest time until a connected client has its next message, and until a client is connected. For programs, only a stated limit is checked.',
+  ),
+}).transform((input): Deadlines => ({ responseUs: input.response, deliveryUs: input.delivery }));
 
 const healSchema = mapping({
   within: timeLimit('10s', 'Longest time after the chaos in which nothing that is due arrives.'),
@@ -93,18 +101,7 @@ export const sections = {
   order: keyword(['entry', 'drawn'] as const)
     .prefault('entry')
     .describe('Order of events in the same microsecond: entry (first in, first out) or drawn (random).'),
-  answered: timeLimitSection(
-    '5s',
-    'Longest time without an answer to a broadcast or an earlier request, while no fault interferes.',
-  )
-    .prefault({})
-    .describe('Deadline of answers.'),
-  prompt: timeLimitSection(
-    '5s',
-    'Longest time until a connected client has its next message, and until a client is connected. For programs, only a stated limit is checked.',
-  )
-    .prefault({})
-    .describe('Deadline of deliveries.'),
+  deadlines: deadlinesSchema.prefault({}).describe('Time limits of liveness and bounded-latency.'),
   heal: healSchema.prefault({}).describe('What is healed after the chaos, and how long recovery may take.'),
   limits: limitsSchema.prefault({}).describe('Limits that end a run.'),
   sometimes: sometimesSchema

@@ -1,4 +1,4 @@
-import type { Guarantees, Role, RoomSpec } from '../contract/index.ts';
+import type { Deadlines, Guarantees, Role, RoomSpec } from '../contract/index.ts';
 
 /** How long packets or disks take: a named shape, or quantiles in microseconds. */
 export type LatencyPlan = string | LatencyQuantiles;
@@ -202,10 +202,8 @@ export interface Scenario {
   readonly order: 'entry' | 'drawn';
   /** Each seed draws all that the file does not state. Only the drawn scenario can run. */
   readonly chaos?: 'everything' | readonly FaultClass[] | undefined;
-  /** Deadline from a broadcast to its outcome, while no fault interferes. */
-  readonly answered: { readonly withinUs: number };
-  /** Deadline of a delivery to a connected client, and of a connection. */
-  readonly prompt: { readonly withinUs: number; readonly isStated?: true };
+  /** Programs are held to `deliveryUs` only if the file states it. */
+  readonly deadlines: Deadlines & { readonly isDeliveryStated?: true };
   readonly heal: HealPlan;
   readonly limits: { readonly events: number; readonly virtualUs: number; readonly handlerMs: number };
   readonly sometimes: readonly string[];
@@ -279,7 +277,7 @@ export type EventPattern =
     }
   | { readonly kind: 'synced'; readonly of: Target };
 
-/** One entry of the fault plan, with exactly one verb. `lastsUs` is the time until the fault ends. */
+/** One entry of the fault plan, with exactly one verb. `durationUs` is the time until the fault ends. */
 export type FaultRule = {
   readonly timing: Timing;
   /** Minimum number of these faults; below it the run is vacuous. */
@@ -299,18 +297,18 @@ export type FaultAct =
   | ClockAct
   | DiskAct;
 
-/** A fault of nodes. `lastsUs` is the time until it ends; without meaning for one that never does. */
+/** A fault of nodes. `durationUs` is the time until it ends; without meaning for one that never does. */
 interface ActOnNodes<Verb extends string> {
   readonly verb: Verb;
   readonly target: Target;
-  readonly lastsUs: Range;
+  readonly durationUs: Range;
 }
 
 /** A fault of the links over a cut. */
 interface ActOnCut<Verb extends string> {
   readonly verb: Verb;
   readonly cut: CutShape;
-  readonly lastsUs: Range;
+  readonly durationUs: Range;
 }
 
 export interface NodeAct extends ActOnNodes<'crash' | 'power-loss' | 'pause'> {
@@ -321,12 +319,12 @@ export interface NodeAct extends ActOnNodes<'crash' | 'power-loss' | 'pause'> {
 /** The nodes and their disks are gone for good. */
 export type WipeAct = ActOnNodes<'wipe'>;
 
-/** `lastsUs` is the time until the restart, if the signal ends the process. */
+/** `durationUs` is the time until the restart, if the signal ends the process. */
 export interface SignalAct extends ActOnNodes<'signal'> {
   readonly name: string;
 }
 
-/** `lastsUs` is the time for which each node is down. */
+/** `durationUs` is the time for which each node is down. */
 export interface DeployAct extends ActOnNodes<'deploy'> {
   readonly graceUs: Range;
 }
@@ -337,9 +335,9 @@ export type LinkAct = CutAct | HoldAct | FlapAct | GreyAct | SwizzleAct | HalfOp
 /** Packets over the cut are lost (`partition`), or held until the end (`clog`). */
 export type CutAct = ActOnCut<'partition' | 'clog'>;
 
-/** Packets are held until the event, or for `lastsUs` at most. */
+/** Packets are held until the event, or for `durationUs` at most. */
 export interface HoldAct extends ActOnCut<'hold'> {
-  readonly opens: EventPattern;
+  readonly releaseOn: EventPattern;
 }
 
 /** Repeatedly cut for `downUs` and whole for `upUs`. */
@@ -376,15 +374,15 @@ export type CutShape =
 /** Clients disconnect, because their users do. If `isSilent`, their machines lose every packet instead. */
 export type ClientAct = ActOnNodes<'disconnect'> & { readonly isSilent?: true };
 
-/** Many clients disconnect at once, each with probability `sharePpm`, and connect again after `lastsUs` and `connectUs`. */
 export interface BurstAct extends ActOnNodes<'burst'> {
-  /** For each client, spread evenly over `lastsUs`. */
+  /** For each client, spread evenly over `durationUs`. */
   readonly messages: number;
 }
 
+/** Many clients disconnect at once, each with probability `sharePpm`. They return after `durationUs` plus `jitterUs`. */
 export interface StormAct extends ActOnNodes<'storm'> {
   readonly sharePpm: number;
-  readonly connectUs: Range;
+  readonly jitterUs: Range;
 }
 
 /** Faults that make processes slow. `costUs` is the time per handler, or per packet. */

@@ -86,7 +86,9 @@ describe('drawn scenarios', () => {
   it("end some faults close to the client's timer of 100 ms", () => {
     const lengthsUs = scenarios
       .filter(({ summary }) => summary.includes('timers'))
-      .flatMap(({ faults }) => faults.filter(({ timing }) => timing.kind === 'at').map(({ lastsUs }) => lastsUs.min));
+      .flatMap(({ faults }) =>
+        faults.filter(({ timing }) => timing.kind === 'at').map(({ durationUs }) => durationUs.min),
+      );
     expect(lengthsUs.filter((us) => Math.abs(us - 100_000) <= 10_000).length).toBeGreaterThan(lengthsUs.length / 3);
   });
 

@@ -24,10 +24,10 @@ function failureWith(...acts: readonly string[]): string | undefined {
 }
 
 it('nothing is due to a voter that can never hear a retired leader', () => {
-  const cut = 'partition: { between: [s1r1, s1r2] }, mend: 1m';
-  expect(failureWith(cut, 'slow: s1r1, cost: 10us, recover: 1m')).toBeUndefined();
+  const cut = 'partition: { between: [s1r1, s1r2] }, for: 1m';
+  expect(failureWith(cut, 'slow: s1r1, cost: 10us, for: 1m')).toBeUndefined();
 });
 
 it('a leader of rooms whose disk stays stuck steps down', () => {
-  expect(failureWith('disk-stall: s1r1, lasts: 1m')).toBeUndefined();
+  expect(failureWith('disk-stall: s1r1, for: 1m')).toBeUndefined();
 });

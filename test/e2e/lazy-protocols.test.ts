@@ -19,7 +19,7 @@ topology:
 network: { latency: lan }
 workload: { broadcasts: 60, every: 20ms, reads: 10, membership: 8, senders: [c1, c2] }
 faults:
-  - { at: 300ms, pause: [c5], resume: 500ms }
+  - { at: 300ms, pause: [c5], for: 500ms }
 `;
 
 function outcomeOf(laziness: Laziness) {

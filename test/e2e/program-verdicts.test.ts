@@ -27,8 +27,8 @@ function outcomeOf({ violations, verdict }: RunResult): string {
   return violations.map(({ kind, description }) => kind ?? description).join(', ') || verdict;
 }
 
-const offline = { faults: [{ at: '450ms', disconnect: 'c2', connect: '400ms' }] };
-const lateOffline = { faults: [{ at: '750ms', disconnect: 'c2', connect: '250ms' }] };
+const offline = { faults: [{ at: '450ms', disconnect: 'c2', for: '400ms' }] };
+const lateOffline = { faults: [{ at: '750ms', disconnect: 'c2', for: '250ms' }] };
 const lateCrash = { faults: [{ at: '2s', crash: 'server', restart: '100ms' }] };
 const oneSender = { workload: { broadcasts: 12, every: '100ms', senders: ['c1'] } };
 
@@ -98,17 +98,17 @@ describe('reports of clients', () => {
 
   it('are held to a latency limit only if it is stated', () => {
     expect(outcomeOf(runChat('slow'))).toBe('held');
-    expect(outcomeOf(runChat('slow', { prompt: { within: '1s' } }))).toBe('late');
+    expect(outcomeOf(runChat('slow', { deadlines: { delivery: '1s' } }))).toBe('late');
   });
 
   it('are late although another client has a fault', () => {
-    const faults = [{ at: '50ms', 'stop-reading': 'c2', resume: '20s' }];
-    const [late] = runChat('slow', { prompt: { within: '1s' }, faults, ...oneSender }).violations;
+    const faults = [{ at: '50ms', 'stop-reading': 'c2', for: '20s' }];
+    const [late] = runChat('slow', { deadlines: { delivery: '1s' }, faults, ...oneSender }).violations;
     expect(late?.description).toMatch(/to reach c1, although nothing on its way failed/);
   });
 
   it('show a swap beside the tolerated gap of an offline client', () => {
-    const faults = [{ at: '950ms', disconnect: 'c2', connect: '400ms' }];
+    const faults = [{ at: '950ms', disconnect: 'c2', for: '400ms' }];
     const run = runChat('live swap', { faults, ...oneSender, guarantees: { to: 'connected' } });
     expect(outcomeOf(run)).toBe('out-of-order');
     expect(run.counts.tolerated['not-delivered']).toBeGreaterThan(0);
@@ -116,7 +116,7 @@ describe('reports of clients', () => {
 });
 
 describe('persistence', () => {
-  const settledCrash = { faults: [...lateCrash.faults, { at: '4s', pause: 'c1', resume: '1ms' }] };
+  const settledCrash = { faults: [...lateCrash.faults, { at: '4s', pause: 'c1', for: '1ms' }] };
 
   it.each([
     ['plain', 'held', 'tested'],
@@ -154,7 +154,7 @@ describe('persistence', () => {
   });
 
   it('is not shown by a message that was in flight during the crash', () => {
-    const faults = [{ at: '950ms', pause: 'c2', resume: '2s' }, ...settledCrash.faults];
+    const faults = [{ at: '950ms', pause: 'c2', for: '2s' }, ...settledCrash.faults];
     expect(runChat('live memory', { faults, ...oneSender }).persistence).toBe('untestable');
   });
 

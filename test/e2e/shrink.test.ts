@@ -134,7 +134,7 @@ describe('a shrunk failure', () => {
     });
     const text = `{ name: x, summary: s, protocol: busy, topology: { clients: 1, rooms: 1 },
       workload: { broadcasts: 1, every: 5ms }, limits: { virtual: 3s },
-      faults: [{ at: 1ms, partition: { isolate: c1 }, mend: 20ms }] }`;
+      faults: [{ at: 1ms, partition: { isolate: c1 }, for: 20ms }] }`;
     const prepared = preparedWith(busy, text);
     const { counterexample, violation } = shrink(prepared, newFailure(prepared, '1', 'tutti 0') as Failure) as Failure;
     expect(violation.signature).toBe('stuck/bound');

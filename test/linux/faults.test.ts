@@ -39,7 +39,7 @@ describeLinux('a fault of the scenario', [], () => {
 
   it('fills the disk for a while', () => {
     const script = 'for nth in 1 2 3; do head -c 9999 /dev/zero 2>&1 >> file && echo written; sleep 2; done';
-    const lines = linesOf(script, { faults: [{ at: '1s', 'disk-full': 'main', lasts: '2s' }] });
+    const lines = linesOf(script, { faults: [{ at: '1s', 'disk-full': 'main', for: '2s' }] });
     expect(lines).toEqual(['written', expect.stringContaining('No space left on device'), 'written']);
   });
 
@@ -50,6 +50,6 @@ describeLinux('a fault of the scenario', [], () => {
 
   it('pauses child processes too', () => {
     const script = 'start=$(date +%s); (sleep 2; echo $(($(date +%s) - start))) & wait';
-    expect(linesOf(script, { faults: [{ at: '1s', pause: 'main', resume: '4s' }] })).toEqual(['5']);
+    expect(linesOf(script, { faults: [{ at: '1s', pause: 'main', for: '4s' }] })).toEqual(['5']);
   });
 });

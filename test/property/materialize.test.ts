@@ -45,18 +45,18 @@ describe('a materialized schedule', () => {
   }
 
   it.each([
-    ['an act as another is undone', '{ every: 50ms, clog: { isolate: replica }, release: 50ms }'],
+    ['an act as another is undone', '{ every: 50ms, clog: { isolate: replica }, for: 50ms }'],
     [
       'an act as a gate is given up',
-      '{ every: 50ms, hold: { from: replicas, to: client }, opens: { observed: connected }, release: 100ms }, { every: 50ms, clock-rate: node, by: 20%, recover: 100ms }',
+      '{ every: 50ms, hold: { from: replicas, to: client }, releaseOn: { observed: connected }, for: 100ms }, { every: 50ms, clock-rate: node, by: 20%, for: 100ms }',
     ],
     [
       'an act as something is asked for',
-      '{ every: 25ms, pause: replica, resume: 25ms }, { every: 25ms, crash: client, restart: 25ms }',
+      '{ every: 25ms, pause: replica, for: 25ms }, { every: 25ms, crash: client, restart: 25ms }',
     ],
     [
       'two acts that wait for one event',
-      '{ after: { received: appendEntries }, nth: 2, power-loss: leader, restart: 1ms..30ms }, { after: { received: appendEntries }, times: 3, clog: { isolate: leader }, release: 20ms..200ms }',
+      '{ after: { received: appendEntries }, nth: 2, power-loss: leader, restart: 1ms..30ms }, { after: { received: appendEntries }, times: 3, clog: { isolate: leader }, for: 20ms..200ms }',
     ],
   ])('makes the same run: %s', (_, faults) => {
     const options = planned(faults);

@@ -12,15 +12,15 @@ import { shipped } from '../support/shipped.ts';
 /** Clocks, storms, and nodes and readers that are late, all at once in a short run. */
 const faults = [
   '{ every: 300ms..700ms, clock-step: node, by: 500ms..2m }',
-  '{ every: 500ms..1s, clock-freeze: node, clock: wall, thaw: 300ms..2s }',
-  '{ every: 500ms..1s, clock-freeze: node, clock: monotonic, thaw: 100ms..1s }',
-  '{ every: 500ms..1s, clock-rate: node, by: 5%..40%, recover: 300ms..1s }',
+  '{ every: 500ms..1s, clock-freeze: node, clock: wall, for: 300ms..2s }',
+  '{ every: 500ms..1s, clock-freeze: node, clock: monotonic, for: 100ms..1s }',
+  '{ every: 500ms..1s, clock-rate: node, by: 5%..40%, for: 300ms..1s }',
   '{ every: 400ms..900ms, crash: client, restart: 10ms..100ms }',
-  '{ every: 700ms..1500ms, storm: clients, away: 200ms..600ms }',
-  '{ every: 400ms..900ms, storm: clients, share: 70%, away: 1ms..20ms }',
-  '{ every: 400ms..900ms, stop-reading: client, resume: 300ms..2s }',
-  '{ every: 400ms..900ms, slow-reader: client, cost: 10ms..80ms, recover: 500ms..2s }',
-  '{ every: 400ms..800ms, slow: replica, cost: 1ms..20ms, recover: 200ms..1s }',
+  '{ every: 700ms..1500ms, storm: clients, for: 200ms..600ms }',
+  '{ every: 400ms..900ms, storm: clients, share: 70%, for: 1ms..20ms }',
+  '{ every: 400ms..900ms, stop-reading: client, for: 300ms..2s }',
+  '{ every: 400ms..900ms, slow-reader: client, cost: 10ms..80ms, for: 500ms..2s }',
+  '{ every: 400ms..800ms, slow: replica, cost: 1ms..20ms, for: 200ms..1s }',
 ];
 const scenario = shipped('slow-readers', [
   'workload.broadcasts=120',

@@ -102,16 +102,16 @@ const packetFaults = [
   'bandwidth: { rate: 500KiB/s, buffer: 16KiB }',
 ];
 const linkFaults = [
-  'partition: { isolate: server }, mend: 500ms',
-  'partition: { from: server, to: c1 }, mend: 500ms',
-  'clog: { isolate: server }, release: 500ms',
-  'hold: { from: c1, to: server }, opens: { observed: broadcast }, release: 500ms',
-  'swizzle: nodes, release: 500ms',
-  'flap: { isolate: server }, down: 50ms, up: 50ms, mend: 500ms',
-  'grey: server, loss: 20%, delay: 10ms..100ms, mend: 500ms',
-  'half-open: client, mend: 500ms',
-  'disconnect: client, silent: true, connect: 500ms',
-  'stop-reading: client, resume: 500ms',
+  'partition: { isolate: server }, for: 500ms',
+  'partition: { from: server, to: c1 }, for: 500ms',
+  'clog: { isolate: server }, for: 500ms',
+  'hold: { from: c1, to: server }, releaseOn: { observed: broadcast }, for: 500ms',
+  'swizzle: nodes, for: 500ms',
+  'flap: { isolate: server }, down: 50ms, up: 50ms, for: 500ms',
+  'grey: server, loss: 20%, delay: 10ms..100ms, for: 500ms',
+  'half-open: client, for: 500ms',
+  'disconnect: client, silent: true, for: 500ms',
+  'stop-reading: client, for: 500ms',
 ];
 
 it('streams between programs arrive intact and once under every network fault of the simulator', () => {

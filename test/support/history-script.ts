@@ -156,7 +156,7 @@ class ScriptRunner {
       ],
       retention: options.retention ?? Number.POSITIVE_INFINITY,
       observes: new Set(options.observes ?? everything),
-      deadlines: { answeredUs: 5_000_000, promptUs: 5_000_000 },
+      deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
       nowUs: () => (this.#line + this.#waitedMs) * 1000,
     });
     this.status = new ClusterStatus(history);

@@ -26,7 +26,8 @@ const afterLed = (wait: string, act: string) =>
   `{ after: { observed: becameLeader }, times: 60, wait: ${wait}, ${act} }`;
 
 /** The new leader writes entries that the other replicas do not get. */
-const unheard = (wait: string, mend: string) => afterLed(wait, `partition: { from: it, to: replicas }, mend: ${mend}`);
+const unheard = (wait: string, length: string) =>
+  afterLed(wait, `partition: { from: it, to: replicas }, for: ${length}`);
 
 /** Figure 8 of the Raft paper with little beside it: and now and then a leader forgets how far it has committed. */
 const figure8 = {
@@ -43,7 +44,7 @@ const longFile = ['settings.segmentBytes=65536', 'settings.snapshotBytes=65536']
 const parted = {
   in: 'voters',
   set: [
-    'faults=[{ every: 100ms..400ms, partition: { between: [[s1r2, s1r3], [s1r1, s1r4, s1r5, s1r6]] }, mend: 200ms..500ms }]',
+    'faults=[{ every: 100ms..400ms, partition: { between: [[s1r2, s1r3], [s1r1, s1r4, s1r5, s1r6]] }, for: 200ms..500ms }]',
   ],
 } as const;
 
@@ -82,8 +83,8 @@ export const pins: Readonly<Record<string, Pin>> = {
       'disk.latency=ssd',
       'workload={ broadcasts: 4, every: 50ms..150ms }',
       // With such a network among replicas it may take as long.
-      'answered.within=30s',
-      'prompt.within=30s',
+      'deadlines.response=30s',
+      'deadlines.delivery=30s',
       'heal.within=40s',
       // Two stand in the first term. Who would vote for either votes for one, and its power fails as it says so.
       'faults=[{ after: { sent: requestVoteResponse, from: s1r3 }, nth: 3, power-loss: it, restart: 1ms }]',
@@ -104,7 +105,7 @@ export const pins: Readonly<Record<string, Pin>> = {
       'topology={ shards: 1, replicas: 3, gateways: 1, clients: 2, rooms: 1 }',
       'workload={ broadcasts: 60, every: 5ms..10ms }',
       // Who has lost what it had acknowledged votes for another who never had it, while the third is alone.
-      'faults=[{ every: 10ms..50ms, rot: replica }, { every: 40ms..150ms, crash: replica, restart: 1ms..30ms }, { every: 60ms..200ms, partition: { isolate: leader }, mend: 100ms..300ms }]',
+      'faults=[{ every: 10ms..50ms, rot: replica }, { every: 40ms..150ms, crash: replica, restart: 1ms..30ms }, { every: 60ms..200ms, partition: { isolate: leader }, for: 100ms..300ms }]',
     ],
     seed: 147,
     by: 'persisted',
@@ -115,7 +116,7 @@ export const pins: Readonly<Record<string, Pin>> = {
     set: [
       'network.loss=0%',
       // A leader's disk stalls, then it is cut off and deposed; of the others one has a slow disk, too.
-      `faults=[${afterLed('50ms..300ms', 'disk-stall: it, lasts: 400ms..1s')}, ${afterLed('100ms..400ms', 'partition: { between: [it, replicas] }, mend: 200ms..400ms')}, ${afterLed('0ms..5ms', 'disk-stall: replica, lasts: 300ms..800ms')}]`,
+      `faults=[${afterLed('50ms..300ms', 'disk-stall: it, for: 400ms..1s')}, ${afterLed('100ms..400ms', 'partition: { between: [it, replicas] }, for: 200ms..400ms')}, ${afterLed('0ms..5ms', 'disk-stall: replica, for: 300ms..800ms')}]`,
     ],
     seed: 5,
     by: 'all-or-nothing',
@@ -131,7 +132,7 @@ export const pins: Readonly<Record<string, Pin>> = {
       'settings.append=1',
       'workload.broadcasts=200',
       // Appends come late to one replica, and the others are soon without their leader.
-      'faults=[{ every: 50ms..150ms, clog: { isolate: replica }, release: 5ms..50ms }, { every: 100ms..300ms, partition: { isolate: leader }, mend: 200ms..300ms }]',
+      'faults=[{ every: 50ms..150ms, clog: { isolate: replica }, for: 5ms..50ms }, { every: 100ms..300ms, partition: { isolate: leader }, for: 200ms..300ms }]',
     ],
     seed: 19,
     by: 'all-or-nothing',
@@ -144,7 +145,7 @@ export const pins: Readonly<Record<string, Pin>> = {
       // Each message is more than the snapshot before it, so that the log is soon empty again.
       'workload.size=300B..400B',
       // One has just been given an entry when it is cut off; it is back, and the leader is gone.
-      'faults=[{ after: { received: appendEntries, to: s1r3 }, nth: 30, times: 20, wait: 0us..1ms, partition: { isolate: it }, mend: 100ms..200ms }, { every: 300ms..500ms, crash: leader, restart: 300ms..500ms }]',
+      'faults=[{ after: { received: appendEntries, to: s1r3 }, nth: 30, times: 20, wait: 0us..1ms, partition: { isolate: it }, for: 100ms..200ms }, { every: 300ms..500ms, crash: leader, restart: 300ms..500ms }]',
     ],
     seed: 11,
     by: 'ordered',
@@ -154,7 +155,7 @@ export const pins: Readonly<Record<string, Pin>> = {
     set: [
       'network.loss=0%',
       // Clients still reach it, and it writes what the others will have under a snapshot.
-      `faults=[${afterLed('0us..100ms', 'partition: { between: [it, replicas] }, mend: 100ms..400ms')}]`,
+      `faults=[${afterLed('0us..100ms', 'partition: { between: [it, replicas] }, for: 100ms..400ms')}]`,
     ],
     seed: 14,
     by: 'all-or-nothing',
@@ -204,7 +205,7 @@ export const pins: Readonly<Record<string, Pin>> = {
   'rooms nonce-from-wall-clock': {
     in: 'wall-clocks',
     set: [
-      'faults=[{ at: 0s, clock-freeze: c1, clock: wall, thaw: 3s }, { every: 400ms..900ms, crash: c1, restart: 10ms..100ms }]',
+      'faults=[{ at: 0s, clock-freeze: c1, clock: wall, for: 3s }, { every: 400ms..900ms, crash: c1, restart: 10ms..100ms }]',
     ],
     seed: 1,
     by: 'persisted',
@@ -249,7 +250,7 @@ export const pins: Readonly<Record<string, Pin>> = {
       'disk.latency=ssd',
       'workload={ broadcasts: 150, every: 5ms..20ms }',
       'operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }]',
-      'faults=[{ every: 50ms..150ms, rot: replica }, { every: 300ms..600ms, power-loss: replica, restart: 20ms..100ms }, { every: 200ms..500ms, partition: { isolate: leader }, mend: 50ms..200ms }]',
+      'faults=[{ every: 50ms..150ms, rot: replica }, { every: 300ms..600ms, power-loss: replica, restart: 20ms..100ms }, { every: 200ms..500ms, partition: { isolate: leader }, for: 50ms..200ms }]',
     ],
     seed: 21,
     by: 'liveness',

@@ -19,5 +19,5 @@ topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 700ms }
 heal: { within: 15s }
 faults:
-  - { at: 11s, partition: { isolate: [primary, c1] }, mend: 7s }
+  - { at: 11s, partition: { isolate: [primary, c1] }, for: 7s }
 expect: not-delivered

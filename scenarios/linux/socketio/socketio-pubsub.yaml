@@ -12,5 +12,5 @@ workload: { broadcasts: 30, every: 100ms }
 heal: { within: 15s }
 faults:
   - { at: 1500ms, crash: redis, restart: 500ms }
-  - { at: 1800ms, partition: { between: [server2, redis] }, mend: 1s }
+  - { at: 1800ms, partition: { between: [server2, redis] }, for: 1s }
 expect: lost

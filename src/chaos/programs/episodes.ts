@@ -93,8 +93,8 @@ export class Episodes {
   /** The client is offline from the start, and comes after the first messages. */
   addLateStart(): void {
     if (this.#victim === undefined) return;
-    const lastsUs = this.nowUs + this.#draws.logUniform(this.#tripUs, 3 * secondUs);
-    this.#addFault(lastsUs, { at: '0s', disconnect: this.#victim, connect: formatLength(lastsUs) });
+    const durationUs = this.nowUs + this.#draws.logUniform(this.#tripUs, 3 * secondUs);
+    this.#addFault(durationUs, { at: '0s', disconnect: this.#victim, for: formatLength(durationUs) });
   }
 
   #has(feature: Feature, percent = 100): boolean {
@@ -116,20 +116,20 @@ export class Episodes {
     const draws = this.#draws;
     const { profile, roundTripUs, kinds } = this.#options;
     const client = draws.chance(80) ? this.#victim : draws.oneOf(this.#clients);
-    const lastsUs = this.#drawLength(kind);
+    const durationUs = this.#drawLength(kind);
     if (this.#has('in-flight', 85)) this.#addMessagesInFlight(client);
-    const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), lastsUs);
-    this.#addFault(this.nowUs + lastsUs, { at: formatDuration(this.nowUs), ...rule });
-    if (kind.needsBacklog && !this.#hasBacklog) this.#addBacklog(client, lastsUs);
-    else if (this.#has('during', 90)) this.#addMessagesDuring(client, lastsUs);
-    if (kinds.length > 1 && draws.chance(60)) this.#addOverlap(kind, client, lastsUs);
-    this.nowUs += lastsUs;
+    const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), durationUs);
+    this.#addFault(this.nowUs + durationUs, { at: formatDuration(this.nowUs), ...rule });
+    if (kind.needsBacklog && !this.#hasBacklog) this.#addBacklog(client, durationUs);
+    else if (this.#has('during', 90)) this.#addMessagesDuring(client, durationUs);
+    if (kinds.length > 1 && draws.chance(60)) this.#addOverlap(kind, client, durationUs);
+    this.nowUs += durationUs;
 
     const reconnect = { from: formatDuration(this.nowUs), after: { sent: 'syn', from: client ?? 'clients' } };
     const handshakeUs = draws.logUniform(2 * roundTripUs, 8 * roundTripUs) + draws.integer(0, 2 * profile.broadcastUs);
     if (this.#has('at-reconnect')) this.#addBurst(reconnect, client, handshakeUs);
     // Clients back off, so a longer outage takes longer to recover from.
-    const recoveryUs = 2 * profile.reconnectUs + 20 * roundTripUs + Math.min(lastsUs, 5 * secondUs) + secondUs / 2;
+    const recoveryUs = 2 * profile.reconnectUs + 20 * roundTripUs + Math.min(durationUs, 5 * secondUs) + secondUs / 2;
     const second = draws.oneOf(draws.oneOf(kinds));
     if (hasSecond && draws.chance(this.#has('at-reconnect') ? 80 : 25)) {
       const secondRule = this.#ruleOf(second, this.#drawTarget(second, client), draws.logUniform(10_000, secondUs));
@@ -142,13 +142,13 @@ export class Episodes {
   }
 
   /** A short fault of another class begins while the outage lasts, and after the client has sent a message. */
-  #addOverlap(first: OutageKind, client: string | undefined, lastsUs: number): void {
+  #addOverlap(first: OutageKind, client: string | undefined, durationUs: number): void {
     const draws = this.#draws;
     const kind = draws.oneOf(draws.oneOf(this.#options.kinds.filter((own) => !own.includes(first))));
-    const afterUs = draws.integer(0, Math.floor(lastsUs / 2));
+    const afterUs = draws.integer(0, Math.floor(durationUs / 2));
     this.#send(this.#drawSender(client), this.nowUs + Math.floor(afterUs / 2), 1, 0);
-    const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), draws.logUniform(2_000, lastsUs));
-    this.#addFault(this.nowUs + afterUs + lastsUs, { at: formatDuration(this.nowUs + afterUs), ...rule });
+    const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), draws.logUniform(2_000, durationUs));
+    this.#addFault(this.nowUs + afterUs + durationUs, { at: formatDuration(this.nowUs + afterUs), ...rule });
   }
 
   /** When the outage begins, some message is at each stage of its way. */
@@ -161,30 +161,30 @@ export class Episodes {
     this.nowUs += this.#draws.integer(everyUs, Math.ceil(1.3 * this.#tripUs));
   }
 
-  #addMessagesDuring(client: string | undefined, lastsUs: number): void {
+  #addMessagesDuring(client: string | undefined, durationUs: number): void {
     const senders = [this.#drawOtherSender(client), ...(this.#draws.chance(60) ? [this.#drawSender(client)] : [])];
     for (const sender of senders) {
       const count = this.#draws.logUniform(1, this.#has('bursts') ? 20 : 4);
-      const everyUs = Math.floor(lastsUs / (count + 1));
+      const everyUs = Math.floor(durationUs / (count + 1));
       this.#send(sender, this.nowUs + this.#draws.integer(1, everyUs), count, everyUs);
     }
   }
 
   /** Fills the buffers in the first third of the outage. Queues are bounded by bytes or by count, so both are tried. */
-  #addBacklog(client: string | undefined, lastsUs: number): void {
+  #addBacklog(client: string | undefined, durationUs: number): void {
     this.#hasBacklog = true;
     const { min, max } = this.#options.sizeBytes;
     const isMany = this.#draws.chance(60);
     const count = isMany ? this.#draws.integer(150, 250) : this.#draws.logUniform(6, 70);
     const sizeBytes = isMany ? Math.max(min, Math.min(max, this.#draws.logUniform(4_000, 16_000))) : max;
-    this.#send(this.#drawOtherSender(client), this.nowUs + 1, count, Math.floor(lastsUs / (3 * count)), sizeBytes);
+    this.#send(this.#drawOtherSender(client), this.nowUs + 1, count, Math.floor(durationUs / (3 * count)), sizeBytes);
   }
 
-  #addBurst(timing: Section, client: string | undefined, lastsUs: number): void {
+  #addBurst(timing: Section, client: string | undefined, durationUs: number): void {
     const senders = [this.#drawOtherSender(client), this.#drawSender(client)].flatMap((sender) => sender?.client ?? []);
     if (senders.length === 0) return;
     const burst = [...new Set(senders.slice(0, this.#draws.integer(1, 2)))];
-    this.#addFault(this.nowUs, { ...timing, burst, messages: this.#draws.integer(6, 20), lasts: duration(lastsUs) });
+    this.#addFault(this.nowUs, { ...timing, burst, messages: this.#draws.integer(6, 20), for: duration(durationUs) });
   }
 
   #addFault(endUs: number, rule: Section): void {
@@ -235,14 +235,14 @@ export class Episodes {
     return this.#draws.oneOf([[one], [one], [one], copies, nodes]).map(({ name }) => name);
   }
 
-  #ruleOf(kind: OutageKind, names: readonly string[], lastsUs: number): Section {
+  #ruleOf(kind: OutageKind, names: readonly string[], durationUs: number): Section {
     const draws = this.#draws;
     const target = names.length === 1 ? names[0]! : names;
     return kind.rule({
       draws,
       target,
       clients: this.#clients,
-      lasts: formatLength(lastsUs),
+      lasts: formatLength(durationUs),
       timerUs: this.#drawTimer(),
     });
   }

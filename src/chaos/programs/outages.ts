@@ -25,18 +25,18 @@ export interface OutageKind {
   rule(outage: Outage): Section;
 }
 
-const isolate = ({ target, lasts }: Outage) => ({ partition: { isolate: target }, mend: lasts });
+const isolate = ({ target, lasts }: Outage) => ({ partition: { isolate: target }, for: lasts });
 
 /** A round trip then takes about as long as the timer. */
 const delay = ({ draws, target, lasts, timerUs }: Outage) => ({
   grey: target,
   loss: draws.oneOf(['0%', '0%', '20%']),
   delay: `${duration(timerUs / 3)}..${duration((2 * timerUs) / 3)}`,
-  mend: lasts,
+  for: lasts,
 });
 
 const crash = ({ target, lasts }: Outage) => ({ crash: target, restart: lasts });
-const pause = ({ target, lasts }: Outage) => ({ pause: target, resume: lasts });
+const pause = ({ target, lasts }: Outage) => ({ pause: target, for: lasts });
 
 const step = ({ draws, target, timerUs }: Outage) => ({
   'clock-step': target,
@@ -49,25 +49,25 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 5,
       hits: 'client',
       needsBacklog: true,
-      rule: ({ target, lasts }) => ({ 'stop-reading': target, resume: lasts }),
+      rule: ({ target, lasts }) => ({ 'stop-reading': target, for: lasts }),
     },
     { weight: 3, hits: 'client', rule: isolate },
     { weight: 3, hits: 'server', rule: isolate },
-    { weight: 2, hits: 'client', rule: ({ target, lasts }) => ({ 'half-open': target, mend: lasts }) },
-    { weight: 1, hits: 'server', rule: ({ target, lasts }) => ({ clog: { isolate: target }, release: lasts }) },
+    { weight: 2, hits: 'client', rule: ({ target, lasts }) => ({ 'half-open': target, for: lasts }) },
+    { weight: 1, hits: 'server', rule: ({ target, lasts }) => ({ clog: { isolate: target }, for: lasts }) },
     { weight: 2, hits: 'client', rule: delay },
     { weight: 1, hits: 'server', rule: delay },
     {
       weight: 1,
       hits: 'client',
       needsBacklog: true,
-      rule: ({ target, lasts }) => ({ 'slow-reader': target, cost: '20ms..200ms', recover: lasts }),
+      rule: ({ target, lasts }) => ({ 'slow-reader': target, cost: '20ms..200ms', for: lasts }),
     },
   ],
   disconnects: [
-    { weight: 8, hits: 'client', rule: ({ target, lasts }) => ({ disconnect: target, connect: lasts }) },
-    { weight: 2, hits: 'client', rule: ({ target, lasts }) => ({ disconnect: target, silent: true, connect: lasts }) },
-    { weight: 1, hits: 'client', rule: ({ clients, lasts }) => ({ storm: clients, away: lasts }) },
+    { weight: 8, hits: 'client', rule: ({ target, lasts }) => ({ disconnect: target, for: lasts }) },
+    { weight: 2, hits: 'client', rule: ({ target, lasts }) => ({ disconnect: target, silent: true, for: lasts }) },
+    { weight: 1, hits: 'client', rule: ({ clients, lasts }) => ({ storm: clients, for: lasts }) },
   ],
   // A bare signal is never drawn: a correct program may wait for its connections without end.
   deploys: [
@@ -91,8 +91,8 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
     },
   ],
   'disk-errors': [
-    { weight: 1, hits: 'disk', rule: ({ target, lasts }) => ({ 'disk-stall': target, lasts }) },
-    { weight: 1, hits: 'disk', rule: ({ target, lasts }) => ({ 'disk-full': target, lasts }) },
+    { weight: 1, hits: 'disk', rule: ({ target, lasts }) => ({ 'disk-stall': target, for: lasts }) },
+    { weight: 1, hits: 'disk', rule: ({ target, lasts }) => ({ 'disk-full': target, for: lasts }) },
   ],
   clocks: [
     { weight: 3, hits: 'server', rule: step },
@@ -102,7 +102,7 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
     {
       weight: 1,
       hits: 'server',
-      rule: ({ target, lasts }) => ({ 'clock-rate': target, by: '5%..40%', recover: lasts }),
+      rule: ({ target, lasts }) => ({ 'clock-rate': target, by: '5%..40%', for: lasts }),
     },
   ],
 };

@@ -102,7 +102,7 @@ function calmScenarioOf(scenario: Scenario): Scenario {
   const disconnect: FaultRule = {
     verb: 'disconnect',
     target: { kind: 'one', role: 'client' },
-    lastsUs: { min: offlineUs, max: offlineUs },
+    durationUs: { min: offlineUs, max: offlineUs },
     timing: { kind: 'at', atUs: idle.untilUs },
     atLeast: undefined,
   };

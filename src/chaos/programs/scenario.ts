@@ -51,11 +51,11 @@ export function drawProgramRun(draws: Draws, subject: ProgramSubject, { classes,
   episodes.addAll(count);
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
   if (restart && scenario.guarantees.persisted && draws.part('restart').chance(60)) episodes.addFinalRestart(restart);
-  const lastsUs = Math.min(episodes.nowUs, endUs);
+  const durationUs = Math.min(episodes.nowUs, endUs);
   const membership = [
     { at: formatDuration(connectedUs), client: joiner, leave: rooms[0]?.name },
     {
-      at: duration(draws.part('join').integer(Math.min(startUs, lastsUs), lastsUs)),
+      at: duration(draws.part('join').integer(Math.min(startUs, durationUs), durationUs)),
       client: joiner,
       join: rooms[0]?.name,
     },
@@ -66,7 +66,7 @@ export function drawProgramRun(draws: Draws, subject: ProgramSubject, { classes,
     network,
     disk: drawDisk(draws.part('disk'), profile, classes, focus),
     order: 'drawn',
-    workload: workloadOf(data, focus, senders.length > 0, lastsUs),
+    workload: workloadOf(data, focus, senders.length > 0, durationUs),
     operations: [...(joiner === undefined ? [] : membership), ...episodes.operations],
     // A drawn rule may find no target or no event.
     faults: episodes.faults.map((rule) => ({ ...rule, atLeast: 0 })),
@@ -103,13 +103,13 @@ function lateJoinerOf({ profile }: ProgramSubject, [room]: Rooms): string | unde
 }
 
 /** The episodes bring their own messages, unless the scenario forbids operations or states a workload. */
-function workloadOf(data: Section, focus: Focus, hasSenders: boolean, lastsUs: number): Section {
+function workloadOf(data: Section, focus: Focus, hasSenders: boolean, durationUs: number): Section {
   const hasOperations = hasSenders && (data.operations as readonly unknown[] | undefined)?.length !== 0;
   const hasPace = isStated(data, 'workload', 'broadcasts') || isStated(data, 'workload', 'every');
   const broadcasts = hasOperations ? 0 : 30;
   return {
     ...(!hasPace && { broadcasts }),
-    ...(!hasPace && broadcasts > 0 && { every: `0s..${duration((2 * lastsUs) / broadcasts)}` }),
+    ...(!hasPace && broadcasts > 0 && { every: `0s..${duration((2 * durationUs) / broadcasts)}` }),
     ...(focus.has('unicode') && { alphabet: 'unicode' }),
     // A service may refuse messages during any outage.
     refused: '100%',

@@ -98,7 +98,7 @@ function calmScenarioOf(scenario: Scenario, downUs: number): Scenario {
   const crash = (shard: number): FaultRule => ({
     verb: 'crash',
     target: { kind: 'leader', shard },
-    lastsUs: { min: downUs, max: downUs },
+    durationUs: { min: downUs, max: downUs },
     timing: { kind: 'at', atUs: crashAtUs },
     atLeast: undefined,
   });

@@ -27,7 +27,7 @@ export interface RuleContext {
   readonly profile: Profile;
   readonly focus: Focus;
   /** The length of the workload. */
-  readonly lastsUs: number;
+  readonly durationUs: number;
   /** In order of time. */
   readonly commands: readonly FocusedCommand[];
 }
@@ -36,16 +36,16 @@ export class RuleDraws {
   readonly #draws: Draws;
   readonly #profile: Profile;
   readonly #role: FocusRole;
-  readonly #lastsUs: number;
+  readonly #durationUs: number;
   readonly #commands: readonly FocusedCommand[];
   readonly #powerLossPercent: number;
   readonly #isReplicated: boolean;
 
-  constructor(draws: Draws, { profile, focus: { role, features }, lastsUs, commands }: RuleContext) {
+  constructor(draws: Draws, { profile, focus: { role, features }, durationUs, commands }: RuleContext) {
     this.#draws = draws;
     this.#profile = profile;
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
-    this.#lastsUs = lastsUs;
+    this.#durationUs = durationUs;
     this.#commands = commands;
     // Only after a crash does the page cache still show what a failed sync has dropped.
     this.#powerLossPercent = features.has('disk-errors') ? 35 : 65;
@@ -73,10 +73,10 @@ export class RuleDraws {
     const isSplit = this.#role === 'replica' && this.#isReplicated && draws.chance(40);
     const cut = isSplit ? { split: 'replicas' } : this.#cut(this.#target());
     const act = draws.weighted<Section>([
-      [6, { partition: cut, mend: lasts }],
-      [2, { clog: cut, release: lasts }],
-      [this.#role === 'replica' ? 0 : 4, { disconnect: 'client', connect: around(gapUs / 3) }],
-      [this.#role === 'replica' ? 0 : 2, { 'half-open': 'client', mend: lasts }],
+      [6, { partition: cut, for: lasts }],
+      [2, { clog: cut, for: lasts }],
+      [this.#role === 'replica' ? 0 : 4, { disconnect: 'client', for: around(gapUs / 3) }],
+      [this.#role === 'replica' ? 0 : 2, { 'half-open': 'client', for: lasts }],
     ]);
     return [{ every: around(gapUs), ...act }];
   }
@@ -86,9 +86,9 @@ export class RuleDraws {
     const target = this.#target();
     const lasts = around(this.#draws.logUniform(gapUs / 4, 1.5 * gapUs));
     const act = this.#draws.weighted<Section>([
-      [2, { pause: target, resume: lasts }],
-      [this.#profile.usesDisks && this.#role === 'replica' ? 4 : 0, { 'disk-stall': target, lasts }],
-      [this.#role === 'client' ? 3 : 0, { 'stop-reading': target, resume: lasts }],
+      [2, { pause: target, for: lasts }],
+      [this.#profile.usesDisks && this.#role === 'replica' ? 4 : 0, { 'disk-stall': target, for: lasts }],
+      [this.#role === 'client' ? 3 : 0, { 'stop-reading': target, for: lasts }],
     ]);
     return [{ every: around(gapUs), ...act }];
   }
@@ -99,10 +99,10 @@ export class RuleDraws {
     const gapUs = this.#gapUs(0.3, 2);
     const target = this.#target();
     const act = draws.weighted<Section>([
-      [3, { 'clock-freeze': target, clock: 'wall', thaw: around(5 * gapUs) }],
+      [3, { 'clock-freeze': target, clock: 'wall', for: around(5 * gapUs) }],
       [3, { 'clock-step': target, by: `1ms..${duration(draws.logUniform(gapUs, 3_600_000_000))}` }],
-      [1, { 'clock-freeze': target, clock: 'monotonic', thaw: around(gapUs) }],
-      [1, { 'clock-rate': target, by: '20%..40%', recover: around(2 * gapUs) }],
+      [1, { 'clock-freeze': target, clock: 'monotonic', for: around(gapUs) }],
+      [1, { 'clock-rate': target, by: '20%..40%', for: around(2 * gapUs) }],
     ]);
     return [{ every: around(gapUs), ...act }];
   }
@@ -111,8 +111,8 @@ export class RuleDraws {
   slowLinks(): readonly Section[] {
     const { failoverUs, scenario } = this.#profile;
     const delay = `0s..${duration(this.#draws.logUniform(failoverUs / 10, failoverUs / 2))}`;
-    const mend = duration(Math.max(1, Math.min(this.#lastsUs, scenario.limits.virtualUs / 4)));
-    return [{ at: '0s', grey: this.#everyone(), loss: '0%', delay, mend }];
+    const length = duration(Math.max(1, Math.min(this.#durationUs, scenario.limits.virtualUs / 4)));
+    return [{ at: '0s', grey: this.#everyone(), loss: '0%', delay, for: length }];
   }
 
   /** Hits a node at a step of the recovery from another fault: in an election, a reconnect, or a repair. */
@@ -150,8 +150,8 @@ export class RuleDraws {
     const cutUs = draws.logUniform(failoverUs, 2 * failoverUs);
     const replicated = this.#isReplicated ? 1 : 0;
     const act = draws.weighted<Section>([
-      [4 * replicated, { partition: { between: ['leader', 'replicas'] }, mend: around(cutUs) }],
-      [2 * replicated, { partition: { split: 'replicas' }, mend: around(cutUs) }],
+      [4 * replicated, { partition: { between: ['leader', 'replicas'] }, for: around(cutUs) }],
+      [2 * replicated, { partition: { split: 'replicas' }, for: around(cutUs) }],
       [2, { [this.#stop()]: this.#target(), restart: draws.durations(failoverUs / 100, failoverUs / 2) }],
       [1, this.#act(false, failoverUs)],
     ]);
@@ -161,7 +161,7 @@ export class RuleDraws {
     let recoveredUs = 0;
     for (const { atUs: commandUs, minority } of this.#commands) {
       if (commandUs < recoveredUs || (cutsNamed && minority === undefined)) continue;
-      const cut = { partition: { between: [minority, 'replicas'] }, mend: around(cutUs) };
+      const cut = { partition: { between: [minority, 'replicas'] }, for: around(cutUs) };
       const atUs = commandUs + draws.integer(0, longestWaitUs);
       rules.push({ at: `${Math.ceil(atUs / 1_000)}ms`, ...(cutsNamed ? cut : act) });
       recoveredUs = atUs + 1.2 * cutUs;
@@ -193,11 +193,11 @@ export class RuleDraws {
     const stop = { [usesDisks ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server' };
     const act = draws.weighted<Section>([
       [2, { ...stop, restart: draws.durations(failoverUs / 100, gapUs / 3) }],
-      [3 * replicated, { partition: { between: ['leader', 'replicas'] }, mend: lasts }],
-      [replicated, { partition: { from: 'leader', to: 'replicas' }, mend: lasts }],
-      [3 * replicated, { partition: { split: draws.oneOf(['replicas', 'replicas', 'nodes']) }, mend: lasts }],
+      [3 * replicated, { partition: { between: ['leader', 'replicas'] }, for: lasts }],
+      [replicated, { partition: { from: 'leader', to: 'replicas' }, for: lasts }],
+      [3 * replicated, { partition: { split: draws.oneOf(['replicas', 'replicas', 'nodes']) }, for: lasts }],
     ]);
-    const stall = { 'disk-stall': this.#server(), lasts: around(2 * gapUs) };
+    const stall = { 'disk-stall': this.#server(), for: around(2 * gapUs) };
     const second = usesDisks && draws.chance(40) ? stall : this.#act(false, gapUs / 2);
     const acts = draws.chance(50) ? [act] : [act, second];
     if (acts.length === 1) return [{ every: around(gapUs), ...act }];
@@ -220,9 +220,9 @@ export class RuleDraws {
     const others = draws.weighted<Section[]>([
       [1, []],
       [1, [this.#act(false, failoverUs)]],
-      [usesDisks ? 3 : 0, [{ 'disk-stall': 'leader', lasts: around(2 * cutUs) }]],
+      [usesDisks ? 3 : 0, [{ 'disk-stall': 'leader', for: around(2 * cutUs) }]],
     ]);
-    const acts = [{ partition, mend: around(cutUs) }, ...others];
+    const acts = [{ partition, for: around(cutUs) }, ...others];
     return acts.map((act) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...act }));
   }
 
@@ -247,13 +247,13 @@ export class RuleDraws {
       this.#isReplicated &&
       !nodes.some(({ isFixedLeader }) => isFixedLeader);
     const wipe = canLoseReplica && this.#role === 'replica' ? this.#draws.oneOf(['leader', 'replica']) : 'client';
-    return wipe === 'client' && scenario.topology.clients < 2 ? [] : [{ at: this.#timeBefore(this.#lastsUs), wipe }];
+    return wipe === 'client' && scenario.topology.clients < 2 ? [] : [{ at: this.#timeBefore(this.#durationUs), wipe }];
   }
 
   /** Between two faults of a rule, in failovers. */
   #gapUs(min: number, max: number): number {
     const { failoverUs } = this.#profile;
-    return Math.max(this.#draws.logUniform(min * failoverUs, max * failoverUs), this.#lastsUs / 1_000);
+    return Math.max(this.#draws.logUniform(min * failoverUs, max * failoverUs), this.#durationUs / 1_000);
   }
 
   #stop(): string {
@@ -300,25 +300,25 @@ export class RuleDraws {
     return draws.weighted<Section>([
       [10, { crash: node, restart: short }],
       [14 * disks, { 'power-loss': node, restart: short }],
-      [3, { pause: node, resume: long }],
-      [1, { slow: server, cost, recover: long }],
-      [14, { partition: cut, mend: long }],
-      [4, { clog: cut, release: long }],
-      [1, { hold: cut, opens: this.#event().event, release: long }],
-      [1, { flap: cut, down: brief, up: brief, mend: long }],
-      [2, { grey: server, loss: draws.share(50_000, 600_000), delay: brief, mend: long }],
-      [1, { swizzle: draws.oneOf(['nodes', 'servers']), release: long }],
-      [1, { 'half-open': 'client', mend: long }],
-      [5 * disks, { 'disk-stall': server, lasts: long }],
-      [disks, { 'disk-full': server, lasts: long }],
+      [3, { pause: node, for: long }],
+      [1, { slow: server, cost, for: long }],
+      [14, { partition: cut, for: long }],
+      [4, { clog: cut, for: long }],
+      [1, { hold: cut, releaseOn: this.#event().event, for: long }],
+      [1, { flap: cut, down: brief, up: brief, for: long }],
+      [2, { grey: server, loss: draws.share(50_000, 600_000), delay: brief, for: long }],
+      [1, { swizzle: draws.oneOf(['nodes', 'servers']), for: long }],
+      [1, { 'half-open': 'client', for: long }],
+      [5 * disks, { 'disk-stall': server, for: long }],
+      [disks, { 'disk-full': server, for: long }],
       [1, { 'clock-step': node, by: draws.durations(broadcastUs, 1_000 * failoverUs) }],
-      [1, { 'clock-freeze': draws.oneOf([node, 'nodes']), clock: 'wall', thaw: long }],
-      [1, { 'clock-freeze': node, clock: 'monotonic', thaw: long }],
-      [1, { 'clock-rate': node, by: '5%..40%', recover: long }],
-      [3, { disconnect: 'client', connect: long }],
-      [1, { storm: 'clients', away: short }],
-      [1, { 'stop-reading': 'client', resume: long }],
-      [1, { 'slow-reader': 'client', cost, recover: long }],
+      [1, { 'clock-freeze': draws.oneOf([node, 'nodes']), clock: 'wall', for: long }],
+      [1, { 'clock-freeze': node, clock: 'monotonic', for: long }],
+      [1, { 'clock-rate': node, by: '5%..40%', for: long }],
+      [3, { disconnect: 'client', for: long }],
+      [1, { storm: 'clients', for: short }],
+      [1, { 'stop-reading': 'client', for: long }],
+      [1, { 'slow-reader': 'client', cost, for: long }],
     ]);
   }
 

@@ -23,12 +23,17 @@ export function drawProtocolRun(subject: ChaosSubject, seed: string): Section {
   const focus = drawFocus(draws.part('focus'), subject.protocol);
   const { data, profile } = drawCluster(draws, subject, focus);
   const { scenario, failoverUs } = profile;
-  const { workload, lastsUs } = drawWorkload(draws.part('workload'), profile, focus, (data.workload ?? {}) as Section);
+  const { workload, durationUs } = drawWorkload(
+    draws.part('workload'),
+    profile,
+    focus,
+    (data.workload ?? {}) as Section,
+  );
   const network = drawNetwork(draws.part('network'), profile, focus, (data.network ?? {}) as Section);
-  const { operations, commands } = drawOperations(draws.part('operations'), profile, focus, lastsUs);
+  const { operations, commands } = drawOperations(draws.part('operations'), profile, focus, durationUs);
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
-  const longestUs = 2 * lastsUs + 10 * deadlineUs;
+  const longestUs = 2 * durationUs + 10 * deadlineUs;
   // A drawn fault need not happen.
   const optional = [...randomFaultShares(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsCore = draws.part('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && canSpareReplicas(profile);
@@ -39,9 +44,8 @@ export function drawProtocolRun(subject: ChaosSubject, seed: string): Section {
     order: 'drawn',
     workload,
     operations,
-    faults: drawFaults(draws.part('faults'), { profile, focus, lastsUs, commands }),
-    answered: { within },
-    prompt: { within },
+    faults: drawFaults(draws.part('faults'), { profile, focus, durationUs, commands }),
+    deadlines: { response: within, delivery: within },
     heal: { within, ...(healsCore && { mode: 'core' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     atLeast: Object.fromEntries([...optional, ...(healsCore ? ['retire'] : [])].map((name) => [name, 0])),

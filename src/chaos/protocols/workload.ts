@@ -13,7 +13,7 @@ export function drawWorkload(
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
   { features }: Focus,
   stated: Section,
-): { readonly workload: Section; readonly lastsUs: number } {
+): { readonly workload: Section; readonly durationUs: number } {
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
   const wantedUs = Math.min(
     draws.logUniform(6, 30) * failoverUs,
@@ -42,7 +42,7 @@ export function drawWorkload(
     refused: '100%',
     ...(scenario.topology.clients > 0 && others),
   };
-  return { workload, lastsUs: Math.floor(broadcasts * gapUs) };
+  return { workload, durationUs: Math.floor(broadcasts * gapUs) };
 }
 
 type TimedOperation = readonly [atUs: number, operation: Section];
@@ -58,7 +58,7 @@ export function drawOperations(
   draws: Draws,
   profile: Profile,
   focus: Focus,
-  lastsUs: number,
+  durationUs: number,
 ): { readonly operations: readonly Section[]; readonly commands: readonly FocusedCommand[] } {
   const { protocol, failoverUs } = profile;
   const timed: TimedOperation[] = [];
@@ -71,7 +71,7 @@ export function drawOperations(
       for (let left = drawCount(draws.part(`${role} ${spec.name}`), spec, focus); left > 0; left--) {
         const own = draws.part(`${role} ${spec.name} ${left}`);
         const context = { draws: own, node: own.oneOf(nodes), profile };
-        const atUs = own.integer(0, lastsUs);
+        const atUs = own.integer(0, durationUs);
         // Other operations may follow within a few failovers.
         if (atUs + 5 * failoverUs > profile.scenario.limits.virtualUs) continue;
         timed.push(...commandAt(atUs, spec, context));

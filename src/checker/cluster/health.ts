@@ -45,7 +45,7 @@ export class ClusterHealth implements Property {
   readonly #nowUs: () => number;
 
   constructor({ nodes, deadlines, nowUs }: Pick<PropertyContext, 'nodes' | 'deadlines' | 'nowUs'>) {
-    this.connectivity = new Connectivity(nodes, Math.max(deadlines.answeredUs, deadlines.promptUs));
+    this.connectivity = new Connectivity(nodes, Math.max(deadlines.responseUs, deadlines.deliveryUs));
     this.sessions = new Sessions(nodes);
     this.#nowUs = nowUs;
   }

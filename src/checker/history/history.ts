@@ -146,7 +146,7 @@ export class HistoryRecorder implements History, Property {
     const isNext = entry?.delivered === true && entry.matches(message) && room.members.deliverNext(client, position);
     this.report = isNext ? undefined : this.#compareDelivery(client, room, position, message);
     const nowUs = this.context.nowUs();
-    this.isRoutine = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.promptUs;
+    this.isRoutine = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
     if (!this.isRoutine) this.previousAdvanceUs = room.advanceTimes.get(client);
     // The time only matters to later positions that are due already.
     if (position < room.length || room.unplaced.size > 0) room.advanceTimes.set(client, nowUs);

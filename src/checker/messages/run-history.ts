@@ -74,7 +74,7 @@ export class RunHistory implements Property {
     this.#checker = new MessageChecker({
       guarantees,
       checksLatency,
-      latencyLimitUs: deadlines.promptUs,
+      latencyLimitUs: deadlines.deliveryUs,
       knowsFaults: true,
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
       nameOfMessage,

@@ -31,8 +31,8 @@ class BoundedLatency extends CommonProperty<Clause> {
 
   constructor(context: CheckerContext<Clause>) {
     super(context);
-    this.#deadlineUs = context.deadlines.promptUs;
-    this.#limit = `the limit is ${formatMs(this.#deadlineUs)} (prompt.within)`;
+    this.#deadlineUs = context.deadlines.deliveryUs;
+    this.#limit = `the limit is ${formatMs(this.#deadlineUs)} (deadlines.delivery)`;
     this.#quorums = new Quorums(context.nodes, context.history.health.connectivity, context.history.voters);
   }
 

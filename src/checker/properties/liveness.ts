@@ -258,18 +258,18 @@ class Liveness extends CommonProperty<Clause> {
     const { nowUs, deadlines } = this.context;
     for (const broadcast of this.#broadcasts) {
       const { request } = broadcast;
-      if (request === undefined || nowUs() - request.atUs <= deadlines.answeredUs) break;
+      if (request === undefined || nowUs() - request.atUs <= deadlines.responseUs) break;
       this.#checkLateness(broadcast, request);
     }
   }
 
   #checkLateness({ token }: BroadcastRecord, { sender, room, atUs }: BroadcastRequest): void {
     const { nowUs, deadlines } = this.context;
-    if (nowUs() - atUs <= deadlines.answeredUs) return;
+    if (nowUs() - atUs <= deadlines.responseUs) return;
     const advancedUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
     const waitedUs = nowUs() - Math.max(atUs, advancedUs, room.copiedUs, this.#healthySinceUs(sender));
-    if (waitedUs <= deadlines.answeredUs) return;
-    const description = `${this.nameOf(sender)} waited ${formatMs(waitedUs)} for the outcome of ${token}, although nothing failed; the limit is ${formatMs(deadlines.answeredUs)} (answered.within)`;
+    if (waitedUs <= deadlines.responseUs) return;
+    const description = `${this.nameOf(sender)} waited ${formatMs(waitedUs)} for the outcome of ${token}, although nothing failed; the limit is ${formatMs(deadlines.responseUs)} (deadlines.response)`;
     this.context.reportViolation('late', { description, nodes: [sender], room: room.name, token });
   }
 

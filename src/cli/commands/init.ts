@@ -93,7 +93,7 @@ workload: { broadcasts: 30, every: 100ms }
 
 # What goes wrong, and when; \`tutti list faults -v\` says what may stand here.
 faults:
-  - { at: 1s, disconnect: client, connect: 1s }
+  - { at: 1s, disconnect: client, for: 1s }
   # - { every: 1s..2s, crash: server, restart: 100ms }
 `;
 

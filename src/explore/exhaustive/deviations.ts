@@ -22,7 +22,7 @@ export interface NodeOutage {
   readonly verb: 'crash' | 'power-loss';
   readonly node: string;
   readonly atUs: number;
-  readonly lastsUs: number;
+  readonly durationUs: number;
 }
 
 /**
@@ -47,12 +47,12 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
   const counts = new Map<string, number>();
   for (const { outage } of deviations) {
     if (outage === undefined) continue;
-    const { verb, node, atUs, lastsUs } = outage;
+    const { verb, node, atUs, durationUs } = outage;
     const rule = `${verb}-${node}`;
     const nth = (counts.get(rule) ?? 0) + 1;
     counts.set(rule, nth);
     faults.push({ fault: `${rule} #${nth}`, when: { atUs } });
-    overrides.push({ decision: `fault ${rule} #${nth} lasts ${node}`, value: lastsUs });
+    overrides.push({ decision: `fault ${rule} #${nth} lasts ${node}`, value: durationUs });
   }
   return { base: 'defaults', overrides, faults, healAtUs };
 }
@@ -166,10 +166,10 @@ export class PossibleDeviations {
   }
 
   #addOutage(verb: NodeOutage['verb'], id: NodeId, atUs: number, overrides: Deviation['overrides']): void {
-    const lastsUs = Math.min(this.#healAtUs, restartUs(atUs)) - atUs;
-    if (lastsUs <= 0) return;
+    const durationUs = Math.min(this.#healAtUs, restartUs(atUs)) - atUs;
+    if (durationUs <= 0) return;
     const { name: node } = this.#simulator.node(id);
-    this.#outages.push({ position: [atUs, 0, id], overrides, outage: { verb, node, atUs, lastsUs } });
+    this.#outages.push({ position: [atUs, 0, id], overrides, outage: { verb, node, atUs, durationUs } });
   }
 
   #sent({ atUs, other, detail }: TraceEntry, nth: number): void {

@@ -189,9 +189,9 @@ function failureOfDeviations(
   return { failure: deviations.length === 0 ? failure : { ...failure, counterexample }, prepared: searched };
 }
 
-function describeOutageEnd({ verb, lastsUs }: NodeOutage): string {
+function describeOutageEnd({ verb, durationUs }: NodeOutage): string {
   const lost = verb === 'crash' ? '' : ', and what it has not synced with it';
-  return `${lost}; it is back after ${formatDuration(lastsUs)}`;
+  return `${lost}; it is back after ${formatDuration(durationUs)}`;
 }
 
 /**

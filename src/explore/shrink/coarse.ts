@@ -20,7 +20,7 @@ export function reduceCoarsely(shrinker: Shrinker): void {
 }
 
 function isRandomDecision({ kind }: Element): boolean {
-  return kind === 'chance';
+  return kind === 'random';
 }
 
 /** Removes the random decisions and the random faults of packets; or only the former; or those after heal. */

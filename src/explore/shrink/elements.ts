@@ -6,7 +6,7 @@
 import type { Schedule } from '../../random/index.ts';
 
 export interface Element {
-  readonly kind: 'fault' | 'operation' | 'chance';
+  readonly kind: 'fault' | 'operation' | 'random';
   /** Elements of a class are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
   readonly class: string;
   /** For packets: `c1>s1`. */
@@ -18,8 +18,8 @@ export interface Element {
 /** Groups the decisions about one packet: a duplicate and its latency are one element. */
 function packetElement(aspect: string): { readonly elementClass: string; readonly kind: Element['kind'] } {
   if (aspect === 'duplicate' || aspect.startsWith('copy 2')) return { elementClass: 'duplicate', kind: 'fault' };
-  if (aspect === 'latency' || aspect === 'reorder') return { elementClass: 'latency', kind: 'chance' };
-  if (aspect === 'grey delay' || aspect === 'order') return { elementClass: aspect.replace(' ', '-'), kind: 'chance' };
+  if (aspect === 'latency' || aspect === 'reorder') return { elementClass: 'latency', kind: 'random' };
+  if (aspect === 'grey delay' || aspect === 'order') return { elementClass: aspect.replace(' ', '-'), kind: 'random' };
   return { elementClass: aspect.replaceAll(' ', '-'), kind: 'fault' };
 }
 
@@ -42,14 +42,14 @@ export function elementOf(decisionId: string): Element | undefined {
     case 'kernel':
     case 'probe':
     case 'read-back':
-      return { kind: 'chance', class: first, link: undefined, name: decisionId };
+      return { kind: 'random', class: first, link: undefined, name: decisionId };
     case 'heal':
     case 'timer':
-      return { kind: 'chance', class: first, link: undefined, name: decisionId };
+      return { kind: 'random', class: first, link: undefined, name: decisionId };
     default: {
       // Disk operations: `sync s2 log #5 latency`, `write s2 log #7 sector 1 kept`.
       const aspect = /#[\d*]+ ([^#]+)$/.exec(decisionId)?.[1] ?? '';
-      const kind = aspect === 'latency' || aspect === 'order' ? 'chance' : 'fault';
+      const kind = aspect === 'latency' || aspect === 'order' ? 'random' : 'fault';
       return { kind, class: `disk ${aspect.replace(/ sector (\d+|\*)/, '')}`, link: undefined, name: decisionId };
     }
   }

@@ -126,7 +126,7 @@ function shrinkWith(
     if (!other.isMinimal) unfinished = shorterOf(unfinished, other);
     else shortest = shorterOf(shortest, other);
   };
-  if (coarse.elements.filter(({ kind }) => kind === 'chance').length <= maxRemovableDecisions) consider(start);
+  if (coarse.elements.filter(({ kind }) => kind === 'random').length <= maxRemovableDecisions) consider(start);
   if (shortestLength() > shortLength) {
     trials.allow(newSeedRuns, attemptShare);
     const reproducible = shrinkWithNewSeeds(start, trials, onImprovement);
@@ -188,7 +188,7 @@ function lengthOf({ shrinker }: Reduction): number {
 
 /** Number of faults and operations. */
 function plannedElements({ schedule }: FailingCandidate): number {
-  return elementsOf(schedule).filter(({ kind }) => kind !== 'chance').length;
+  return elementsOf(schedule).filter(({ kind }) => kind !== 'random').length;
 }
 
 /** Repeats all passes until nothing changes. */
@@ -218,8 +218,8 @@ function reduceAll(shrinker: Shrinker, trials: Trials): void {
 
 /** Removes all random decisions, then each class of elements, the largest first. */
 function dropClasses(shrinker: Shrinker): void {
-  shrinker.drop(shrinker.elements.filter(({ kind }) => kind === 'chance'));
-  for (const name of classesOf(shrinker, 'fault', 'chance'))
+  shrinker.drop(shrinker.elements.filter(({ kind }) => kind === 'random'));
+  for (const name of classesOf(shrinker, 'fault', 'random'))
     shrinker.drop(shrinker.elements.filter((element) => element.class === name));
 }
 

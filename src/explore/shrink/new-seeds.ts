@@ -103,7 +103,7 @@ export function shrinkWithNewSeeds(
     break;
   }
   if (shrinker === undefined) return undefined;
-  const plannedCount = ({ elements }: Shrinker) => elements.filter(({ kind }) => kind !== 'chance').length;
+  const plannedCount = ({ elements }: Shrinker) => elements.filter(({ kind }) => kind !== 'random').length;
   for (let before = Number.POSITIVE_INFINITY; plannedCount(shrinker) < before && !shrinker.isOver; ) {
     before = plannedCount(shrinker);
     shrinkWindows(shrinker);

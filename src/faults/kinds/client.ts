@@ -43,7 +43,7 @@ export class ClientInjector {
       const node = this.#context.node(id);
       const { incarnation } = node;
       const durationId = aspectId(decisionId, 'lasts', act.target, node);
-      this.#context.undoAfter(drawInRange(simulator, durationId, act.lastsUs), () => this.#undo(id, incarnation));
+      this.#context.undoAfter(drawInRange(simulator, durationId, act.durationUs), () => this.#undo(id, incarnation));
     }
     return targetIds.length > 0;
   }
@@ -63,23 +63,23 @@ export class ClientInjector {
     if (targetIds.length === 0) return false;
     simulator.counters.count('storm');
     for (const id of targetIds) this.#disconnect(this.#context.node(id));
-    const awayUs = this.#context.drawDurationUs(decisionId, act.lastsUs);
+    const awayUs = this.#context.drawDurationUs(decisionId, act.durationUs);
     for (const id of targetIds) {
       const { name, incarnation } = this.#context.node(id);
-      const laterUs = drawInRange(simulator, `${decisionId} connect ${name}`, act.connectUs);
+      const laterUs = drawInRange(simulator, `${decisionId} connect ${name}`, act.jitterUs);
       this.#context.undoAfter(awayUs + laterUs, () => this.#undo(id, incarnation));
     }
     return true;
   }
 
   /** Decision IDs: `target` and `lasts`; for each message `c1 sends 3` (default 0), so that shrinking can remove it. */
-  #burst({ target, messages, lastsUs }: BurstAct, decisionId: string): boolean {
+  #burst({ target, messages, durationUs }: BurstAct, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const isClient = ({ spec, state }: FaultTarget) => spec.role === 'client' && state === 'up';
     const targetIds = targets.resolve(target, `${decisionId} target`, isClient);
     if (targetIds.length === 0) return false;
     simulator.counters.count('burst');
-    const spanUs = this.#context.drawDurationUs(decisionId, lastsUs);
+    const spanUs = this.#context.drawDurationUs(decisionId, durationUs);
     for (const id of targetIds) {
       const { name } = this.#context.node(id);
       for (let nth = 1; nth <= messages; nth++) {

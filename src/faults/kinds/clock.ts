@@ -48,7 +48,7 @@ export class ClockInjector {
     if (act.verb === 'clock-freeze') clocks.freeze(id, act.clock);
     else clocks.setDrift(id, this.#sign(act, idOf('direction')) * drawInRange(simulator, idOf('by'), act.byPpm));
     busy.add(id);
-    this.#context.undoAfter(drawInRange(simulator, idOf('lasts'), act.lastsUs), () => {
+    this.#context.undoAfter(drawInRange(simulator, idOf('lasts'), act.durationUs), () => {
       busy.delete(id);
       if (act.verb === 'clock-freeze') clocks.thaw(id, act.clock);
       else clocks.setDrift(id, 0);

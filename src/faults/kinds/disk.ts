@@ -63,12 +63,12 @@ export class DiskInjector {
     }
   }
 
-  #stallOrFill(id: NodeId, { verb, lastsUs }: ActWithVerb<'disk-stall' | 'disk-full'>, decisionId: string): void {
+  #stallOrFill(id: NodeId, { verb, durationUs }: ActWithVerb<'disk-stall' | 'disk-full'>, decisionId: string): void {
     const { disks, counters } = this.#context.simulator;
     counters.count(verb);
     if (verb === 'disk-stall') disks.stall(id);
     else disks.setFull(id);
-    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, lastsUs), () => {
+    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, durationUs), () => {
       if (verb === 'disk-stall') disks.resume(id);
       else disks.clearFull(id);
     });
@@ -96,7 +96,7 @@ export class DiskInjector {
   }
 
   /** Copies the file now. After `age` the node loses power, and the copy replaces the file. */
-  #rollBack(id: NodeId, { ageUs, lastsUs }: ActWithVerb<'roll-back'>, decisionId: string): boolean {
+  #rollBack(id: NodeId, { ageUs, durationUs }: ActWithVerb<'roll-back'>, decisionId: string): boolean {
     const { simulator } = this.#context;
     const file = this.#drawFile(simulator.disks.files(id), decisionId);
     const copy = file === undefined ? undefined : simulator.disks.durableBytes(id, file);
@@ -106,7 +106,7 @@ export class DiskInjector {
       simulator.nodeControl.powerLoss([id]);
       simulator.disks.rollBack(id, file, copy);
       const { incarnation } = this.#context.node(id);
-      this.#context.undoAfter(this.#context.drawDurationUs(decisionId, lastsUs), () => {
+      this.#context.undoAfter(this.#context.drawDurationUs(decisionId, durationUs), () => {
         const node = this.#context.node(id);
         if (node.state === 'down' && node.incarnation === incarnation) simulator.nodeControl.restart(id);
       });

@@ -64,7 +64,7 @@ export class LinkInjector {
       const { name } = this.#context.node(id);
       return simulator.decisions.decide(`${decisionId} clogs ${name}`, 0, (word) => uniformBelow(word, 2)) !== 0;
     });
-    const thirdUs = Math.floor(this.#context.drawDurationUs(decisionId, act.lastsUs) / 3);
+    const thirdUs = Math.floor(this.#context.drawDurationUs(decisionId, act.durationUs) / 3);
     let clogCount = 0;
     for (const id of chosen) {
       this.#clogNode(id, thirdUs, decisionId, () => {
@@ -113,17 +113,17 @@ export class LinkInjector {
   #breakLinks(
     oneWayLinks: readonly OneWayLinks[],
     begin: (ends: OneWayLinks) => LinkFault,
-    { lastsUs }: Pick<LinkAct, 'lastsUs'>,
+    { durationUs }: Pick<LinkAct, 'durationUs'>,
     decisionId: string,
   ): boolean {
     if (oneWayLinks.length === 0) return false;
     const linkFaults = oneWayLinks.map(begin);
-    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, lastsUs), () => this.#endAll(linkFaults));
+    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, durationUs), () => this.#endAll(linkFaults));
     return true;
   }
 
   /** Opens once: with the event, or after its time. */
-  #hold({ cut, opens, lastsUs }: HoldAct, decisionId: string): boolean {
+  #hold({ cut, releaseOn, durationUs }: HoldAct, decisionId: string): boolean {
     const oneWayLinks = this.#shapes.of(cut, decisionId);
     if (oneWayLinks.length === 0) return false;
     const clogs = oneWayLinks.map((ends) => this.#context.simulator.links.clog(...ends));
@@ -132,8 +132,8 @@ export class LinkInjector {
       if (!isOpen) this.#endAll(clogs);
       isOpen = true;
     };
-    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, lastsUs), open);
-    this.#context.undoOnEvent(opens, open);
+    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, durationUs), open);
+    this.#context.undoOnEvent(releaseOn, open);
     return true;
   }
 
@@ -148,7 +148,7 @@ export class LinkInjector {
   #flap(act: FlapAct, decisionId: string): boolean {
     const oneWayLinks = this.#shapes.of(act.cut, decisionId);
     if (oneWayLinks.length === 0) return false;
-    const endUs = this.#context.simulator.nowUs + this.#context.drawDurationUs(decisionId, act.lastsUs);
+    const endUs = this.#context.simulator.nowUs + this.#context.drawDurationUs(decisionId, act.durationUs);
     this.#cutOnce(act, oneWayLinks, endUs, decisionId, 1);
     return true;
   }

@@ -48,7 +48,7 @@ export class NodeInjector {
       const node = this.#context.node(id);
       const { incarnation } = node;
       const durationId = aspectId(decisionId, 'lasts', act.target, node);
-      this.#context.undoAfter(drawInRange(this.#context.simulator, durationId, act.lastsUs), () =>
+      this.#context.undoAfter(drawInRange(this.#context.simulator, durationId, act.durationUs), () =>
         this.#undo(act.verb, id, incarnation),
       );
     }
@@ -116,7 +116,7 @@ export class SlowdownInjector {
       slowed.set(id, incarnation);
       if (act.verb === 'stop-reading') simulator.nodeControl.slowDown(id, act.verb);
       else simulator.nodeControl.slowDown(id, act.verb, drawInRange(simulator, idOf('cost'), act.costUs));
-      this.#context.undoAfter(drawInRange(simulator, idOf('lasts'), act.lastsUs), () => {
+      this.#context.undoAfter(drawInRange(simulator, idOf('lasts'), act.durationUs), () => {
         if (slowed.get(id) !== incarnation || this.#context.node(id).incarnation !== incarnation) return;
         slowed.delete(id);
         simulator.nodeControl.endSlowdown(id, act.verb);

@@ -29,7 +29,7 @@ export class ProgramInjector {
     const targetIds = targets.resolve(act.target, `${decisionId} target`, hasProcess);
     for (const id of targetIds) {
       const durationId = aspectId(decisionId, 'lasts', act.target, this.#context.node(id));
-      simulator.nodeControl.signal(id, act.name, drawInRange(simulator, durationId, act.lastsUs));
+      simulator.nodeControl.signal(id, act.name, drawInRange(simulator, durationId, act.durationUs));
     }
     return targetIds.length > 0;
   }
@@ -46,7 +46,7 @@ export class ProgramInjector {
     if (ids.length === 0) return false;
     simulator.counters.count('deploy');
     const graceUs = drawInRange(simulator, `${decisionId} grace`, act.graceUs);
-    const restartUs = this.#context.drawDurationUs(decisionId, act.lastsUs);
+    const restartUs = this.#context.drawDurationUs(decisionId, act.durationUs);
     for (const id of ids) this.#deploying.add(id);
     const roll = ([next, ...rest]: readonly NodeId[]) => {
       if (next === undefined) for (const id of ids) this.#deploying.delete(id);

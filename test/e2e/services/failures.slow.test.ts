@@ -26,7 +26,7 @@ function simulateWith(keys: object, files = {}) {
 
 it.each([
   ['SIGTERM', { at: '1s', deploy: 'server', grace: '1s' }],
-  ['silence', { at: '1s', disconnect: 'client', silent: true, connect: '5s' }],
+  ['silence', { at: '1s', disconnect: 'client', silent: true, for: '5s' }],
 ])('a failure after %s shrinks to its fault, and replays', (word, fault) => {
   const small = shrink(simulateWith({ workload: { broadcasts: 2 }, faults: [fault] }));
   expect(small.violation.description).toContain(word);
@@ -47,7 +47,7 @@ it('a lost write shrinks at once, although the number of earlier writes is rando
     require('net').createServer((socket) => socket.on('error', () => {})).listen(80);`;
   const faults = [{ at: '1s', 'power-loss': 'server' }];
   const small = shrink(simulateWith({ workload: { broadcasts: 1 }, faults }, { 'server.cjs': server }), { runs: 3 });
-  expect(small.counterexample?.elements.filter(({ kind }) => kind === 'chance')).toEqual([]);
+  expect(small.counterexample?.elements.filter(({ kind }) => kind === 'random')).toEqual([]);
 });
 
 it('a timeline follows an id that straddles two packets', () => {

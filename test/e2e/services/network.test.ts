@@ -42,7 +42,7 @@ it.each([
 
 it('connections survive a disconnect only if it is silent', () => {
   const disconnect = (silent: boolean) =>
-    runChat({ fault: `{ at: 1500ms, disconnect: c1, connect: 5s, silent: ${silent} }` });
+    runChat({ fault: `{ at: 1500ms, disconnect: c1, for: 5s, silent: ${silent} }` });
   const { verdict, digest } = disconnect(true);
   expect([verdict, disconnect(true).digest]).toEqual(['held', digest]);
   expect(disconnect(false).violations[0]?.description).toContain('c1 throws read ECONNRESET');

@@ -13,6 +13,6 @@ topology: { rooms: [general] }
 workload: { broadcasts: 4, every: 1s, size: 500B }
 heal: { within: 30s }
 faults:
-  - { at: 2700ms, partition: { between: [nats1, nats3] }, mend: 12s }
-  - { at: 3500ms, partition: { between: [nats1, nats2] }, mend: 11s }
+  - { at: 2700ms, partition: { between: [nats1, nats3] }, for: 12s }
+  - { at: 3500ms, partition: { between: [nats1, nats2] }, for: 11s }
   - { at: 3600ms, power-loss: nats2, restart: 300ms }

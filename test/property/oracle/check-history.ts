@@ -34,7 +34,7 @@ export function checkHistory(history: History, properties: readonly PropertyFact
     rooms: setup.rooms,
     retention: setup.retention,
     observes: new Set(setup.observes),
-    deadlines: { answeredUs: never, promptUs: never },
+    deadlines: { responseUs: never, deliveryUs: never },
     nowUs: () => now * 1000,
   });
   const checker = new PropertyChecker({ history: recorder, properties, event: () => now });

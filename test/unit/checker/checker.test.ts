@@ -68,8 +68,8 @@ describe('PropertyChecker', () => {
     const { violations } = checkScript(history, { properties: commonProperties });
     const late = violations.filter(({ clause }) => clause === 'late');
     expect(late.map(({ property, description }) => `${property}: ${description.split('; ')[1]}`)).toEqual([
-      'bounded-latency: the limit is 5000 ms (prompt.within)',
-      'liveness: the limit is 5000 ms (answered.within)',
+      'bounded-latency: the limit is 5000 ms (deadlines.delivery)',
+      'liveness: the limit is 5000 ms (deadlines.response)',
     ]);
   });
 

@@ -6,7 +6,7 @@ import { byHand, FakeSimulator } from './fake-simulator.ts';
 const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
 const clients: Target = { kind: 'all', role: 'client' };
 const exactly = (value: number) => ({ min: value, max: value });
-const lasts = (us: number) => ({ lastsUs: exactly(us) });
+const lasts = (us: number) => ({ durationUs: exactly(us) });
 const once = (atUs: number, act: FaultAct): FaultRule => ({ timing: { kind: 'at', atUs }, atLeast: undefined, ...act });
 
 function strike(simulator: FakeSimulator, ...rules: readonly FaultRule[]) {
@@ -64,7 +64,7 @@ describe('slowdowns', () => {
 
 describe('a storm', () => {
   const storm = (sharePpm: number): FaultAct => {
-    return { verb: 'storm', target: clients, sharePpm, connectUs: { min: 0, max: 20 }, ...lasts(100) };
+    return { verb: 'storm', target: clients, sharePpm, jitterUs: { min: 0, max: 20 }, ...lasts(100) };
   };
 
   it('disconnects all clients at once, and connects them again within a window', () => {

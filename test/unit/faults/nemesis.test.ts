@@ -10,7 +10,7 @@ const leader: Target = { kind: 'leader', shard: undefined };
 const one = (role: 'replica' | 'client' | 'server' | 'node'): Target => ({ kind: 'one', role });
 const all = (role: 'replica' | 'client' | 'server' | 'node'): Target => ({ kind: 'all', role });
 const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
-const lasts = (us: number) => ({ lastsUs: { min: us, max: us } });
+const lasts = (us: number) => ({ durationUs: { min: us, max: us } });
 
 function once(atUs: number, act: FaultAct): FaultRule {
   return { timing: { kind: 'at', atUs }, atLeast: undefined, ...act };
@@ -67,7 +67,7 @@ describe('the time of a fault', () => {
 
   it('does not change if other faults or rules are added or removed', () => {
     const rules = [
-      again({ min: 1000, max: 3000 }, { verb: 'pause', target: all('replica'), lastsUs: { min: 5, max: 9 } }),
+      again({ min: 1000, max: 3000 }, { verb: 'pause', target: all('replica'), durationUs: { min: 5, max: 9 } }),
     ];
     const run = (more: readonly FaultRule[], overrides: readonly { decision: string; value: number }[]) => {
       const world = new FakeSimulator('s1 c1', { base: { seed: '7' }, overrides });
@@ -187,7 +187,7 @@ describe('undoing a fault', () => {
 
   it('happens at its own time for each node of a group', () => {
     const world = new FakeSimulator('s1 s2 s3 s4');
-    nemesis(world, [once(0, { verb: 'power-loss', target: all('replica'), lastsUs: { min: 1, max: 1000 } })]);
+    nemesis(world, [once(0, { verb: 'power-loss', target: all('replica'), durationUs: { min: 1, max: 1000 } })]);
     const times = world.runUntil(9000).map((line) => line.split(' ')[0]);
     expect(new Set(times).size).toBe(5);
   });

@@ -9,7 +9,7 @@ const leader: Target = { kind: 'leader', shard: undefined };
 const replica: Target = { kind: 'one', role: 'replica' };
 
 function crashing(timing: Timing, target: Target = { kind: 'it' }): FaultRule {
-  return { timing, atLeast: undefined, verb: 'crash', target, lastsUs: { min: 50, max: 50 } };
+  return { timing, atLeast: undefined, verb: 'crash', target, durationUs: { min: 50, max: 50 } };
 }
 
 function awaiting(event: EventPattern, more: Partial<Extract<Timing, { kind: 'after' }>> = {}): Timing {
@@ -148,7 +148,7 @@ describe('a window', () => {
       { kind: 'observed', name: 'applied', of: undefined },
     ] as const;
     const timing: Timing = { kind: 'every', everyUs: every, fromUs: 0, untilUs: 100, between };
-    const { world, happens } = watching({ ...crashing(timing, replica), lastsUs: { min: 1, max: 1 } });
+    const { world, happens } = watching({ ...crashing(timing, replica), durationUs: { min: 1, max: 1 } });
     world.runUntil(25);
     happens('observe', 1, { name: 'becameLeader' });
     world.runUntil(45);
@@ -164,8 +164,8 @@ describe('a hold', () => {
     atLeast: undefined,
     verb: 'hold',
     cut: { kind: 'one-way', from: leader, to: { kind: 'named', names: ['s2'] } },
-    opens: { kind: 'observed', name: 'applied', of: { kind: 'named', names: ['s2'] } },
-    lastsUs: { min: 100, max: 100 },
+    releaseOn: { kind: 'observed', name: 'applied', of: { kind: 'named', names: ['s2'] } },
+    durationUs: { min: 100, max: 100 },
   };
 
   it('ends once, with its event', () => {

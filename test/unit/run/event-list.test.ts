@@ -35,7 +35,7 @@ describe('the event list', () => {
   });
 
   it('follows a node, with the faults of its links', () => {
-    const faults = '{ every: 50ms, partition: { isolate: client }, mend: 20ms }';
+    const faults = '{ every: 50ms, partition: { isolate: client }, for: 20ms }';
     const cut = {
       ...inlineScenario(`protocol: chat-server, workload: { broadcasts: 20 }, faults: [${faults}]`),
       schedule: scheduleOfSeed('1'),

@@ -119,7 +119,7 @@ describe('checkNodeNames', () => {
     atLeast: undefined,
     verb: 'crash',
     target,
-    lastsUs: { min: 1, max: 1 },
+    durationUs: { min: 1, max: 1 },
   });
 
   it('checks the targets and triggers of faults', () => {

@@ -18,7 +18,7 @@ it.each([
 ])('holds although it takes longer than every time limit that %s', (_, keys) => {
   const { scenario, protocol } = inlineScenario(`protocol: rooms, topology: { shards: 2, clients: 2, rooms: 1 },
     network: { latency: wan }, workload: { broadcasts: 100, every: 50ms, senders: [c1] },
-    heal: { within: 3s }, answered: { within: 3s }, prompt: { within: 3s }, ${keys}`);
+    heal: { within: 3s }, deadlines: { response: 3s, delivery: 3s }, ${keys}`);
   const { violations, reason, virtualUs } = run({ scenario, protocol, schedule: scheduleOfSeed('1') });
   expect({ violations, reason }).toEqual({ violations: [], reason: null });
   expect(virtualUs).toBeGreaterThan(10_000_000);

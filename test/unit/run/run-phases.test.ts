@@ -37,7 +37,7 @@ describe('after heal', () => {
   it('a room is not probed by a client whose join was lost with its process', () => {
     const lost = probesOf(`
 faults:
-  - { at: 50ms, partition: { between: [c1, chat1] }, mend: 200ms }
+  - { at: 50ms, partition: { between: [c1, chat1] }, for: 200ms }
   - { at: 110ms, crash: c1, restart: 10ms }`);
     expect(lost).toEqual({ violations: [], probes: [] });
   });

@@ -41,7 +41,7 @@ describe('a run whose quorum never returns', () => {
 
   it('is stuck without its gateway, and says who lacks which message', () => {
     const { reason } = stuck(
-      '{ at: 100ms, partition: { from: gw1, to: c2 }, mend: 400ms }',
+      '{ at: 100ms, partition: { from: gw1, to: c2 }, for: 400ms }',
       '{ at: 200ms, crash: gw1, restart: never }',
     );
     expect(reason).toMatch(/; gw1 is down since 200ms; c2 lacks c\d-\d+ \(general#\d+\)$/);
@@ -100,9 +100,9 @@ describe('in core mode', () => {
     outcome(`heal: { mode: core, within: 2s }, faults: [${faults.join(', ')}]`, waitsForEveryone).reason;
 
   it('excluded replicas stay as they are, and are named if the run gets stuck', () => {
-    const cut = (name: string) => `{ at: 200ms, partition: { isolate: ${name} }, mend: 1s }`;
+    const cut = (name: string) => `{ at: 200ms, partition: { isolate: ${name} }, for: 1s }`;
     expect(named(cut('s1r2'), cut('s1r3'))).toMatch(/; s1r[23] is cut off since 200ms; /);
-    expect(named('{ at: 200ms, pause: [s1r2, s1r3], resume: 1s }')).toMatch(/; s1r[23] is held up since 200ms; /);
+    expect(named('{ at: 200ms, pause: [s1r2, s1r3], for: 1s }')).toMatch(/; s1r[23] is held up since 200ms; /);
     expect(named('{ at: 200ms, crash: [s1r2, s1r3], restart: 1s }')).toMatch(/; s1r[23] is down since 200ms; /);
   });
 

@@ -23,7 +23,7 @@ it('names each event once that faults wait for and the protocol never reports', 
   const faults = `faults: [
     { after: { observed: becameLeader }, crash: it, restart: 1ms },
     { every: 1s, between: [{ observed: becameLeader }, { observed: applied }], crash: client, restart: 1ms },
-    { after: { observed: connected }, hold: { from: it, to: servers }, opens: { observed: roomDeleted } }]`;
+    { after: { observed: connected }, hold: { from: it, to: servers }, releaseOn: { observed: roomDeleted } }]`;
   expect(notes('chat-server', faults)).toEqual([
     'chat-server does not report becameLeader, but faults wait for it',
     'chat-server does not report roomDeleted, but faults wait for it',

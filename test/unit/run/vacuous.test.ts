@@ -7,18 +7,18 @@ import { inlineScenario } from '../../support/inline-scenario.ts';
 const nobody: Target = { kind: 'one', role: 'gateway' };
 const replica: Target = { kind: 'one', role: 'replica' };
 const some = { min: 1_000, max: 1_000 };
-const timed = { costUs: some, lastsUs: some };
+const timed = { costUs: some, durationUs: some };
 
 const acts: readonly FaultAct[] = [
   { verb: 'slow', target: nobody, ...timed },
-  { verb: 'wipe', target: nobody, lastsUs: some },
-  { verb: 'storm', target: replica, sharePpm: 1_000_000, connectUs: some, lastsUs: some },
-  { verb: 'storm', target: { kind: 'all', role: 'client' }, sharePpm: 0, connectUs: some, lastsUs: some },
-  { verb: 'stop-reading', target: replica, lastsUs: some },
+  { verb: 'wipe', target: nobody, durationUs: some },
+  { verb: 'storm', target: replica, sharePpm: 1_000_000, jitterUs: some, durationUs: some },
+  { verb: 'storm', target: { kind: 'all', role: 'client' }, sharePpm: 0, jitterUs: some, durationUs: some },
+  { verb: 'stop-reading', target: replica, durationUs: some },
   { verb: 'slow-reader', target: replica, ...timed },
-  { verb: 'clock-step', target: nobody, byUs: some, direction: 'back', lastsUs: some },
-  { verb: 'clock-freeze', target: nobody, clock: 'wall', lastsUs: some },
-  { verb: 'clock-rate', target: nobody, byPpm: some, direction: 'fast', lastsUs: some },
+  { verb: 'clock-step', target: nobody, byUs: some, direction: 'back', durationUs: some },
+  { verb: 'clock-freeze', target: nobody, clock: 'wall', durationUs: some },
+  { verb: 'clock-rate', target: nobody, byPpm: some, direction: 'fast', durationUs: some },
 ];
 
 const outcome = (keys: string) =>
@@ -45,16 +45,16 @@ describe('a run whose fault hits no node is vacuous', () => {
 });
 
 describe('packets that are held until something happens', () => {
-  const held = (opens: string, more = '') =>
-    outcome(`protocol: rooms, faults: [{ at: 100ms, hold: { from: s1r2, to: s1r1 }, opens: ${opens}${more} }]`);
+  const held = (releaseOn: string, more = '') =>
+    outcome(`protocol: rooms, faults: [{ at: 100ms, hold: { from: s1r2, to: s1r1 }, releaseOn: ${releaseOn}${more} }]`);
   const reason =
     'the event that "hold-s1r2-to-s1r1" waits for never happened (to allow this, add `atLeast: 0` to the fault)';
 
   it.each(['{ received: appendd }', '{ synced: c1 }'])(
     'make the run vacuous where only time lets them go: %s',
-    (opens) => {
-      expect(held(opens)).toMatchObject({ verdict: 'vacuous', reason });
-      expect(held(opens, ', atLeast: 0')).toMatchObject({ verdict: 'held' });
+    (releaseOn) => {
+      expect(held(releaseOn)).toMatchObject({ verdict: 'vacuous', reason });
+      expect(held(releaseOn, ', atLeast: 0')).toMatchObject({ verdict: 'held' });
     },
   );
 
@@ -71,7 +71,7 @@ it('a fault that waits for the leader hits the only replica, although the protoc
 
 describe('a retired node', () => {
   it('exceeds the fault budget of a protocol with a single server, which is reported, and nothing is due', () => {
-    const { verdict, beyondBudget } = under({ verb: 'wipe', target: replica, lastsUs: some });
+    const { verdict, beyondBudget } = under({ verb: 'wipe', target: replica, durationUs: some });
     expect({ verdict, beyondBudget }).toEqual({ verdict: 'held', beyondBudget: ['wipe'] });
   });
 

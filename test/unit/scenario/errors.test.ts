@@ -329,7 +329,7 @@ describe('a fault', () => {
       '{ after: { synced: it }, crash: leader }',
       '4:24: "it" means the node of this same event, so it matches every node',
     ],
-    ['{ at: 1s, hold: { from: q1, to: clients }, opens: { synced: c99 } }', '4:65: there is no client c99'],
+    ['{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { synced: c99 } }', '4:65: there is no client c99'],
     [
       '{ every: 1s, between: [{ observed: becameLeader, of: c99 }, { observed: becameLeader }], crash: q1 }',
       '4:58: there is no client c99',
@@ -340,7 +340,7 @@ describe('a fault', () => {
       '4:69: unknown "sometimes" name "torn"',
     ],
     [
-      '{ at: 1s, hold: { from: q1, to: clients }, opens: { sometimes: gap-filed } }',
+      '{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { sometimes: gap-filed } }',
       '4:68: unknown "sometimes" name "gap-filed"; did you mean "gap-filled"?',
     ],
     ['{ at: 31m, crash: leader }', '4:11: 31m is past the end: limits.virtual is 30m'],
@@ -361,7 +361,7 @@ describe('a fault', () => {
     ['{ every: 1s, crash: [q1, c99] }', '4:30: there is no client c99'],
     ['{ every: 1s, crash: { leader: { shard: 2 } } }', '4:44: there is no shard 2'],
     ['{ every: 1s, crash: { lead: { shard: 1 } } }', '4:27: unknown key "lead"; did you mean "leader"?'],
-    ['{ every: 1s, crash: leader, resume: 1s }', '4:33: unknown key "resume"'],
+    ['{ every: 1s, crash: leader, for: 1s }', '4:33: unknown key "for"; did you mean "restart"?'],
     [
       '{ every: 1s, crash: leader, restart: 9ms..1ms }',
       '4:42: the range "9ms..1ms" is reversed; did you mean "1ms..9ms"?',
@@ -369,7 +369,7 @@ describe('a fault', () => {
     ['{ every: 1s, partition: q1 }', '4:29: expected a cut, found "q1"'],
     ['{ every: 1s, partition: { ring: leader } }', '4:37: expected at least 3 nodes'],
     [
-      '{ every: 1s, clog: { isolate: q1 }, release: 10us..1s }',
+      '{ every: 1s, clog: { isolate: q1 }, for: 10us..1s }',
       '4:50: expected at least 1ms, the shortest time that a link keeps its state',
     ],
     [

@@ -68,9 +68,8 @@ describe('a scenario file', () => {
       },
       operations: [],
       faults: [],
-      answered: { withinUs: 5_000_000 },
+      deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
       order: 'entry',
-      prompt: { withinUs: 5_000_000 },
       heal: { mode: 'all', withinUs: 10_000_000 },
       limits: { events: 20_000_000, virtualUs: 1_800_000_000, handlerMs: 10_000 },
       sometimes: [],
@@ -108,10 +107,10 @@ describe('a scenario file', () => {
 
   it('may use anchors and aliases', () => {
     const { faults } = scenario(
-      'faults:\n  - &strike { every: 1s, crash: q1, restart: &r 5ms }\n  - *strike\n  - { every: 2s, pause: q1, resume: *r }',
+      'faults:\n  - &strike { every: 1s, crash: q1, restart: &r 5ms }\n  - *strike\n  - { every: 2s, pause: q1, for: *r }',
     );
     expect(faults[1]).toEqual(faults[0]);
-    expect(faults[2]?.lastsUs).toEqual({ min: 5_000, max: 5_000 });
+    expect(faults[2]?.durationUs).toEqual({ min: 5_000, max: 5_000 });
   });
 });
 
@@ -204,7 +203,7 @@ describe('a network', () => {
 
 it('disks, clocks, limits and heal are read in their units', () => {
   const told = scenario(
-    'disk: { latency: hdd, sector: 4KiB }\nclocks: { skew: 100ms, drift: 50ppm }\nlimits: { events: 9, virtual: 1m, handler: 1.5s }\nheal: { within: 3s, mode: core }\nanswered: { within: 2s }\nprompt: { within: 800ms }',
+    'disk: { latency: hdd, sector: 4KiB }\nclocks: { skew: 100ms, drift: 50ppm }\nlimits: { events: 9, virtual: 1m, handler: 1.5s }\nheal: { within: 3s, mode: core }\ndeadlines: { response: 2s, delivery: 800ms }',
   );
   expect(told.disk).toMatchObject({ latency: 'hdd', sectorBytes: 4_096, failSyncPpm: 0 });
   const often = 'failRead: 1%, failWrite: 2%, failSync: 3%, lie: 4%, misdirect: 5%, tear: 6%';
@@ -221,7 +220,7 @@ it('disks, clocks, limits and heal are read in their units', () => {
   expect(told.clocks).toEqual({ skewUs: 100_000, driftPpm: 50 });
   expect(told.limits).toEqual({ events: 9, virtualUs: 60_000_000, handlerMs: 1_500 });
   expect(told.heal).toEqual({ mode: 'core', withinUs: 3_000_000 });
-  expect([told.answered, told.prompt]).toEqual([{ withinUs: 2_000_000 }, { withinUs: 800_000, isStated: true }]);
+  expect(told.deadlines).toEqual({ responseUs: 2_000_000, deliveryUs: 800_000, isDeliveryStated: true });
 });
 
 it('a workload is read in its units', () => {
@@ -275,34 +274,39 @@ describe('a fault of its own kind', () => {
   const atOnce = { min: 0, max: 0 };
 
   it.each([
-    ['slow: q1', { verb: 'slow', costUs: { min: 1_000, max: 5_000 }, lastsUs: { min: 200_000, max: 2_000_000 } }],
-    ['wipe: q1', { verb: 'wipe', lastsUs: atOnce }],
-    ['crash: q1, restart: never', { verb: 'crash', lastsUs: atOnce, forGood: true }],
-    ['power-loss: q1, restart: never', { verb: 'power-loss', lastsUs: atOnce, forGood: true }],
+    ['slow: q1', { verb: 'slow', costUs: { min: 1_000, max: 5_000 }, durationUs: { min: 200_000, max: 2_000_000 } }],
+    ['wipe: q1', { verb: 'wipe', durationUs: atOnce }],
+    ['crash: q1, restart: never', { verb: 'crash', durationUs: atOnce, forGood: true }],
+    ['power-loss: q1, restart: never', { verb: 'power-loss', durationUs: atOnce, forGood: true }],
     [
-      'storm: q1, share: 30%, away: 1ms, connect: 2ms',
-      { verb: 'storm', sharePpm: 300_000, lastsUs: { min: 1_000, max: 1_000 }, connectUs: { min: 2_000, max: 2_000 } },
+      'storm: q1, share: 30%, for: 1ms, jitter: 2ms',
+      {
+        verb: 'storm',
+        sharePpm: 300_000,
+        durationUs: { min: 1_000, max: 1_000 },
+        jitterUs: { min: 2_000, max: 2_000 },
+      },
     ],
-    ['stop-reading: q1, resume: 1ms', { verb: 'stop-reading', lastsUs: { min: 1_000, max: 1_000 } }],
+    ['stop-reading: q1, for: 1ms', { verb: 'stop-reading', durationUs: { min: 1_000, max: 1_000 } }],
     [
-      'slow-reader: q1, cost: 3ms, recover: 1s',
-      { verb: 'slow-reader', costUs: { min: 3_000, max: 3_000 }, lastsUs: { min: 1_000_000, max: 1_000_000 } },
+      'slow-reader: q1, cost: 3ms, for: 1s',
+      { verb: 'slow-reader', costUs: { min: 3_000, max: 3_000 }, durationUs: { min: 1_000_000, max: 1_000_000 } },
     ],
     [
       'clock-step: q1, by: 1ms, direction: back',
-      { verb: 'clock-step', byUs: { min: 1_000, max: 1_000 }, direction: 'back', lastsUs: atOnce },
+      { verb: 'clock-step', byUs: { min: 1_000, max: 1_000 }, direction: 'back', durationUs: atOnce },
     ],
     [
-      'clock-freeze: q1, clock: monotonic, thaw: 1ms',
-      { verb: 'clock-freeze', clock: 'monotonic', lastsUs: { min: 1_000, max: 1_000 } },
+      'clock-freeze: q1, clock: monotonic, for: 1ms',
+      { verb: 'clock-freeze', clock: 'monotonic', durationUs: { min: 1_000, max: 1_000 } },
     ],
     [
-      'clock-rate: q1, by: 1%..2%, recover: 1ms',
+      'clock-rate: q1, by: 1%..2%, for: 1ms',
       {
         verb: 'clock-rate',
         byPpm: { min: 10_000, max: 20_000 },
         direction: 'either',
-        lastsUs: { min: 1_000, max: 1_000 },
+        durationUs: { min: 1_000, max: 1_000 },
       },
     ],
   ])('{ at: 1s, %s }', (told, act) => {
@@ -313,7 +317,7 @@ describe('a fault of its own kind', () => {
     ['clock-rate: q1, by: 41%', 'at most 40%'],
     ['slow: q1, cost: 0ms', 'at least 1us'],
     ['crash: q1, restart: nver', 'expected a duration, found "nver"'],
-    ['pause: q1, resume: never', 'expected a duration'],
+    ['pause: q1, for: never', 'expected a duration'],
   ])('is refused as { %s }', (told, why) => {
     expect(() => rule(told)).toThrow(why);
   });
@@ -326,9 +330,9 @@ describe('a fault', () => {
     ['crash: q1, restart: 1ms..2ms', 'crash', 1_000, 2_000],
     ['crash: q1', 'crash', 50_000, 500_000],
     ['power-loss: q1, restart: 1ms', 'power-loss', 1_000, 1_000],
-    ['pause: q1, resume: 1ms', 'pause', 1_000, 1_000],
-    ['disconnect: q1, connect: 1ms', 'disconnect', 1_000, 1_000],
-    ['disk-stall: q1, lasts: 1ms', 'disk-stall', 1_000, 1_000],
+    ['pause: q1, for: 1ms', 'pause', 1_000, 1_000],
+    ['disconnect: q1, for: 1ms', 'disconnect', 1_000, 1_000],
+    ['disk-stall: q1, for: 1ms', 'disk-stall', 1_000, 1_000],
     ['disk-full: q1', 'disk-full', 100_000, 1_000_000],
   ])('{ at: 1s, %s }', (told, verb, min, max) => {
     expect(rule(`at: 1s, ${told}`)).toEqual({
@@ -336,17 +340,17 @@ describe('a fault', () => {
       atLeast: undefined,
       verb,
       target: { kind: 'named', names: ['q1'] },
-      lastsUs: { min, max },
+      durationUs: { min, max },
     });
   });
 
   it('rots a disk but for what it spares, or rolls back a file', () => {
-    expect(rule('at: 1s, rot: q1')).toMatchObject({ verb: 'rot', spares: 'budget', lastsUs: { min: 0, max: 0 } });
+    expect(rule('at: 1s, rot: q1')).toMatchObject({ verb: 'rot', spares: 'budget', durationUs: { min: 0, max: 0 } });
     expect(rule('at: 1s, rot: q1, spares: last-batch')).toMatchObject({ spares: 'last-batch' });
     expect(rule('at: 1s, roll-back: q1, age: 1ms..3ms, restart: 5ms')).toMatchObject({
       verb: 'roll-back',
       ageUs: { min: 1_000, max: 3_000 },
-      lastsUs: { min: 5_000, max: 5_000 },
+      durationUs: { min: 5_000, max: 5_000 },
     });
   });
 
@@ -373,7 +377,7 @@ describe('a fault', () => {
     ['{ between: [q1, clients] }', { kind: 'between', a: q1, b: { kind: 'all', role: 'client' } }],
     ['{ from: q1, to: clients }', { kind: 'one-way', from: q1, to: { kind: 'all', role: 'client' } }],
   ])('cuts %s', (told, cut) => {
-    expect(rule(`at: 1s, partition: ${told}, mend: 1s`)).toMatchObject({ verb: 'partition', cut });
+    expect(rule(`at: 1s, partition: ${told}, for: 1s`)).toMatchObject({ verb: 'partition', cut });
   });
 
   it('strikes once, or again and again between two times', () => {

@@ -95,7 +95,7 @@ describe('the JSON Schema of scenarios', () => {
     'operations: [ { at: 1s, client: c1 } ]',
     'operations: [ { at: 1s, client: c1, join: general, leave: general } ]',
     'faults: [ { every: 1s, crsh: q1 } ]',
-    'faults: [ { every: 1s, crash: q1, resume: 1s } ]',
+    'faults: [ { every: 1s, crash: q1, for: 1s } ]',
     'faults: [ { every: 1s, partition: { between: [q1] } } ]',
     'expect: hold',
     'expect: { violated: persisted }',

@@ -12,8 +12,8 @@ topology: { clients: 3, rooms: 1 }
 network: { duplicate: 10% }
 workload: { broadcasts: 30, every: 20ms }
 faults:
-  - { at: 100ms, partition: { isolate: c2 }, mend: 150ms }
-  - { at: 300ms, pause: c1, resume: 50ms }
+  - { at: 100ms, partition: { isolate: c2 }, for: 150ms }
+  - { at: 300ms, pause: c1, for: 50ms }
   - { at: 400ms, power-loss: chat1, restart: 100ms }`;
 const options = runOptionsOf(prepareScenario(scenario, {}), scheduleOfSeed('1'));
 const { timeline, result } = recordTimeline(options, { entries: 10_000, nodes: 10 });

@@ -25,7 +25,7 @@ describe('a stuck cluster', () => {
 
   it('loses rules and spans of time within few runs, and keeps its time limit', () => {
     const noise = [
-      { every: '50ms..100ms', pause: 'client', resume: '10ms' },
+      { every: '50ms..100ms', pause: 'client', for: '10ms' },
       { every: '100ms..200ms', crash: 'gateway', restart: '10ms' },
     ] as const;
     const { small, elements } = shrunk({ ...cluster, faults: [wipe, ...noise] }, 'waits-for-everyone', 15);

@@ -7,7 +7,7 @@ import { byHand, FakeSimulator } from '../fake-simulator.ts';
 const s2: Target = { kind: 'named', names: ['s2'] };
 const s3: Target = { kind: 'named', names: ['s3'] };
 const replicas: Target = { kind: 'all', role: 'replica' };
-const lasts = (us: number) => ({ lastsUs: { min: us, max: us } });
+const lasts = (us: number) => ({ durationUs: { min: us, max: us } });
 
 /** A world of three replicas, two of them with files, and a client; the act is planned for 500 µs, and what is decided otherwise is plain. */
 function strike(act: DiskAct, decided: readonly (readonly [string, number])[] = [], allowed: readonly NodeId[] = []) {

@@ -46,7 +46,7 @@ function deafness(log: readonly string[]): ReadonlySet<string> {
 }
 
 function partition(cut: CutShape): LinkAct {
-  return { verb: 'partition', cut, lastsUs: exactly(50) };
+  return { verb: 'partition', cut, durationUs: exactly(50) };
 }
 
 describe('a bridge', () => {
@@ -142,7 +142,7 @@ describe('a zone', () => {
 describe('a clog', () => {
   it('covers the links that a partition would cut, and is released', () => {
     const cut: CutShape = { kind: 'one-way', from: named('s1'), to: all('client') };
-    expect(acted('s1 s2 c1', { verb: 'clog', cut, lastsUs: exactly(70) }).log).toEqual([
+    expect(acted('s1 s2 c1', { verb: 'clog', cut, durationUs: exactly(70) }).log).toEqual([
       '0 clog s1 > c1',
       '70 mend s1 > c1',
     ]);
@@ -151,7 +151,7 @@ describe('a clog', () => {
 
 describe('a flapping link', () => {
   const cut: CutShape = { kind: 'one-way', from: named('s1'), to: named('s2') };
-  const flap: LinkAct = { verb: 'flap', cut, downUs: exactly(10), upUs: exactly(20), lastsUs: exactly(66) };
+  const flap: LinkAct = { verb: 'flap', cut, downUs: exactly(10), upUs: exactly(20), durationUs: exactly(66) };
 
   it('goes down and up until the fault ends, and is then up', () => {
     expect(acted('s1 s2', flap).log.map((line) => line.split(' ').slice(0, 2).join(' '))).toEqual([
@@ -181,7 +181,7 @@ describe('a grey link', () => {
       target: named('s1'),
       lossPpm: 200_000,
       delayUs: exactly(1),
-      lastsUs: exactly(40),
+      durationUs: exactly(40),
     };
     expect(acted('s1 s2 c1', act).log).toEqual([
       '0 grey s1 > s2 c1',
@@ -194,7 +194,7 @@ describe('a grey link', () => {
 });
 
 describe('a swizzle', () => {
-  const swizzle: LinkAct = { verb: 'swizzle', target: all('server'), lastsUs: exactly(900) };
+  const swizzle: LinkAct = { verb: 'swizzle', target: all('server'), durationUs: exactly(900) };
   const timesOf = (log: readonly string[], verb: string) =>
     new Map(
       log.filter((line) => line.includes(` ${verb} `)).map((line) => [line.split(' ')[2], Number(line.split(' ')[0])]),
@@ -251,7 +251,7 @@ describe('a swizzle', () => {
 });
 
 describe('a half-open link', () => {
-  const act: LinkAct = { verb: 'half-open', target: one('client'), lastsUs: exactly(30) };
+  const act: LinkAct = { verb: 'half-open', target: one('client'), durationUs: exactly(30) };
 
   it('loses packets in one random direction', () => {
     const cuts = seeds.map((schedule) => acted('s1 g1 c1', act, { schedule }).log.join());

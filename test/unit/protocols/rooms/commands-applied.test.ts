@@ -11,7 +11,7 @@ const voters = (ms: number, node: string, replicas: string) => command(ms, node,
 /** The room starts in shard 2. */
 const move = (ms: number, node: string, to: number) => command(ms, node, 'move', `room: general, to: ${to}`);
 const remove = (ms: number, node: string) => command(ms, node, 'delete', 'room: general');
-const cutOff = (node: string) => `{ at: 90ms, partition: { isolate: ${node} }, mend: 1500ms }`;
+const cutOff = (node: string) => `{ at: 90ms, partition: { isolate: ${node} }, for: 1500ms }`;
 
 /** The violated clauses. `gw2` and `s1r2` take each command for one with the name `mistakenFor`, if that is given. */
 function clausesOf(operations: readonly string[], faults = '', mistakenFor?: Command['name']): readonly string[] {
@@ -62,7 +62,7 @@ it.each([
   [
     'two changes of voters in a row',
     [voters(300, 's1r1', '1 2'), voters(305, 's1r1', '1 3')],
-    '{ at: 290ms, disk-stall: replicas, lasts: 50ms }',
+    '{ at: 290ms, disk-stall: replicas, for: 50ms }',
   ],
   ['a command during recovery', [voters(320, 's1r2', '1 2')], '{ at: 300ms, crash: s1r2, restart: 19990us }'],
   [

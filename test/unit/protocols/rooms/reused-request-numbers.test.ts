@@ -7,7 +7,7 @@ import { runSeeds, signatures, verdicts } from '../scenarios.ts';
 const scenario = `
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 5, rooms: 1 }
 workload: { broadcasts: 120, every: 5ms..15ms }
-faults: [{ every: 50ms..150ms, disconnect: client, connect: 10ms..50ms }]
+faults: [{ every: 50ms..150ms, disconnect: client, for: 10ms..50ms }]
 `;
 
 it('clients that reuse request numbers notice it, and open a new session', () => {

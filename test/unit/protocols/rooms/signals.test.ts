@@ -118,7 +118,7 @@ function deliveries(workload: string): readonly string[] {
   const world = `
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 2 }
 network: { latency: zone, loss: 10%, duplicate: 3%, reorder: 3% }
-faults: [{ every: 300ms..600ms, crash: leader, restart: 50ms..200ms }, { every: 200ms..400ms, disconnect: client, connect: 50ms..200ms }]
+faults: [{ every: 300ms..600ms, crash: leader, restart: 50ms..200ms }, { every: 200ms..400ms, disconnect: client, for: 50ms..200ms }]
 `;
   const [result] = runSeeds(protocol, `${world}workload: { broadcasts: 150, every: 5ms..15ms${workload} }`, 1);
   expect(result?.verdict).toBe('held');
