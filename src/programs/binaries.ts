@@ -18,13 +18,13 @@ const debianPackages = new Map([
   ['java', 'default-jre-headless'],
 ]);
 
-/** Symbolic links stay, because some programs choose their mode by their name. */
+/** Symbolic links are not resolved, because some programs choose their mode by `argv[0]`. */
 export function findBinary(name: string, cwd: string): string | undefined {
   const candidates = name.includes('/') ? [resolve(cwd, name)] : searchPath().map((folder) => join(folder, name));
   return candidates.find(isExecutable);
 }
 
-/** The paths of the installed binaries that the commands of a program name, by name. */
+/** Maps each command name in `exec` and `setup` to its installed binary. */
 export function binariesOf(program: ProgramPlan, scenarioFolder: string): ReadonlyMap<string, string> {
   const cwd = resolve(scenarioFolder, program.cwd ?? '.');
   return new Map(

@@ -13,9 +13,9 @@ const systemPath = ['/usr/local/bin', '/usr/bin', '/bin'];
 
 export interface ProgramPaths extends Pick<ProcessImage, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint'> {
   readonly setupFile?: string | undefined;
-  /** The binaries outside of the project. The guest sees them at their real paths. */
+  /** The binaries outside of the project. The program sees them at their real paths. */
   readonly binaries: readonly string[];
-  /** The folders of the guest's PATH. */
+  /** The folders of the program's PATH. */
   readonly searchPath: readonly string[];
 }
 
@@ -51,7 +51,7 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
   const sourceRoot = projectOf(folders, [cwd, ...above], scenarioFolder);
   const found = binariesOf(program, scenarioFolder);
   const fileOf = (name: string) => mounted(found.get(name) ?? resolve(cwd, name), sourceRoot);
-  const homes = [...found.keys()].map((name) => dirname(fileOf(name)));
+  const binaryFolders = [...found.keys()].map((name) => dirname(fileOf(name)));
   return {
     file: fileOf(program.exec![0]),
     setupFile: program.setup && fileOf(program.setup[0]),
@@ -59,7 +59,7 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
     sourceRoot,
     mountPoint,
     binaries: [...found.values()].filter((path) => !contains(sourceRoot, path)),
-    searchPath: [...new Set(homes.filter((folder) => !systemPath.includes(folder))), ...systemPath],
+    searchPath: [...new Set(binaryFolders.filter((folder) => !systemPath.includes(folder))), ...systemPath],
   };
 }
 
@@ -75,7 +75,7 @@ function projectOf(folders: readonly string[], paths: readonly string[], scenari
   return folders.findLast((folder) => roots.includes(folder))!;
 }
 
-/** A path outside of the project stays as it is. */
+/** Translates a real path to the path that the program sees. Paths outside the project are unchanged. */
 function mounted(path: string, sourceRoot: string): string {
   return contains(sourceRoot, path) ? posix.join(mountPoint, ...relative(sourceRoot, path).split(sep)) : path;
 }

@@ -29,7 +29,7 @@ interface Copy {
   readonly saved?: DiskImage['saved'];
 }
 
-/** The paths of programs start in `scenarioFolder`. Runs their `setup` commands. @throws SetupFailure */
+/** Also runs the `setup` commands. Relative paths are resolved against `scenarioFolder`. @throws SetupFailure */
 export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: string): SystemUnderTest {
   const programs = plans.map((plan) => ({ ...plan, paths: locate(plan, scenarioFolder) }));
   const saved = new Map(copiesOf(programs, Infinity).map((copy) => [copy.name, filesAfterSetup(copy)]));
@@ -39,7 +39,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     topologyOptions: [],
     codec,
     hasUnknownSometimes: true,
-    // Services poll and write logs, and nothing tells that from useless work.
+    // Services poll and write logs, so they never become idle.
     neverQuiescent: true,
     observes: ['readReturned', 'subscribed', 'unsubscribed'],
     positions: 'sparse',
@@ -52,7 +52,10 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
   };
 }
 
-/** The servers, the first `clientCount` clients, and a spare for each program of these clients. */
+/**
+ * The servers, the first `clientCount` clients, and one spare per client program. A spare is an extra client that
+ * starts only for the final read, which checks persistence.
+ */
 function copiesOf(programs: readonly Program[], clientCount: number): readonly Copy[] {
   const all = programs.flatMap((program) => program.nodes.map((name) => ({ name, program, isSpare: false })));
   const servers = all.filter(({ program }) => program.role === 'server');

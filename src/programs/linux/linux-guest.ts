@@ -1,4 +1,4 @@
-/** A Linux program with all its threads and child processes, as the guest of a machine. */
+/** Runs a Linux program, with all its threads and child processes, on a simulated machine. */
 import { constants } from 'node:os';
 import type { ClockReadings, Guest, GuestEvent, GuestState, MachineCalls, ProcessImage } from '../machine/guest.ts';
 import { Clock, machineUs } from './kernel/clock.ts';
@@ -29,11 +29,17 @@ const timerSlackNs = 1e6;
 /** A later deadline means "never". */
 const maxDeadlineNs = 2 ** 52;
 
-/** Computing is free. But after so many stops time passes, so a thread that polls sees packets and timers. */
+/**
+ * Computation takes no virtual time. Time advances after this many ptrace stops, so that a polling thread sees packets
+ * and timers.
+ */
 const stopsPerStep = 4096;
 const stopsPerCheck = 256;
 
-/** A busy wait advances only the guest's clock. With a longer lead, the guest pauses until the machine catches up. */
+/**
+ * A busy wait advances only the program's clock. When that clock is this far ahead, the program pauses until the
+ * machine catches up.
+ */
 const maxLeadUs = 10_000;
 
 export class LinuxGuest implements Guest {
@@ -55,7 +61,7 @@ export class LinuxGuest implements Guest {
   }
 
   step(event: GuestEvent, clocks: ClockReadings): GuestState {
-    this.#kernel.clock.follow(clocks);
+    this.#kernel.clock.syncWith(clocks);
     try {
       if (event.type === 'start') this.#start();
       this.#table.hooks.each((hook) => hook.onEvent?.(event));
@@ -84,12 +90,12 @@ export class LinuxGuest implements Guest {
   #start(): void {
     filter ??= compileFilter(table);
     const mounts = sandboxMounts(this.#kernel.image);
-    const native = this.#sandbox.start({ mounts, filter, onTick: () => this.#watchdog.onTick() });
+    const tracee = this.#sandbox.start({ mounts, filter, onTick: () => this.#watchdog.onTick() });
     this.#table.hooks.add(this.#scheduler);
     this.#table.hooks.add(this.#watchdog);
     if (usageChannel.hasSubscribers) this.#table.hooks.add(new UsageMeter(this.#sandbox, this.#watchdog));
     for (const subsystem of subsystems) this.#table.hooks.add(this.#kernel.get(subsystem));
-    this.#main = this.#table.addProcess(firstPid, native).process;
+    this.#main = this.#table.addProcess(firstPid, tracee).process;
     this.#scheduler.next()!.handle(startProgram);
   }
 

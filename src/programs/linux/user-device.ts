@@ -33,7 +33,7 @@ const reportSchema = z.discriminatedUnion('type', [
 
 export class UserDevice implements Subsystem {
   readonly descriptions = new Set<OpenDescription>();
-  /** Requests. All readers share them. */
+  /** The unread requests, shared by all readers. */
   unread = Buffer.alloc(0);
   readonly #kernel: Kernel;
   readonly #listened = new Set<string>();
@@ -68,7 +68,7 @@ export class UserDevice implements Subsystem {
   }
 }
 
-/** The report, or the mistake in it. */
+/** The report, or an error message. */
 function parseReport(line: string): z.output<typeof reportSchema> | string {
   try {
     return reportSchema.parse(JSON.parse(line));

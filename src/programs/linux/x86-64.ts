@@ -22,7 +22,7 @@ export const statStruct = struct({
   unused: chars(24),
 });
 
-/** The times within `shmid_ds`, `semid_ds` and `msqid_ds`. */
+/** The offsets and sizes of the timestamps in `shmid_ds`, `semid_ds` and `msqid_ds`. */
 export const ipcTimes = {
   sharedMemory: { offset: 56, size: 24 },
   semaphores: { offset: 48, size: 32 },
@@ -107,7 +107,7 @@ export const callInstructionBytes = 2;
 /** The order of the arguments of clone(2). */
 export const cloneArguments = { flags: 0, stack: 1, parentTid: 2, childTid: 3, tls: 4 } as const;
 
-/** Of `uc_sigmask` in `ucontext_t`. */
+/** The offset of `uc_sigmask` in `ucontext_t`. */
 export const savedMaskOffset = 296;
 
 /** OpenSSL must not use `rdrand` and `rdseed`, which cannot be trapped. */
@@ -197,5 +197,5 @@ export function jumpTo(address: number): Buffer {
   return code(`b9 ${immediate(address)} ffe1`); // mov ecx, address; jmp rcx
 }
 
-/** Takes the place of `inject` for the call that maps the shared pages. */
+/** Replaces `inject` for the call that maps the shared pages. */
 export const bootstrap = Buffer.concat([code('b8 09000000 0f05'), jumpTo(injection.calling)]); // syscall mmap

@@ -1,4 +1,4 @@
-/** Records how a program behaves over all its incarnations, so that a stuck run can name its cause. */
+/** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
 import { stripVTControlCharacters } from 'node:util';
 import type { MessageId, RoomId } from '../../contract/index.ts';
 import type { OpenConnection, ProgramStatus } from '../../simulator/index.ts';
@@ -14,7 +14,7 @@ const errorLine =
 const maxErrorAgeUs = 1_000_000;
 
 const minTimerUs = 5_000;
-/** Jitter makes ever new durations. */
+/** A bound is needed, because timers with jitter have a new duration each time. */
 const maxTimers = 200;
 
 export class Diagnostics implements ProgramStatus {

@@ -1,4 +1,7 @@
-/** One process of a machine. It queues the events for its guest, keeps the guest's deadline, and notices the exit. */
+/**
+ * One process of a machine. Queues events for the guest (the running program), sets a timer for its deadline, and
+ * reports its exit.
+ */
 import type { MachineHost } from '../../simulator/index.ts';
 import type { Guest, GuestEvent, GuestState } from './guest.ts';
 
@@ -39,7 +42,7 @@ export class GuestProcess {
     if (state.type === 'exited') this.#onExit(state);
   }
 
-  /** An unchanged deadline keeps its timer, and so the event that caused it. */
+  /** An unchanged deadline keeps its timer, so the trace still shows which event set it. */
   #setDeadline(deadlineUs: number | undefined): void {
     if (deadlineUs === this.#deadlineUs) return;
     this.#deadlineUs = deadlineUs;

@@ -1,6 +1,7 @@
 /**
- * The interface between a simulated machine and the process on it. They run in lock step: an event goes in, the guest
- * makes system calls until it must wait, and its next deadline comes out. The simulator stands still meanwhile.
+ * The interface between a simulated machine and its guest, the program that runs on it. They run in lock step: the
+ * guest gets an event, makes system calls until it must wait, and returns its next deadline. The simulator is paused
+ * meanwhile.
  */
 
 import type { FileCalls, FileEvent } from './files/calls.ts';
@@ -24,18 +25,18 @@ export interface ThrownError {
   readonly name: string;
   readonly message: string;
   readonly stack: string;
-  /** It was thrown at a refused call, which has been reported. */
+  /** The error comes from an unsupported call, which is already reported. */
   readonly isReported?: boolean;
 }
 
 export interface ProcessCalls {
-  /** A keyed decision in [0, 1), by name and count within this process. Shrinking sets it to 0. */
+  /** A random number in [0, 1), derived from the seed, `name` and the call count. Shrinking sets it to 0. */
   random(name: string): number;
   /** Standard output or standard error. */
   print(text: string): void;
   /** A call of `tutti/user`. */
   report(report: UserReport): void;
-  /** The program has set a timer or a timeout. `chaos` aims faults at such durations. */
+  /** The program has set a timer or a timeout. The chaos generator derives fault durations from these. */
   noteTimer(durationUs: number): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
@@ -59,7 +60,7 @@ export interface ClockReadings {
 export type GuestState =
   /** `deadlineUs` is on the monotonic clock; undefined without timers. */
   | { readonly type: 'waiting'; readonly deadlineUs: number | undefined }
-  /** `error` is an uncaught exception, `signal` one without a handler. */
+  /** `error` is an uncaught exception, `signal` an unhandled signal. */
   | { readonly type: 'exited'; readonly code: number; readonly signal?: string; readonly error?: ThrownError };
 
 export interface Guest {
@@ -73,7 +74,7 @@ export interface Guest {
 export interface ProcessImage {
   /** The main module, or the binary. Absolute. */
   readonly file: string;
-  /** For advice: the main module as an `exec:` line would name it. */
+  /** For error messages: the path of the main module in an equivalent `exec:` line. */
   readonly fileFromExec?: string | undefined;
   /** Without the name of the program. */
   readonly args: readonly string[];
@@ -86,7 +87,7 @@ export interface ProcessImage {
   readonly mountPoint: string;
   /** Binaries outside of the project, whose installations a Linux guest sees at their real paths. */
   readonly binaries: readonly string[];
-  /** Of all randomness within the process. */
+  /** Seeds all randomness in the process. */
   readonly seed: number;
   /** Packages whose native addons may be loaded. */
   readonly addons: readonly string[];

@@ -14,21 +14,21 @@ import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
 import { RequestQueue } from './request-queue.ts';
 import type { UserAdapter } from './user-adapter.ts';
 
-/** All of this outlives a power loss. */
+/** These objects survive a power loss. */
 export interface MachineOptions {
   readonly image: Omit<ProcessImage, 'seed'>;
   readonly diskImage: DiskImage;
   readonly hosts: Hosts;
   readonly user: UserAdapter;
   readonly diagnostics: Diagnostics;
-  /** A supervisor starts the program again so long after its exit. */
+  /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
-  /** The scenario does not ask for a spare client, so its exit is no failure. */
+  /** A spare is an extra client that tutti starts for the final read. Its exit does not fail the run. */
   readonly isSpare: boolean;
   createGuest(image: ProcessImage, calls: MachineCalls): Guest;
 }
 
-/** These ask a program to shut down, so any later exit is their effect. */
+/** After one of these signals, any exit counts as a requested shutdown. */
 const shutdownSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 
 export class ProgramMachine implements Machine<Packet> {
@@ -38,10 +38,10 @@ export class ProgramMachine implements Machine<Packet> {
   readonly #files: FileSystem;
   readonly #requests: RequestQueue;
   #process: GuestProcess | undefined;
-  /** The signals that the process has got, each with its delay until a restart. */
+  /** The signals that the process has received, each with its restart delay. */
   readonly #signals = new Map<string, number>();
-  /** How the person has disconnected; undefined while connected. */
-  #away: 'logged-out' | 'offline' | undefined;
+  /** How the client's user has disconnected; undefined while connected. */
+  #disconnection: 'logged-out' | 'offline' | undefined;
 
   constructor(host: MachineHost<Packet>, options: MachineOptions) {
     const { hosts, diagnostics } = options;
@@ -63,7 +63,7 @@ export class ProgramMachine implements Machine<Packet> {
   startProcess(): void {
     const host = this.#host;
     const { image, diagnostics, createGuest } = this.#options;
-    // Without random decisions programs still differ from each other, as reconnecting clients should.
+    // The node id keeps seeds distinct when shrinking sets `random` to 0, so clients still get different jitter.
     const seed = Math.floor(host.random('program') * 2 ** 32) + host.id * 0x9e3779b9;
     const calls = {
       sockets: this.#network.calls,
@@ -72,8 +72,8 @@ export class ProgramMachine implements Machine<Packet> {
       process: this.#processCalls(),
     };
     const guest = createGuest({ ...image, seed }, calls);
-    if (this.#away === 'offline') this.#network.setLink('up');
-    this.#away = undefined;
+    if (this.#disconnection === 'offline') this.#network.setLink('up');
+    this.#disconnection = undefined;
     this.#signals.clear();
     diagnostics.started();
     this.#process = new GuestProcess(host, guest, (exit) => this.#onExit(exit));
@@ -120,16 +120,16 @@ export class ProgramMachine implements Machine<Packet> {
 
   /** A client that does not handle `disconnect` loses its network. */
   #disconnect(isSilent: boolean): void {
-    if (this.#away !== undefined) return;
-    this.#away = !isSilent && this.#options.diagnostics.handles.has('disconnect') ? 'logged-out' : 'offline';
-    if (this.#away === 'offline') this.#network.setLink(isSilent ? 'silent' : 'down');
+    if (this.#disconnection !== undefined) return;
+    this.#disconnection = !isSilent && this.#options.diagnostics.handles.has('disconnect') ? 'logged-out' : 'offline';
+    if (this.#disconnection === 'offline') this.#network.setLink(isSilent ? 'silent' : 'down');
     else this.#request({ kind: 'disconnect' });
   }
 
   #connect(): void {
-    if (this.#away === 'offline') this.#network.setLink('up');
-    if (this.#away === 'logged-out') this.#request({ kind: 'connect' });
-    this.#away = undefined;
+    if (this.#disconnection === 'offline') this.#network.setLink('up');
+    if (this.#disconnection === 'logged-out') this.#request({ kind: 'connect' });
+    this.#disconnection = undefined;
   }
 
   #request(operation: Operation): void {
@@ -182,7 +182,7 @@ export class ProgramMachine implements Machine<Packet> {
     }
   }
 
-  /** Reports name the real files of a stack. */
+  /** Rewrites the paths in a stack trace to the real paths, for reports. */
   #withRealPaths(error: ThrownError): ThrownError {
     const { mountPoint, sourceRoot } = this.#options.image;
     const mounted = new RegExp(`(?<=^|[\\s(])(?:file://)?${mountPoint}(?=/)`, 'g');

@@ -10,7 +10,7 @@ const requiredListeners = new Map([
   ['read', 'reads history'],
 ]);
 
-/** A client may connect first, and add its listeners then. */
+/** A client gets this long to add its listeners, because it may connect first. */
 const listenerLimitUs = 30_000_000;
 
 type QueueHost = Pick<MachineHost, 'schedule' | 'setTimer'>;
@@ -57,7 +57,7 @@ export class RequestQueue {
 
   #requireListener(kind: string): void {
     if (this.#diagnostics.handles.has(kind) || this.#held.length === 0) return;
-    const description = `has nobody who ${requiredListeners.get(kind)}; call user.on('${kind}', …) of tutti/user`;
+    const description = `has no listener that ${requiredListeners.get(kind)}; call user.on('${kind}', …) of tutti/user`;
     recordBreach('misused', description, undefined);
   }
 }

@@ -18,7 +18,7 @@ export class UserAdapter {
   readonly #reads = new Map<number, Extract<Operation, { kind: 'read' }>>();
   /** The first text of each room's latest page. */
   readonly #pageStarts = new Map<RoomId, string | undefined>();
-  /** Only for a spare client, which is no member: its deliveries are its answer to the final read. */
+  /** Set only for a spare, the extra client that does the final read: its deliveries are the result of that read. */
   readonly #replayed: Map<RoomId, Message[]> | undefined;
 
   constructor(diagnostics: Diagnostics, isSpare: boolean) {
@@ -98,7 +98,7 @@ export class UserAdapter {
   }
 }
 
-/** Database drivers return 64-bit ids as strings or bigints. An id that no number holds exactly counts as none. */
+/** Database drivers return 64-bit ids as strings or bigints. An id that is not a safe integer is ignored. */
 function positionOf(id: number | bigint | string | undefined): number {
   const position = Number(id ?? 0);
   return Number.isInteger(position) && !Number.isSafeInteger(position) ? 0 : position;

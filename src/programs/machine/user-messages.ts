@@ -1,6 +1,6 @@
 /** The requests and reports of `tutti/user`, as plain data. */
 
-/** A request of the person whom a client program stands for. */
+/** An action of the simulated user, which the client program must perform. */
 export type UserRequest =
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
   | { readonly kind: 'join' | 'leave' | 'typing' | 'presence'; readonly room: string }

@@ -6,14 +6,14 @@ import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ClockReadings, GuestEvent, GuestState, SystemCalls } from '../machine/guest.ts';
 import type { ModuleCalls } from './modules/calls.ts';
 
-// Taken before the guard bans them for protocols, and before programs get a virtual `wait`.
+// Captured early: the determinism guard bans these in simulated code, and programs get a virtual `wait`.
 const { load, notify, store, wait } = Atomics;
 const receive = receiveMessageOnPort;
 
 /** A process may use this much heap, and as much in buffers. */
 export const memoryMb = 512;
 
-/** The machine's calls, and those that only Node needs. */
+/** The machine's system calls, and the calls of Node's module loader. */
 export interface ThreadCalls extends SystemCalls {
   readonly modules: ModuleCalls;
 }
@@ -72,7 +72,7 @@ export class Channel {
 
   /** False after the timeout. */
   awaitTurn(timeoutMs?: number): boolean {
-    // A late wake-up of an earlier turn is possible, so only the value counts.
+    // A wake-up may be left over from an earlier turn, so check the value again.
     while (load(this.#shared, turnSlot) === this.#otherSide) {
       if (wait(this.#shared, turnSlot, this.#otherSide, timeoutMs) === 'timed-out') return false;
     }

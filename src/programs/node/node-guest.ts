@@ -1,11 +1,11 @@
-/** A Node program as the guest of a machine. The program runs in a thread of its own, which no other process ever uses. */
+/** Runs a Node program on a simulated machine. Each process gets a new worker thread, which is never reused. */
 import type { ClockReadings, Guest, GuestEvent, GuestState, ProcessImage, SystemCalls } from '../machine/guest.ts';
 import { type Call, type Step, type ThreadCalls, type ThreadMessage, trimmed } from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
 import { type Thread, takeThread } from './threads.ts';
 import { NoAnswer, Watchdog } from './watchdog.ts';
 
-/** The watchdog checks a busy thread after this time without a turn, and after this many system calls. */
+/** The watchdog checks a busy thread every `checkMs`, and every `callsPerCheck` system calls. */
 const checkMs = 50;
 const callsPerCheck = 2_000;
 
@@ -16,7 +16,7 @@ export class NodeGuest implements Guest {
   readonly #calls: ThreadCalls;
   readonly #thread: Thread = takeThread();
   #startingMs = 0;
-  /** Both count within one step. */
+  /** The watchdog and the call count are reset at each step. */
   #watchdog: Watchdog | undefined;
   #callCount = 0;
 

@@ -1,4 +1,4 @@
-/** Starts the threads of processes. A few start ahead of time, so that another core does the work. */
+/** Starts the worker threads for processes. A few start ahead of time, so that their startup runs on another core. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
@@ -25,7 +25,7 @@ export function saveBundleCode(saved: BundleCode): void {
   if (saved.events > (code?.events ?? 0)) code = saved;
 }
 
-/** Each takes about 10 MB, and does not keep tutti alive. */
+/** A spare thread takes about 10 MB, and does not keep tutti alive. */
 const spareCount = 2;
 const spares: Thread[] = [];
 

@@ -1,6 +1,6 @@
 /**
- * Watches a thread during one step: its processor time, its memory, and whether it still exists. A busy thread answers no
- * message, so the kernel counts its time, and a diagnostic report of Node interrupts it for its stack.
+ * Watches a thread during one step (the handling of one event): its CPU time, its memory, and whether it still exists.
+ * A busy thread answers no messages, so its CPU time comes from /proc, and its stack from a Node diagnostic report.
  */
 
 import { type ProcessorClock, processorClock } from '../../simulator/sandbox/processor-time.ts';
@@ -8,12 +8,12 @@ import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import { handlerLimitMs } from '../../simulator/sandbox/time-limit.ts';
 import { memoryMb } from './channel.ts';
 
-/** Why a program gave no answer. Completes a sentence that begins with its name. */
+/** A program did not respond. The message is a phrase that follows the program's name. */
 export class NoAnswer extends Error {
   override readonly name = 'NoAnswer';
 
-  constructor(sentence: string, stack: string) {
-    super(sentence);
+  constructor(description: string, stack: string) {
+    super(description);
     this.stack = stack;
   }
 }
@@ -22,16 +22,16 @@ export class NoAnswer extends Error {
 const growthBytes = 2 ** 31;
 
 /** A program may wait this long for something outside the simulation. */
-const patienceMs = 20_000;
+const maxBlockedMs = 20_000;
 
-/** The first report is made after so much processor time, each later one after twice as long. */
+/** The first stack sample is taken after this much CPU time. The threshold then doubles. */
 const firstReportMs = 100;
 
-/** Between two steps of a promise there is no stack. */
+/** The tries for one stack sample. A report taken between two microtasks has no stack. */
 const maxReports = 10;
 const maxLastReports = 100;
 
-/** The part of a report of Node that says where its threads are. */
+/** The part of a diagnostic report that has the stacks of worker threads. */
 interface Report {
   readonly workers?: readonly {
     readonly header: { readonly threadId: number };
@@ -72,11 +72,11 @@ export class Watchdog {
     }
     if (usedMs > this.#limitMs) this.#end(`does not become idle within ${this.#limitMs / 1_000} s of processor time`);
     if (process.memoryUsage.rss() - this.#startBytes > growthBytes) this.#end('takes more and more memory');
-    if (this.#idleMs > patienceMs) this.#end('waits for something that is not simulated');
+    if (this.#idleMs > maxBlockedMs) this.#end('waits for something that is not simulated');
   }
 
-  #end(sentence: string): never {
-    throw new NoAnswer(sentence, this.#stack);
+  #end(description: string): never {
+    throw new NoAnswer(description, this.#stack);
   }
 
   /** Node ends a thread whose heap is full. */

@@ -61,7 +61,7 @@ export function runSetup({ program, image, diskImage, createGuest }: Setup): Sav
   throw new SetupFailure(program, breach?.description.replace(`${image.hostName} `, '') ?? end, output);
 }
 
-/** Runs until the program exits, or until its first breach. */
+/** Runs until the program exits, or until it first violates the contract, as by an uncaught exception. */
 function simulate(options: MachineOptions): ContractBreach | undefined {
   const { diagnostics, image } = options;
   const breaches: ContractBreach[] = [];
@@ -94,7 +94,7 @@ function simulate(options: MachineOptions): ContractBreach | undefined {
     }),
   });
   simulator.schedule(0, () => {
-    // Times that the command stores must lie before the start of a run.
+    // Timestamps that the command stores must be earlier than the start of a run.
     simulator.clocks.step(setupNodeId, -limits.virtualUs);
     simulator.nodeControl.restart(setupNodeId);
   });

@@ -1,6 +1,6 @@
 /**
- * Keeps the results of `setup` commands, in memory and in the user's cache folder. A result is valid for the same command,
- * environment and code of tutti, while every real file that the command has looked at is the same.
+ * Caches the results of `setup` commands, in memory and in the user's cache folder. The key is the command, its
+ * environment and tutti's code. An entry is valid until a real file that the command accessed changes.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import type { SavedNode } from '../machine/files/saved-tree.ts';
 import { attempt, kindBits, kindMask, type RealFiles } from '../machine/files/source-tree.ts';
 import { runSetup, type Setup } from './run-setup.ts';
 
-/** Each other access to a real file follows an `lstat`, whose fingerprint covers the content. */
+/** Every other access to a real file follows an `lstat`, whose fingerprint covers the content. */
 type Access = 'lstat' | 'readdir' | 'realpath';
 
 interface Entry {
@@ -26,7 +26,7 @@ const maxEntries = 32;
 const entries = new Map<string, Entry>();
 let codeHash: string | undefined;
 
-/** The files after the command. @throws SetupFailure */
+/** The file tree after the command has run. @throws SetupFailure */
 export function resultOf(setup: Setup): SavedNode {
   codeHash ??= hashOfCode();
   const key = hashOf(JSON.stringify([codeHash, setup.image, setup.diskImage]));
@@ -43,21 +43,21 @@ export function resultOf(setup: Setup): SavedNode {
 
 function record(setup: Setup): Entry {
   const accesses: [Access, string][] = [];
-  const noted = (access: Access, path: string) => {
+  const recorded = (access: Access, path: string) => {
     accesses.push([access, path]);
     return path;
   };
   const real: RealFiles = {
     ...realFiles,
-    lstat: (path) => realFiles.lstat(noted('lstat', path)),
-    readdir: (path) => realFiles.readdir(noted('readdir', path)),
-    realpath: (path) => realFiles.realpath(noted('realpath', path)),
+    lstat: (path) => realFiles.lstat(recorded('lstat', path)),
+    readdir: (path) => realFiles.readdir(recorded('readdir', path)),
+    realpath: (path) => realFiles.realpath(recorded('realpath', path)),
   };
   const tree = runSetup({ ...setup, diskImage: { ...setup.diskImage, real } });
   return { tree, inputs: accesses.map(([access, path]) => [access, path, fingerprintOf(setup, access, path)]) };
 }
 
-/** Installed files are large, so their size and time stand for their content. */
+/** Installed files are large, so they are compared by size and mtime. */
 function fingerprintOf({ image }: Setup, access: Access, path: string): string {
   if (access !== 'lstat') return String(attempt(() => realFiles[access](path)));
   const { mode = 0, size, mtimeMs } = attempt(() => realFiles.lstat(path)) ?? {};
@@ -75,7 +75,7 @@ function load(key: string): Entry | undefined {
   return attempt(() => deserialize(gunzipSync(readFileSync(join(cacheFolder(), key)))));
 }
 
-/** Other processes may do the same at the same time. */
+/** Writes atomically, because other processes may store the same entry concurrently. */
 function store(key: string, entry: Entry): void {
   const folder = cacheFolder();
   const part = join(folder, `${randomUUID()}.part`);

@@ -64,7 +64,7 @@ export abstract class OpenDescription {
     return fail('EINVAL');
   }
 
-  /** The number of bytes taken, or undefined as with `read`. May keep `bytes`. */
+  /** The number of bytes accepted, or undefined as with `read`. May keep `bytes`. */
   write(_call: Call, _bytes: Uint8Array, _offset?: number): MaybeBlocking<number | undefined> {
     return fail('EINVAL');
   }
@@ -81,7 +81,7 @@ export abstract class OpenDescription {
   /** `process` has closed one of its descriptors, which releases its record locks. */
   onDescriptorClosed?(process: Process): void;
 
-  /** The last reference is gone. Not called when the whole guest is killed. */
+  /** The last reference is gone. Not called when the whole program is killed. */
   protected onClose?(): void;
 
   /** Descriptors, mappings, calls in progress and `SCM_RIGHTS` messages hold references. */

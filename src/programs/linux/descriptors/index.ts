@@ -1,4 +1,4 @@
-/** The calls that work on every kind of descriptor, and the life of descriptors from start to exit. */
+/** The calls that work on every kind of descriptor, and the handling of descriptors at fork, exec and exit. */
 
 import type { CallTable } from '../kernel/call.ts';
 import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';

@@ -32,7 +32,7 @@ function pipe(call: Call, flags: number): Result {
   return addPair(call, call.pointer(0), [reader, writer], flags);
 }
 
-/** Gives descriptors to both ends or to none, and stores them at `address`. */
+/** Allocates descriptors for both ends, or for neither, and stores them at `address`. */
 export function addPair(
   { process, memory }: Call,
   address: number,

@@ -8,7 +8,7 @@ import { type OpenDescription, POLLERR, POLLHUP, POLLIN, POLLOUT } from './descr
 const POLLRDNORM = 0x40;
 const POLLWRNORM = 0x100;
 
-/** The part of `events` that is reported to a caller who asks for `wanted`. */
+/** Filters `events` to those reported to a caller that polls for `wanted`. */
 export function reportedEvents(events: number, wanted: number): number {
   const aliases = (events & POLLIN ? POLLRDNORM : 0) | (events & POLLOUT ? POLLWRNORM : 0);
   return (events | aliases) & (wanted | POLLERR | POLLHUP);

@@ -20,7 +20,7 @@ export const spliceCalls: CallTable = {
   vmsplice: 'ENOSYS',
 };
 
-/** A description, with the offset that an optional pointer gives. */
+/** One side of a copy: an open file description, and an optional pointer to an offset. */
 class Side {
   readonly description: OpenDescription;
   readonly offset: number | undefined;

@@ -26,7 +26,7 @@ class DescriptorTable {
   readonly #owner: Process;
   readonly #entries: (Entry | undefined)[] = [];
 
-  /** With `inherited`, this is fork(2). */
+  /** `inherited` is the parent's table at fork(2). */
   constructor(owner: Process, inherited: DescriptorTable | undefined) {
     this.#owner = owner;
     if (inherited === undefined) return;
@@ -51,7 +51,10 @@ class DescriptorTable {
     return this.#entries[descriptor] ?? fail('EBADF');
   }
 
-  /** Returns the lowest free descriptor. Of `flags` only `O_CLOEXEC` counts. `EMFILE` closes a new description. */
+  /**
+   * Returns the lowest free descriptor. Only `O_CLOEXEC` is read from `flags`. On `EMFILE`, an unreferenced description
+   * is closed.
+   */
   add(description: OpenDescription, flags = 0, lowest = 0): number {
     let descriptor = lowest;
     while (this.#entries[descriptor] !== undefined) descriptor++;

@@ -15,7 +15,7 @@ const iovec = struct({ address: i64, length: i64 });
 export type Vectors = readonly ValueOf<typeof iovec>[];
 type Direction = 'read' | 'write';
 
-/** The description of a descriptor, if its access mode allows the direction. */
+/** The open file description behind a descriptor. Fails with `EBADF` if its access mode forbids the direction. */
 export function openFor(direction: Direction, call: Call, descriptor: number): OpenDescription {
   const description = descriptorsOf(call.process).get(descriptor);
   return (description.flags & O_ACCMODE) === (direction === 'read' ? O_WRONLY : O_RDONLY) ? fail('EBADF') : description;
@@ -67,7 +67,7 @@ export interface TransferOptions {
   readonly neverSignals?: boolean;
 }
 
-/** One system call's use of a description. */
+/** The reads or writes of one system call on an open file description, with blocking and timeouts. */
 export class Transfer {
   readonly #call: Call;
   readonly #description: OpenDescription;
@@ -100,7 +100,7 @@ export class Transfer {
     }
   }
 
-  /** Writes until all bytes are taken. An error after the first byte makes the write short. */
+  /** Writes until all bytes are accepted. An error after the first byte makes the write short. */
   *writeAll(bytes: Uint8Array, write: (rest: Uint8Array) => MaybeBlocking<number | undefined>): Blocking<number> {
     const description = this.#description.retain();
     const isStream = description.kind === 'fifo' || description.kind === 'socket';

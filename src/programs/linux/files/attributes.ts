@@ -30,7 +30,7 @@ export const attributeCalls: CallTable = {
   ...Object.fromEntries(extendedAttributeCalls),
 };
 
-/** Pipes and sockets accept attributes, and forget them. */
+/** For pipes and sockets the call succeeds without effect. */
 function set({ kernel }: Call, target: Target, attributes: Partial<Attributes>): Result {
   return target instanceof Inode ? kernel.calls.inodes.setAttributes(target, attributes) : 0;
 }
@@ -51,7 +51,7 @@ function wallUs({ kernel: { clock } }: Call): number {
   return Number((BigInt(clock.nowNs) + clock.wallOffsetNs) / 1000n);
 }
 
-/** A missing time is now. */
+/** A missing timestamp defaults to the current time. */
 function setTimes(call: Call, target: Target, [atimeUs = wallUs(call), mtimeUs = wallUs(call)]: number[]): Result {
   return set(call, target, { atimeUs, mtimeUs });
 }

@@ -1,4 +1,4 @@
-/** The open descriptions of things that have a path: inodes of the machine, and the files of /proc and /sys. */
+/** Open file descriptions for files with a path: inodes of the machine, and the files of /proc and /sys. */
 import type { FileKind } from '../../machine/files/calls.ts';
 import type { Inode } from '../../machine/files/inode.ts';
 import { type MaybeBlocking, OpenDescription } from '../descriptors/description.ts';
@@ -12,7 +12,7 @@ import type { SyntheticNode } from './synthetic.ts';
 
 export const O_PATH = 0o10000000;
 
-/** Devices have no end. This is the limit of random(4). */
+/** Devices have no EOF, so a read is capped at the limit of random(4). */
 const maxDeviceReadBytes = 2 ** 25;
 
 export interface Entry {
@@ -41,7 +41,7 @@ export abstract class PathDescription extends OpenDescription {
 }
 
 export class InodeDescription extends PathDescription {
-  /** The number of the machine's open file. */
+  /** The handle of the open file in `FileCalls`. */
   readonly file: number;
   readonly node: Inode;
   readonly #kernel: Kernel;

@@ -45,7 +45,7 @@ export class WriteLimit {
   }
 }
 
-/** The value of a call to the machine's file system. A failure ends the current system call. */
+/** Waits for the result of a call to the simulated file system. A failure ends the current system call. */
 export function* completed<Value>({ kernel }: Call, answer: Answer<Value>): Blocking<Value> {
   if (!isPending(answer)) return orFail(answer);
   const request: Request = { done: new WaitQueue() };

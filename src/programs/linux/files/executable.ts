@@ -30,10 +30,12 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
   return { file: outer.file, firstArgs: [...command, ...(argument === undefined ? [] : [argument]), path] };
 }
 
-/** Returns a real descriptor of the thread for execveat(2), which closes it. */
-export function copyIntoGuest({ native, process }: Thread, file: Inode): number {
+/**
+ * Copies the binary into a memfd of the traced process. Returns the real descriptor for execveat(2), which closes it.
+ */
+export function copyIntoGuest({ tracee, process }: Thread, file: Inode): number {
   if (file.status.size > MAX_RW_COUNT) fail('ENOMEM');
-  const descriptor = native.inject('memfd_create', file.name, MFD_CLOEXEC);
-  writeFileSync(`/proc/${native.hostId}/fd/${descriptor}`, process.kernel.calls.inodes.read(file, 0, Infinity));
+  const descriptor = tracee.inject('memfd_create', file.name, MFD_CLOEXEC);
+  writeFileSync(`/proc/${tracee.hostTid}/fd/${descriptor}`, process.kernel.calls.inodes.read(file, 0, Infinity));
   return descriptor;
 }

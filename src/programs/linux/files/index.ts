@@ -1,4 +1,4 @@
-/** The system calls for paths and files. The files themselves belong to the machine. */
+/** The system calls for paths and files. The files themselves are in `machine/files`. */
 import type { CallTable } from '../kernel/call.ts';
 import { attributeCalls } from './attributes.ts';
 import { contentCalls } from './content.ts';

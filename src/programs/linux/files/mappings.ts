@@ -35,7 +35,7 @@ export class PageCache implements Subsystem {
   /** The real descriptor of the memfd in each process. */
   guestDescriptor = -1;
   readonly #kernel: Kernel;
-  /** By region. */
+  /** The mapped files, by the index of their region. */
   readonly #files: Inode[] = [];
   #descriptor: number | undefined;
 
@@ -43,10 +43,10 @@ export class PageCache implements Subsystem {
     this.#kernel = kernel;
   }
 
-  onExec({ native }: Thread): void {
+  onExec({ tracee }: Thread): void {
     if (this.#descriptor !== undefined) return;
-    this.guestDescriptor = native.inject('memfd_create', memoryName, 0);
-    this.#descriptor = openSync(`/proc/${native.hostId}/fd/${this.guestDescriptor}`, 'r+');
+    this.guestDescriptor = tracee.inject('memfd_create', memoryName, 0);
+    this.#descriptor = openSync(`/proc/${tracee.hostTid}/fd/${this.guestDescriptor}`, 'r+');
     ftruncateSync(this.#descriptor, memoryBytes);
   }
 
@@ -68,7 +68,9 @@ export class PageCache implements Subsystem {
     return start;
   }
 
-  /** The files with a shared mapping in a range of addresses. The real kernel keeps that list over forks and unmaps. */
+  /**
+   * The files with a shared mapping in a range of addresses. The real kernel keeps that list across forks and unmaps.
+   */
   sharedFiles(thread: Thread, from: number, to: number): ReadonlySet<Inode> {
     const inRange = memoryMap(thread).filter(({ start, end }) => start < to && from < end);
     const shared = inRange.filter(({ name, permissions }) => name.includes(memoryName) && permissions.endsWith('s'));

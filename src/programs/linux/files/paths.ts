@@ -15,7 +15,7 @@ export const AT_FDCWD = -100;
 export const AT_SYMLINK_NOFOLLOW = 0x100;
 export const AT_EMPTY_PATH = 0x1000;
 
-/** A description stands for a pipe, a socket or another file without a path. */
+/** An `OpenDescription` is a pipe, a socket or another file without a path. */
 export type Target = Inode | SyntheticNode | OpenDescription;
 
 interface PathContext {
@@ -90,7 +90,7 @@ export function lookUp(process: Process, path: string, follows = true): Target {
   return lookUp(process, posix.resolve(posix.dirname(normal), found.target));
 }
 
-/** The links of proc(5) that lead to an open file, even if it has no name. */
+/** The magic links of proc(5), which lead to an open file even if it is unlinked. */
 function findMagicLink(caller: Process, path: string, follows: boolean): Target | undefined {
   const [, pid, descriptor, rest] = /^\/proc\/(self|\d+)\/(?:cwd|fd\/(\d+))(\/.*)?$/.exec(path) ?? [];
   const process = pid === 'self' ? caller : caller.kernel.processes.get(Number(pid));

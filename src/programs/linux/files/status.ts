@@ -18,7 +18,7 @@ const NAME_MAX = 255;
 /** The unit of `st_blocks`. */
 const S_BLKSIZE = 512;
 
-/** The types of statfs(2), and made-up device numbers. */
+/** The types of statfs(2), and arbitrary device numbers. */
 const fileSystems = {
   overlay: { type: 0x794c7630, device: 1 },
   tmpfs: { type: 0x01021994, device: 2 },
@@ -75,7 +75,7 @@ export const statusCalls: CallTable = {
   faccessat2: (call) => access(call, targetAt(call, call.int(3)), call.int(2)),
 };
 
-/** Numbers the inodes of pipes and sockets when a program first asks. */
+/** Assigns inode numbers to pipes and sockets at their first stat(2). */
 class AnonymousInodes {
   readonly #numbers = new WeakMap<OpenDescription, number>();
   #count = 0;

@@ -1,6 +1,6 @@
 /**
- * The files of the operating system that a Linux guest sees. Of the real /etc it gets only the parts that libraries need,
- * because the rest may hold secrets and differs between hosts.
+ * The files of the operating system that a Linux guest sees. It gets only those parts of the real /etc that libraries
+ * need, because the rest may hold secrets and differs between hosts.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -31,8 +31,9 @@ function findMounts(binaries: readonly string[]): readonly string[] {
 }
 
 /**
- * The folder above `bin`, if the binary has its libraries there. Within the home folder only its standard parts count,
- * because the rest may be private: nvm keeps npm's token in `etc`. `~/.local` has private files even in `share`.
+ * The paths to mount for a binary: the folder above `bin`, if it has a `lib`. Within the home folder only the standard
+ * subfolders are mounted, because the rest may be private: nvm keeps npm's token in `etc`. `~/.local` has private files
+ * even in `share`.
  */
 function installationOf(binary: string): readonly string[] {
   const prefix = dirname(dirname(binary));
@@ -42,7 +43,7 @@ function installationOf(binary: string): readonly string[] {
   return contains(homedir(), prefix) ? standardParts.map((name) => join(prefix, name)) : [prefix];
 }
 
-/** By real paths, because `/home` is a symbolic link on some systems. */
+/** Compares real paths, because `/home` is a symbolic link on some systems. */
 function contains(folder: string, path: string): boolean {
   const real = (each: string) => join(existsSync(each) ? realpathSync(each) : each, '/');
   return real(path).startsWith(real(folder));

@@ -123,7 +123,10 @@ function requeue(call: Call): Result {
   return woken + moved.length;
 }
 
-/** From the top, the last argument has 4 bits each for operation and comparison, and 12 for each of their operands. */
+/**
+ * `FUTEX_WAKE_OP`. From its highest bit, the last argument has 4 bits each for operation and comparison, and 12 for
+ * each of their operands.
+ */
 function changeAndWake(call: Call): Result {
   const encoded = call.int(5);
   const argument = (encoded << 8) >> 20;

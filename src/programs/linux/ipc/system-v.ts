@@ -1,6 +1,6 @@
 /**
  * sysvipc(7). The objects live in the sandbox's IPC namespace, so they end with the program, as in a container. The
- * tracer only does the waiting, and hides real times.
+ * tracer only emulates blocking, and hides real timestamps.
  */
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { Breach, errno } from '../kernel/errno.ts';

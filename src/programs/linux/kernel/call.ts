@@ -9,14 +9,19 @@ export type Result = number;
 
 export type Handler = (call: Call) => Result | Blocking<Result>;
 
-/** The real kernel runs the call without a stop if an argument has one of `bits` set. Otherwise `handler` runs. */
+/**
+ * The real kernel runs the call without a ptrace stop if an argument has one of `bits` set. Otherwise `handler` runs.
+ */
 export interface PassedIf {
   readonly argument: number;
   readonly bits: number;
   readonly handler: Handler;
 }
 
-/** By name of the call. `passed`: the real kernel runs it without a stop. An error's name: it fails without a stop. */
+/**
+ * Handlers by system call name. With `passed` the real kernel runs the call, and with an errno name the call fails.
+ * Neither causes a ptrace stop.
+ */
 export type CallTable = Readonly<Record<string, Handler | PassedIf | 'passed' | ErrnoName>>;
 
 export interface Call {

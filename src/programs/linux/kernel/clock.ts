@@ -10,7 +10,10 @@ export interface Timer {
 const bootNs = 1e9;
 
 export class Clock {
-  /** The monotonic time and the wall clock's offset. Guests map these words, and each read adds to the first. */
+  /**
+   * The monotonic time and the wall clock's offset. Traced processes map these words, and each clock read advances the
+   * first.
+   */
   readonly #words: BigInt64Array;
   /** Sorted by time, then by age. */
   readonly #timers: Timer[] = [];
@@ -45,7 +48,7 @@ export class Clock {
     if (index >= 0) this.#timers.splice(index, 1);
   }
 
-  follow({ monotonicUs, wallUs }: ClockReadings): void {
+  syncWith({ monotonicUs, wallUs }: ClockReadings): void {
     this.#words[0] = BigInt(Math.max(this.nowNs, bootNs + monotonicUs * 1000));
     this.#words[1] = BigInt(wallUs - monotonicUs) * 1000n - BigInt(bootNs);
   }
@@ -59,7 +62,7 @@ export class Clock {
   }
 }
 
-/** A time of `Clock` on the machine's monotonic clock. */
+/** Converts a time of `Clock` to the simulated machine's monotonic clock. */
 export function machineUs(timeNs: number): number {
   return Math.ceil((timeNs - bootNs) / 1000);
 }

@@ -87,7 +87,7 @@ export function errorName(result: number): string | undefined {
   return Object.entries(errno).find(([, number]) => number === -result)?.[0];
 }
 
-/** Ends the current system call with an error. It is no `Error`, because stack traces are slow. */
+/** Ends the current system call with an error. It does not extend `Error`, because stack traces are slow. */
 export class CallFailure {
   readonly errno: ErrnoName;
 
@@ -100,14 +100,17 @@ export function fail(name: ErrnoName): never {
   throw new CallFailure(name);
 }
 
-/** The value of a call to the machine. A failure ends the current system call. */
+/** Unwraps the result of a call to the simulated machine. A failure ends the current system call. */
 export function orFail<Value>(result: Value | Failure): Value {
   if (!isFailure(result)) return result;
   if (!(result.errno in errno)) throw new Error(`${result.errno} has no number`);
   return fail(result.errno as ErrnoName);
 }
 
-/** Ends the run. The message follows the program's name: "calls ioctl with request 0x5412". */
+/**
+ * The program did something unsupported (`banned`), or exceeded a limit (`endless`). This fails the run. The message
+ * follows the program's name: "calls ioctl with request 0x5412".
+ */
 export class Breach extends Error {
   readonly clause: 'banned' | 'endless';
 

@@ -1,6 +1,6 @@
 /**
- * The kernel of a machine, the interface of its subsystems, its processes and their threads. Their ids are those of the
- * sandbox's pid namespace, which counts up from 2.
+ * The types of the emulated kernel: its subsystems, processes and threads. Pids and tids are those of the sandbox's pid
+ * namespace, and start at 2.
  */
 import type { GuestEvent, MachineCalls, ProcessImage } from '../../machine/guest.ts';
 import type { Tracee } from '../tracer/tracee.ts';
@@ -15,7 +15,7 @@ export interface Kernel {
   readonly clock: Clock;
   /** The live processes by pid. The first is the program itself: when it ends, all end, as in a container. */
   readonly processes: ReadonlyMap<number, Process>;
-  /** From the seed. */
+  /** Derived from the seed of the run. */
   randomBytes(length: number): Buffer;
   /** Ends a process. It may be the caller's own: the process ends after the current handler has returned or yielded. */
   terminate(process: Process, status: ExitStatus): void;
@@ -38,7 +38,7 @@ export interface Subsystem {
   onProcessExit?(process: Process): void;
   /** All processes are killed, without other hooks. Releases real resources. The machine may have lost its power. */
   onKill?(): void;
-  /** Whether a signal is pending that ends a wait of this thread at once. */
+  /** Whether a signal is pending that would interrupt a wait of this thread. */
   hasSignal?(thread: Thread): boolean;
   /** The thread returns to its own code. `isRestartable`: its call has failed with `EINTR` in a `restart` wait. */
   onResume?(thread: Thread, isRestartable: boolean): void;
@@ -68,7 +68,7 @@ export class Process {
   /** Equal for processes that share their memory, as after vfork(2). execve(2) replaces it. */
   addressSpace: object = {};
 
-  /** With a parent, this is fork(2). */
+  /** `parent` is given at fork(2). */
   constructor(kernel: Kernel, pid: number, parent: Process | undefined) {
     this.kernel = kernel;
     this.pid = pid;
@@ -82,19 +82,19 @@ export class Thread {
   readonly process: Process;
   /** execve(2) changes it to the id of the process. */
   tid: number;
-  readonly native: Tracee;
-  /** Of `CLONE_CHILD_CLEARTID` and set_tid_address(2), or 0. */
+  readonly tracee: Tracee;
+  /** The address from `CLONE_CHILD_CLEARTID` or set_tid_address(2), or 0. */
   clearTidAddress = 0;
-  /** Set while the thread is in a wait that a signal can end. Ends that wait. */
+  /** Interrupts the thread's wait. Set only during an interruptible wait. */
   interrupt: (() => void) | undefined;
 
-  constructor(process: Process, tid: number, native: Tracee) {
+  constructor(process: Process, tid: number, tracee: Tracee) {
     this.process = process;
     this.tid = tid;
-    this.native = native;
+    this.tracee = tracee;
   }
 
   get memory(): Memory {
-    return this.native.memory;
+    return this.tracee.memory;
   }
 }

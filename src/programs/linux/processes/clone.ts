@@ -45,10 +45,10 @@ function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
   const id = call.inject('clone', (flags & ~(CLONE_VFORK | CLONE_CHILD_CLEARTID)) | CLONE_PARENT, stack);
   if (id < 0) return id;
   const table = call.kernel.get(ProcessTable);
-  const native = thread.native.takeChild(isThread);
+  const tracee = thread.tracee.takeChild(isThread);
   const child = isThread
-    ? table.addThread(process, id, native, thread)
-    : table.addProcess(id, native, thread, (flags & CLONE_VM) !== 0);
+    ? table.addThread(process, id, tracee, thread)
+    : table.addProcess(id, tracee, thread, (flags & CLONE_VM) !== 0);
   if (flags & CLONE_CHILD_CLEARTID) child.clearTidAddress = call.pointer(cloneArguments.childTid);
   const { addressSpace } = child.process;
   while (flags & CLONE_VFORK && child.process.addressSpace === addressSpace)

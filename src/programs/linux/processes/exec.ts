@@ -12,7 +12,7 @@ import { ProcessTable } from './process-table.ts';
 const AT_EMPTY_PATH = 0x1000;
 const MAX_ARG_STRLEN = 2 ** 17;
 
-/** Strings of the guest stay addresses, because they need not be UTF-8. */
+/** Strings in the program's memory are passed by address, because they need not be UTF-8. */
 type Words = readonly (string | number)[];
 
 export const execCalls: CallTable = {
@@ -51,7 +51,7 @@ function execute(call: Call, path: string, givenArgs: Words, env: Words): Result
       ? executeCopy(call, copyIntoGuest(thread, file), args, env)
       : call.inject('execve', realPath, args, env);
   if (result < 0) return result;
-  prepareProgram(thread.native, kernel.randomBytes(startRandomBytes));
+  prepareProgram(thread.tracee, kernel.randomBytes(startRandomBytes));
   process.executable = file.path;
   process.args = texts;
   kernel.get(ProcessTable).replaceProgram(thread);

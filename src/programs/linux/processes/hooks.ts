@@ -12,7 +12,7 @@ export class Hooks {
     if (subsystem.onResume !== undefined || subsystem.hasSignal !== undefined) this.#frequent.push(subsystem);
   }
 
-  /** A hook has no call that could fail. Linux, too, ignores a bad address at the exit of a thread. */
+  /** Ignores `EFAULT`, because a hook has no system call to fail. Linux also ignores a bad address at thread exit. */
   each(visit: (subsystem: Subsystem) => void): void {
     for (const subsystem of this.#all) {
       try {

@@ -1,4 +1,4 @@
-/** The kernel of one guest, as handlers see it. */
+/** The emulated kernel of one program: creates each subsystem on first use, and supplies seeded random bytes. */
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
 import type { MachineCalls, ProcessImage } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';

@@ -33,12 +33,12 @@ const options: Readonly<Record<number, Handler>> = {
     relations(call).parentDeathSignal = call.int(1);
     return 0;
   },
-  [PR_GET_PDEATHSIG]: (call) => answer(call, relations(call).parentDeathSignal),
+  [PR_GET_PDEATHSIG]: (call) => writeResult(call, relations(call).parentDeathSignal),
   [PR_SET_CHILD_SUBREAPER](call) {
     relations(call).isSubreaper = call.int(1) !== 0;
     return 0;
   },
-  [PR_GET_CHILD_SUBREAPER]: (call) => answer(call, Number(relations(call).isSubreaper)),
+  [PR_GET_CHILD_SUBREAPER]: (call) => writeResult(call, Number(relations(call).isSubreaper)),
   // The tracer cannot read a process that is not dumpable.
   [PR_SET_DUMPABLE]: () => 0,
   [PR_GET_DUMPABLE]: () => 1,
@@ -56,7 +56,7 @@ const options: Readonly<Record<number, Handler>> = {
 
 export const prctlCalls: CallTable = { prctl: (call) => options[call.int(0)]?.(call) ?? -errno.EINVAL };
 
-function answer(call: Call, value: number): Result {
+function writeResult(call: Call, value: number): Result {
   call.memory.set(call.pointer(1), i32, value);
   return 0;
 }

@@ -1,4 +1,7 @@
-/** The live processes of a machine. Each start, execve(2) and end passes through here, and reaches the hooks. */
+/**
+ * The live processes of a machine. Each start, execve(2) and exit goes through this table, which calls the hooks of the
+ * subsystems.
+ */
 import { Breach } from '../kernel/errno.ts';
 import { type ExitStatus, type Kernel, Process, Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
@@ -22,19 +25,19 @@ export class ProcessTable {
     this.#kernel = kernel;
   }
 
-  addProcess(pid: number, native: Tracee, creator?: Thread, sharesMemory = false): Thread {
+  addProcess(pid: number, tracee: Tracee, creator?: Thread, sharesMemory = false): Thread {
     if (this.processes.size >= maxProcesses) throw new Breach('endless', `has more than ${maxProcesses} processes`);
     const process = new Process(this.#kernel, pid, creator?.process);
     if (sharesMemory) process.addressSpace = creator!.process.addressSpace;
     this.processes.set(pid, process);
-    startTicks(native);
+    startTicks(tracee);
     this.hooks.each((hook) => hook.onProcessStart?.(process));
-    return this.addThread(process, pid, native, creator);
+    return this.addThread(process, pid, tracee, creator);
   }
 
-  addThread(process: Process, tid: number, native: Tracee, creator: Thread | undefined): Thread {
+  addThread(process: Process, tid: number, tracee: Tracee, creator: Thread | undefined): Thread {
     if (++this.#threadCount > maxThreads) throw new Breach('endless', `has more than ${maxThreads} threads`);
-    const thread = new Thread(process, tid, native);
+    const thread = new Thread(process, tid, tracee);
     process.threads.add(thread);
     this.hooks.each((hook) => hook.onThreadStart?.(thread, creator));
     return thread;
@@ -45,13 +48,13 @@ export class ProcessTable {
     const { process } = thread;
     for (const other of process.threads) {
       if (other === thread) continue;
-      other.native.forget();
+      other.tracee.forget();
       this.#removeThread(other);
     }
     thread.tid = process.pid;
     thread.clearTidAddress = 0;
     process.addressSpace = {};
-    startTicks(thread.native);
+    startTicks(thread.tracee);
     this.hooks.each((hook) => hook.onExec?.(thread));
     this.released.wake();
   }
@@ -61,7 +64,7 @@ export class ProcessTable {
       this.terminate(thread.process, status);
     } else {
       this.#removeThread(thread);
-      thread.native.exit();
+      thread.tracee.exit();
     }
   }
 
@@ -77,8 +80,8 @@ export class ProcessTable {
       const { process, status } = this.#dying.shift()!;
       const threads = [...process.threads];
       for (const thread of threads) this.#removeThread(thread);
-      threads[0]!.native.killProcess();
-      for (const thread of threads) thread.native.forget();
+      threads[0]!.tracee.killProcess();
+      for (const thread of threads) thread.tracee.forget();
       process.status = status;
       process.addressSpace = {};
       this.processes.delete(process.pid);

@@ -1,12 +1,13 @@
 /**
- * Chooses the thread that runs next. Threads switch only at stops. One decision seeds the whole schedule of a guest, so
- * a failure has few decisions to shrink. With its default, threads run in the order of their wakeups, until they wait.
+ * Chooses the thread that runs next. Threads switch only at ptrace stops. One random number seeds the whole schedule of
+ * a program, so shrinking has little to remove. If that number is 0, threads run in wakeup order with the longest time
+ * slice.
  */
 import { mix32 } from '../../../random/hash.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
 import { Task, type TaskContext } from './task.ts';
 
-/** In stops. A random time slice is a power of two up to this. */
+/** A time slice lasts 2^n ptrace stops, with a random n up to this. */
 const maxSliceExponent = 8;
 
 export class Scheduler implements Subsystem {
@@ -15,7 +16,7 @@ export class Scheduler implements Subsystem {
   readonly #tasks = new Map<Thread, Task>();
   #current: Task | undefined;
   #sliceLeft = 0;
-  /** Decided at the first choice. */
+  /** Drawn when there is first a choice between threads. */
   #seed: number | undefined;
   #draws = 0;
 

@@ -1,4 +1,4 @@
-/** A thread as the scheduler sees it: it runs to its next stop, has its call handled, or waits. */
+/** A thread as the scheduler sees it: it runs to its next ptrace stop, has its system call handled, or waits. */
 import type { CallTable, Handler, Result } from '../kernel/call.ts';
 import type { Clock, Timer } from '../kernel/clock.ts';
 import { CallFailure, errno, unsupported } from '../kernel/errno.ts';
@@ -45,7 +45,7 @@ export class Task {
     else this.#runToStop();
   }
 
-  /** Handles the call at which the thread stands. */
+  /** Handles the call at which the thread is stopped. */
   handle(handler?: Handler): void {
     const call = new TracedCall(this.thread);
     let outcome: ReturnType<Handler>;
@@ -74,10 +74,10 @@ export class Task {
     hooks.onResume(thread, this.#isRestartable);
     this.#isRestartable = false;
     if (thread.process.isStopped || thread.process.isDying) return;
-    const stop = thread.native.run();
+    const stop = thread.tracee.run();
     if (stop === stops.seccomp) this.handle();
     else if (stop !== SIGSEGV || !this.#emulateCounterRead())
-      hooks.each((hook) => hook.onFault?.(thread, stop, thread.native.siginfo));
+      hooks.each((hook) => hook.onFault?.(thread, stop, thread.tracee.siginfo));
   }
 
   #handlerOf(name: string): Handler {
@@ -106,7 +106,7 @@ export class Task {
     call.log(result);
     this.#blocked = undefined;
     this.#isRestartable &&= result === -errno.EINTR;
-    this.thread.native.set(registers.result, result);
+    this.thread.tracee.set(registers.result, result);
   }
 
   #startWaiting(wait: Wait): void {
@@ -140,16 +140,16 @@ export class Task {
 
   /** The time stamp counter counts nanoseconds. Returns false if the fault has another cause. */
   #emulateCounterRead(): boolean {
-    const { native } = this.thread;
+    const { tracee } = this.thread;
     const { clock } = this.#context;
-    const address = native.get(registers.instruction);
-    const read = counterReads.find(({ bytes }) => native.memory.holds(address, bytes));
+    const address = tracee.get(registers.instruction);
+    const read = counterReads.find(({ bytes }) => tracee.memory.holds(address, bytes));
     if (read === undefined) return false;
     clock.spend(counterReadNs);
-    native.set(registers.counter.low, clock.nowNs % 2 ** 32);
-    native.set(registers.counter.high, Math.floor(clock.nowNs / 2 ** 32));
-    if (read.readsProcessor) native.set(registers.counter.processor, 0);
-    native.set(registers.instruction, address + read.bytes.length);
+    tracee.set(registers.counter.low, clock.nowNs % 2 ** 32);
+    tracee.set(registers.counter.high, Math.floor(clock.nowNs / 2 ** 32));
+    if (read.readsProcessor) tracee.set(registers.counter.processor, 0);
+    tracee.set(registers.instruction, address + read.bytes.length);
     return true;
   }
 }

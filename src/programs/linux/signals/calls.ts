@@ -64,8 +64,8 @@ function changeMask(call: Call): Result {
 function sigreturn(call: Call): Result {
   const { thread } = call;
   const result = call.pass();
-  const mask = thread.native.signalMask;
-  if (mask !== 0n) thread.native.signalMask = 0n;
+  const mask = thread.tracee.signalMask;
+  if (mask !== 0n) thread.tracee.signalMask = 0n;
   signalsOf(call.process).setMask(thread, mask);
   return result;
 }

@@ -83,7 +83,7 @@ export class ProcessSignals {
     this.#route();
   }
 
-  /** The current mask lets the next handler run, and `mask` applies when that handler returns. */
+  /** The next handler runs under the current mask, and `mask` applies when that handler returns. */
   setMaskAfterHandler(thread: Thread, mask: bigint): void {
     this.#masksAfterHandler.set(thread, mask);
   }
@@ -135,7 +135,7 @@ export class ProcessSignals {
   runHandlers(thread: Thread, isRestartable: boolean): void {
     let next = this.#nextCaught(thread);
     if (isRestartable && (next === undefined || this.action(next.signal).flags & SA_RESTART))
-      thread.native.restartCall();
+      thread.tracee.restartCall();
     for (; next !== undefined; next = this.#nextCaught(thread)) {
       this.#discard((pending) => pending === next);
       this.enterHandler(thread, next.signal, next.info);
@@ -144,8 +144,8 @@ export class ProcessSignals {
 
   enterHandler(thread: Thread, signal: number, info: Buffer): void {
     const action = this.action(signal);
-    thread.native.enterHandler(signal, info, this.#masksAfterHandler.get(thread) ?? this.mask(thread));
-    thread.native.signalMask = 0n;
+    thread.tracee.enterHandler(signal, info, this.#masksAfterHandler.get(thread) ?? this.mask(thread));
+    thread.tracee.signalMask = 0n;
     this.#masksAfterHandler.delete(thread);
     if (action.flags & SA_RESETHAND) this.#actions.set(signal, { ...action, handler: SIG_DFL });
     this.setMask(thread, this.mask(thread) | action.mask | (action.flags & SA_NODEFER ? 0n : maskOf(signal)));

@@ -1,4 +1,4 @@
-/** Connects the signals of each process to the scheduler. A handler starts only at a system call or a fault. */
+/** Connects the signals of each process to the scheduler. A handler starts only at a system call or a CPU fault. */
 import { constants } from 'node:os';
 import type { GuestEvent } from '../../machine/guest.ts';
 import type { Call, Result } from '../kernel/call.ts';
@@ -54,7 +54,7 @@ export class Signals implements Subsystem {
     this.of(thread.process).runHandlers(thread, isRestartable);
   }
 
-  /** A fault can be neither blocked nor ignored. */
+  /** A signal from a CPU fault can be neither blocked nor ignored. */
   onFault(thread: Thread, signal: number, info: Buffer): void {
     const signals = this.of(thread.process);
     if (signals.catches(signal) && !isIn(signals.mask(thread), signal)) signals.enterHandler(thread, signal, info);

@@ -12,7 +12,7 @@ const SCM_RIGHTS = 1;
 const SCM_CREDENTIALS = 2;
 const cmsghdr = struct({ length: i64, level: i32, type: i32 });
 
-/** The descriptions that the control messages pass. */
+/** The open file descriptions that `SCM_RIGHTS` messages pass. */
 export function decodeRights({ process }: Call, control: Buffer): readonly OpenDescription[] {
   const descriptors: number[] = [];
   for (let offset = 0; offset + cmsghdr.size <= control.length; ) {
@@ -26,7 +26,7 @@ export function decodeRights({ process }: Call, control: Buffer): readonly OpenD
   return descriptors.map((descriptor) => descriptorsOf(process).get(descriptor));
 }
 
-/** The control messages for a receiver, as far as its buffer takes them. */
+/** The control messages for a receiver, truncated to the size of its buffer. */
 export class ControlBuffer {
   bytes = Buffer.alloc(0);
   isTruncated = false;

@@ -43,7 +43,7 @@ function lookUp(labels: readonly string[], type: number, hosts: SocketCalls): re
     const name = hosts.reverse(labels.slice(0, 4).reverse().join('.'));
     return isFailure(name) ? name : [encodeName(name)];
   }
-  // Libraries probe for optional SRV and TXT records. Such names are no unknown hosts.
+  // Libraries probe for optional SRV and TXT records. Such names must not be reported as unknown hosts.
   if (type !== types.A && type !== types.AAAA) return [];
   const address = hosts.resolve(labels.join('.'));
   if (isFailure(address)) return address;

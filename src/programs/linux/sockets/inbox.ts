@@ -31,7 +31,7 @@ export class Inbox {
     return this.#messages.shift();
   }
 
-  /** Joins messages. The result ends with the first message that carries descriptors. */
+  /** Reads across message boundaries. The result ends with the first message that carries descriptors. */
   takeBytes(length: number, isPeek: boolean): Message | undefined {
     const parts: Message[] = [];
     let count = 0;

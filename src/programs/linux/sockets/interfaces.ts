@@ -79,9 +79,9 @@ export function interfaceIoctl(call: Call, request: number): Result | undefined 
   const property = properties[request];
   if (property === undefined) return undefined;
   const given = call.memory.get(call.pointer(2), ifreq);
-  const isMeant = ({ index, name }: NetworkInterface) =>
+  const isRequested = ({ index, name }: NetworkInterface) =>
     request === SIOCGIFNAME ? index === i32.decode(given.value) : given.name.indexOf(`${name}\0`) === 0;
-  const device = interfacesOf(call.kernel).find(isMeant) ?? fail('ENODEV');
+  const device = interfacesOf(call.kernel).find(isRequested) ?? fail('ENODEV');
   call.memory.set(call.pointer(2), ifreq, { name: device.name, value: property(device) });
   return 0;
 }

@@ -1,6 +1,6 @@
 /**
- * The known socket options, from socket(7), ip(7), ipv6(7) and tcp(7). Many are only stored: the machine sizes its buffers
- * itself, and has no use for hints to routers.
+ * The known socket options, from socket(7), ip(7), ipv6(7) and tcp(7). Many are only stored: the machine sizes its
+ * buffers itself, and has no routers that could use IP options.
  */
 export const SOL_SOCKET = 1;
 const IPPROTO_IP = 0;

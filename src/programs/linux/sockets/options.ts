@@ -33,9 +33,9 @@ export function credentialsOf(pid: number): Buffer {
 /** getsockopt(2) */
 function getsockopt(call: Call): Result {
   const socket = socketOf(call);
-  const room = call.memory.get(call.pointer(4), i32);
-  if (room < 0) fail('EINVAL');
-  const bytes = optionBytes(socket, optionOf(call, socket)).subarray(0, room);
+  const capacityBytes = call.memory.get(call.pointer(4), i32);
+  if (capacityBytes < 0) fail('EINVAL');
+  const bytes = optionBytes(socket, optionOf(call, socket)).subarray(0, capacityBytes);
   call.memory.write(call.pointer(3), bytes);
   call.memory.set(call.pointer(4), i32, bytes.length);
   return 0;
@@ -64,14 +64,14 @@ function optionBytes(socket: Socket, name: OptionName): Buffer {
 function setsockopt(call: Call): Result {
   const socket = socketOf(call);
   const name = optionOf(call, socket);
-  const given = <Value>(type: Codec<Value, never>) =>
+  const readValue = <Value>(type: Codec<Value, never>) =>
     call.int(4) < type.size ? fail('EINVAL') : call.memory.get(call.pointer(3), type);
   if (name === 'SO_LINGER') {
-    const { isOn, seconds } = given(linger);
+    const { isOn, seconds } = readValue(linger);
     socket.options.lingerSeconds = isOn ? seconds : undefined;
   } else if (name === 'SO_RCVTIMEO' || name === 'SO_SNDTIMEO') {
-    socket.timeoutsNs[timeoutDirections[name]] = timeoutNsOf(given(timeval));
-  } else socket.options.set(name, checkedValue(name, given(i32)));
+    socket.timeoutsNs[timeoutDirections[name]] = timeoutNsOf(readValue(timeval));
+  } else socket.options.set(name, checkedValue(name, readValue(i32)));
   socket.onOptionsChanged?.();
   return 0;
 }

@@ -54,7 +54,7 @@ export abstract class Socket extends OpenDescription {
   abstract connect(call: Call, name: Buffer): MaybeBlocking<Result>;
   abstract localName(): Buffer;
   abstract peerName(): Buffer;
-  /** The number of bytes taken, or undefined if the buffer is full. */
+  /** The number of bytes accepted, or undefined if the buffer is full. */
   abstract send(call: Call, message: Message): number | undefined;
   /** Undefined if nothing has arrived. A datagram is returned whole, even if it is longer than `length`. */
   abstract receive(length: number, isPeek: boolean): Message | undefined;
@@ -118,11 +118,14 @@ export function readName({ memory }: Call, address: number, length: number): Buf
   return length < 0 || length > sockaddrStorageBytes ? fail('EINVAL') : memory.read(address, length);
 }
 
-/** Stores a name in the argument at `index`. The next argument points to the room for it, and gets its full length. */
+/**
+ * Stores a name in the argument at `index`. The next argument points to the buffer's size, and receives the name's full
+ * length.
+ */
 export function writeName(call: Call, index: number, name: Uint8Array): Result {
-  const room = call.memory.get(call.pointer(index + 1), i32);
-  if (room < 0) fail('EINVAL');
-  call.memory.write(call.pointer(index), name.subarray(0, room));
+  const capacityBytes = call.memory.get(call.pointer(index + 1), i32);
+  if (capacityBytes < 0) fail('EINVAL');
+  call.memory.write(call.pointer(index), name.subarray(0, capacityBytes));
   call.memory.set(call.pointer(index + 1), i32, name.length);
   return 0;
 }

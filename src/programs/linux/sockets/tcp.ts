@@ -1,4 +1,4 @@
-/** TCP sockets, as in tcp(7). The connections are the machine's, so all network faults act on them. */
+/** TCP sockets, as in tcp(7). The connections are those of `machine/network`, so all network faults apply. */
 import { type Failure, isFailure } from '../../machine/failure.ts';
 import type { GuestEvent } from '../../machine/guest.ts';
 import { isIpv6, isLoopback, isWildcard, unmapped } from '../../machine/network/addresses.ts';
@@ -29,8 +29,11 @@ export class TcpSocket extends Socket {
   /** No call of connect(2) has returned the result of the attempt yet. */
   #isConnecting = false;
   #isLoopback = false;
-  /** Bytes from another machine show only after their event, because the fault of a slow reader delays that event. */
-  #isAnnounced = false;
+  /**
+   * Bytes from another machine become visible only with their `readable` event, because the slow-reader fault delays
+   * that event.
+   */
+  #hasReadableEvent = false;
   /** The state of a loopback connection at its latest poll. */
   #seen = { progress: 0, isWritable: false };
 
@@ -42,7 +45,7 @@ export class TcpSocket extends Socket {
   }
 
   onReady(readiness: SocketEvent['readiness']): void {
-    if (readiness === 'readable') this.#isAnnounced = this.#status.isReadable;
+    if (readiness === 'readable') this.#hasReadableEvent = this.#status.isReadable;
     const events = this.poll();
     if (!this.#isLoopback) this.notify(events & ~(readiness === 'readable' ? POLLOUT : POLLIN));
   }
@@ -63,7 +66,7 @@ export class TcpSocket extends Socket {
   }
 
   override accept() {
-    const id = unlessAgain(this.#machine.accept(this.#id));
+    const id = unlessWouldBlock(this.#machine.accept(this.#id));
     if (id === undefined) return undefined;
     const socket = new TcpSocket(this.#kernel, this.family, id).retain();
     const peer = this.#machine.peerAddress(id) as InetAddress | Failure;
@@ -98,15 +101,15 @@ export class TcpSocket extends Socket {
   }
 
   send(_call: Call, { bytes }: Message): number | undefined {
-    const count = unlessAgain(this.#machine.write(this.#id, bytes));
+    const count = unlessWouldBlock(this.#machine.write(this.#id, bytes));
     this.#seen.isWritable &&= count === bytes.length;
     return count;
   }
 
   receive(length: number, isPeek: boolean): Message | undefined {
     if (this.#status.state === 'established' && !(this.poll() & POLLIN)) return undefined;
-    const bytes = unlessAgain(isPeek ? this.#machine.peek(this.#id, length) : this.#read(length));
-    this.#isAnnounced &&= this.#status.isReadable;
+    const bytes = unlessWouldBlock(isPeek ? this.#machine.peek(this.#id, length) : this.#read(length));
+    this.#hasReadableEvent &&= this.#status.isReadable;
     if (bytes !== undefined) return { bytes };
     return this.isShutDown.read ? endOfStream : undefined;
   }
@@ -157,8 +160,8 @@ export class TcpSocket extends Socket {
     return orFail(this.#machine.status(this.#id));
   }
 
-  get #showsInput(): boolean {
-    return this.#isAnnounced || this.#isLoopback;
+  get #isInputVisible(): boolean {
+    return this.#hasReadableEvent || this.#isLoopback;
   }
 
   get #readyEvents(): number {
@@ -168,11 +171,14 @@ export class TcpSocket extends Socket {
     if (state === 'listening') return isReadable ? POLLIN : 0;
     if (state === 'closed') return POLLIN | POLLOUT | POLLRDHUP | POLLHUP | (hasError ? POLLERR : 0);
     const output = isWritable || write ? POLLOUT : 0;
-    if (read || (hasEnded && this.#showsInput)) return output | POLLIN | POLLRDHUP | (write ? POLLHUP : 0);
-    return output | (isReadable && this.#showsInput ? POLLIN : 0);
+    if (read || (hasEnded && this.#isInputVisible)) return output | POLLIN | POLLRDHUP | (write ? POLLHUP : 0);
+    return output | (isReadable && this.#isInputVisible ? POLLIN : 0);
   }
 
-  /** A change on loopback shows before its event comes. The first poll that sees the change makes the only edge. */
+  /**
+   * A change on loopback is visible before its event arrives. The first poll that sees it causes the only `EPOLLET`
+   * edge.
+   */
   #notifyEdges(events: number): void {
     const { progress, isWritable } = this.#status;
     const seen = this.#seen;
@@ -187,7 +193,10 @@ export class TcpSocket extends Socket {
     return id;
   }
 
-  /** The machine splits reads as if segments were still on their way. After a hangup, programs take a short read for the last. */
+  /**
+   * The simulated TCP may return short reads. After a FIN, programs treat a short read as the last one, so read
+   * everything.
+   */
   #read(length: number): Uint8Array | Failure {
     const { hasEnded, unreadBytes } = this.#status;
     if (!hasEnded || unreadBytes === 0) return this.#machine.read(this.#id, length);
@@ -230,6 +239,6 @@ export class TcpSocket extends Socket {
   }
 }
 
-function unlessAgain<Value>(result: Value | Failure): Value | undefined {
+function unlessWouldBlock<Value>(result: Value | Failure): Value | undefined {
   return isFailure(result) && result.errno === 'EAGAIN' ? undefined : orFail(result);
 }

@@ -39,7 +39,7 @@ class UdpPorts {
   }
 }
 
-/** Addresses are kept unmapped. */
+/** IPv4-mapped addresses are stored as plain IPv4. */
 export class UdpSocket extends Socket {
   readonly #kernel: Kernel;
   readonly #ports: UdpPorts;

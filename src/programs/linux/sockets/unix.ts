@@ -58,7 +58,7 @@ export class UnixSocket extends Socket {
   readonly #kernel: Kernel;
   readonly #inbox = new Inbox();
   readonly #acceptQueue: UnixSocket[] = [];
-  /** They have found the inbox full. */
+  /** Senders that found the inbox full. */
   readonly #blockedSenders = new Set<UnixSocket>();
   #path = '';
   #peer: UnixSocket | undefined;
@@ -68,7 +68,7 @@ export class UnixSocket extends Socket {
     this.#kernel = kernel;
   }
 
-  /** Connects this socket to a new one, and returns that. */
+  /** Connects this socket to a new one, and returns the new socket. */
   createPeer(ownPid: number, peerPid: number): UnixSocket {
     const peer = new UnixSocket(this.#kernel, this.type);
     this.#peer = peer;
@@ -83,7 +83,7 @@ export class UnixSocket extends Socket {
     if (this.#peer === undefined && this.type !== SOCK_DGRAM) return POLLOUT | POLLHUP;
     const { read, write } = this.isShutDown;
     const input = (this.#inbox.first ? POLLIN : 0) | (read ? POLLIN | POLLRDHUP : 0);
-    const output = this.#peer === undefined || this.#peer.#hasRoomFor(this) ? POLLOUT : 0;
+    const output = this.#peer === undefined || this.#peer.#hasSpaceFor(this) ? POLLOUT : 0;
     return input | output | (read && write ? POLLHUP : 0) | (this.error ? POLLERR : 0);
   }
 
@@ -141,7 +141,7 @@ export class UnixSocket extends Socket {
     if (!target.isOpen) fail('ECONNREFUSED');
     if (!isStream && message.bytes.length > inboxBytes) fail('EMSGSIZE');
     if (isStream && message.bytes.length === 0) return 0;
-    if (!target.#hasRoomFor(this)) return undefined;
+    if (!target.#hasSpaceFor(this)) return undefined;
     const bytes = isStream
       ? message.bytes.subarray(0, Math.max(minChunkBytes, target.#inbox.freeBytes))
       : message.bytes;
@@ -194,8 +194,8 @@ export class UnixSocket extends Socket {
     this.#peer!.error = { errno: 'ECONNRESET' };
   }
 
-  /** A sender that finds no room is notified when there is some. */
-  #hasRoomFor(sender: UnixSocket): boolean {
+  /** If the inbox is full, the sender is notified when space becomes free. */
+  #hasSpaceFor(sender: UnixSocket): boolean {
     if (this.#inbox.freeBytes === 0) this.#blockedSenders.add(sender);
     return this.#inbox.freeBytes > 0;
   }

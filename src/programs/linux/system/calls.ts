@@ -1,4 +1,4 @@
-/** Facts about the machine, randomness, anonymous memory, and the calls that a container forbids. */
+/** System information, randomness, anonymous memory, and the calls that a container forbids. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
 import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
@@ -43,7 +43,7 @@ export const systemCalls: CallTable = {
   mlockall: () => 0,
   munlock: () => 0,
   munlockall: () => 0,
-  // It has neither NUMA nor protection keys.
+  // The machine has neither NUMA nor protection keys.
   get_mempolicy: 'ENOSYS',
   set_mempolicy: 'ENOSYS',
   mbind: 'ENOSYS',
@@ -54,7 +54,7 @@ export const systemCalls: CallTable = {
   pkey_mprotect: 'ENOSYS',
   memfd_secret: 'ENOSYS',
   mseal: 'ENOSYS',
-  // Nor asynchronous I/O. Programs probe for it, and fall back to threads.
+  // The machine has no asynchronous I/O. Programs probe for it, and fall back to threads.
   io_setup: 'ENOSYS',
   io_uring_setup: 'ENOSYS',
 

@@ -14,7 +14,7 @@ interface Mapping {
 }
 
 export function memoryMap(thread: Thread): Mapping[] {
-  const text = readFileSync(`/proc/${thread.native.hostId}/maps`, 'utf8');
+  const text = readFileSync(`/proc/${thread.tracee.hostTid}/maps`, 'utf8');
   const lines = [...text.matchAll(/^(\w+)-(\w+) (\S+) (\w+) (\S+ \d+) *(.*)$/gm)];
   return lines.map(([, start, end, permissions, offset, file, name]) => ({
     start: Number.parseInt(start!, 16),

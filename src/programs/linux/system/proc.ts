@@ -12,7 +12,7 @@ import { memoryMap } from './memory-map.ts';
 /** The text of a file, the names of a directory, or a symbolic link. */
 export type Content = string | readonly string[] | { readonly target: string };
 
-/** By path. Directories follow from the paths. */
+/** File contents by path. Directories are derived from the paths. */
 type Files = Readonly<Record<string, string | ((process: Process) => Content)>>;
 
 const residentPages = residentBytes / pageBytes;
@@ -116,7 +116,7 @@ function machineStat({ clock }: Kernel): string {
   return `cpu  ${ticks}\ncpu0 ${ticks}\nctxt 0\nbtime ${toTimespec(clock.wallOffsetNs).seconds}\n`;
 }
 
-/** proc_pid_stat(5), by the numbers of its 52 fields. */
+/** proc_pid_stat(5), with 52 fields, indexed by field number. */
 function processStat(process: Process): string {
   const { groupId, sessionId } = process.kernel.get(ProcessTree).of(process);
   const known: Record<number, number | string> = {

@@ -39,15 +39,17 @@ export const clockCalls: CallTable = {
   clock_adjtime: 'EPERM',
 };
 
-/** Computing is free. Only reading the processor time uses some, so that a loop which waits for it ends. */
-class ProcessorTime {
+/**
+ * Computation takes no CPU time. Only reading a CPU clock advances it, so that a loop that waits on that clock ends.
+ */
+class CpuTime {
   usedNs = 0;
 }
 
 function readClock({ kernel }: Call, kind: ClockKind): number | bigint {
   kernel.clock.spend(readCostNs);
   if (kind !== 'processor') return kind === 'wall' ? wallNs(kernel.clock) : kernel.clock.nowNs;
-  const processor = kernel.get(ProcessorTime);
+  const processor = kernel.get(CpuTime);
   processor.usedNs += readCostNs;
   return processor.usedNs;
 }

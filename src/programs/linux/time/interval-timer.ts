@@ -1,4 +1,4 @@
-/** The timer behind setitimer(2), timer_create(2) and timerfd_create(2). On a processor clock it never expires. */
+/** The timer behind setitimer(2), timer_create(2) and timerfd_create(2). On a CPU-time clock it never expires. */
 import type { Call, Result } from '../kernel/call.ts';
 import type { Clock, Timer } from '../kernel/clock.ts';
 import type { Kernel } from '../kernel/kernel.ts';

@@ -53,7 +53,7 @@ class PosixTimer {
     });
   }
 
-  /** timer_getoverrun(2): of the last delivered signal. */
+  /** timer_getoverrun(2): the overrun count of the last delivered signal. */
   get overrun(): number {
     return signalsOf(this.#process).isPending(this.#info) ? this.#previousOverrun : this.#overrun;
   }

@@ -1,10 +1,10 @@
 /**
- * Keeps the tracer and the thread that it resumes on one processor. They never run at the same time, and waking another
- * processor costs more than the rest of a stop. Between steps the real kernel may move the tracer.
+ * Pins the tracer and the thread that it resumes to one CPU. They never run at the same time, and waking another CPU
+ * costs more than the rest of a ptrace stop. While the program waits, the tracer is unpinned.
  */
 import { libc } from './libc.ts';
 
-/** Of `cpu_set_t` */
+/** `sizeof(cpu_set_t)` */
 const setBytes = 128;
 const allowed = Buffer.alloc(setBytes);
 const single = Buffer.alloc(setBytes);
@@ -12,10 +12,10 @@ const single = Buffer.alloc(setBytes);
 const self = 0;
 let current: number | undefined;
 
-/** Moves a thread from the processor `last` to the tracer's, and returns that one. A failure only costs speed. */
-export function joinTracer(hostId: number, last: number | undefined): number {
+/** Moves a thread from CPU `last` to the tracer's CPU, and returns the tracer's CPU. A failure only costs speed. */
+export function joinTracer(hostTid: number, last: number | undefined): number {
   current ??= pinTracer();
-  if (current !== last) libc().sched_setaffinity(hostId, setBytes, single);
+  if (current !== last) libc().sched_setaffinity(hostTid, setBytes, single);
   return current;
 }
 

@@ -36,11 +36,11 @@ interface Patch {
 /** All processes have the same vDSO. */
 let vdsoPatches: readonly Patch[] | undefined;
 
-/** Maps the shared pages, sends the functions of vdso(7) there, and replaces the kernel's random bytes. */
+/** Maps the shared pages, redirects the functions of vdso(7) to them, and replaces the kernel's random bytes. */
 export function prepareProgram(tracee: Tracee, randomBytes: Buffer): void {
   const { memory } = tracee;
   // This file can write to read-only pages.
-  const file = openSync(`/proc/${tracee.hostId}/mem`, 'r+');
+  const file = openSync(`/proc/${tracee.hostTid}/mem`, 'r+');
   const patch = (address: number, bytes: Buffer) => writeSync(file, bytes, 0, bytes.length, address);
   try {
     const entry = tracee.get(registers.instruction);

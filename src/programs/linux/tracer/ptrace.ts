@@ -38,9 +38,9 @@ export function killedFromOutside(): Breach {
   return new Breach('endless', 'is killed by the real machine, which may be out of memory');
 }
 
-export function request(type: number, hostId: number, address: number, data: number | Uint8Array): void {
+export function request(type: number, hostTid: number, address: number, data: number | Uint8Array): void {
   const ptrace = typeof data === 'number' ? libc().ptrace : libc().ptraceBytes;
-  if (ptrace(type, hostId, address, data) >= 0) return;
+  if (ptrace(type, hostTid, address, data) >= 0) return;
   throw lastError() === 'ESRCH' ? killedFromOutside() : new Error(`ptrace request ${type} fails with ${lastError()}`);
 }
 
@@ -59,25 +59,25 @@ export class TracedGroup {
   }
 
   /** The next stop of any thread. Undefined if no thread is left. */
-  next(): { readonly hostId: number; readonly stop: number } | undefined {
+  next(): { readonly hostTid: number; readonly stop: number } | undefined {
     this.stopCount++;
     for (;;) {
-      const hostId = libc().waitpid(-this.id, status, waitOptions);
-      if (hostId > 0) return { hostId, stop: (status[0]! & 0xff) === stoppedStatus ? status[0]! >> 8 : stops.gone };
+      const hostTid = libc().waitpid(-this.id, status, waitOptions);
+      if (hostTid > 0) return { hostTid, stop: (status[0]! & 0xff) === stoppedStatus ? status[0]! >> 8 : stops.gone };
       if (lastError() !== 'EINTR') return undefined;
     }
   }
 
   /** The first stop of a new thread may come before its creator's. */
-  awaitStart(hostId: number): void {
-    if (!this.#early.delete(hostId)) this.awaitStop(hostId);
+  awaitStart(hostTid: number): void {
+    if (!this.#early.delete(hostTid)) this.awaitStop(hostTid);
   }
 
-  awaitStop(hostId: number): number {
+  awaitStop(hostTid: number): number {
     for (let next = this.next(); next !== undefined; next = this.next()) {
       // execve(2) changes the id of a thread. Only one thread runs, so the stop is its own.
-      if (next.hostId === hostId || next.stop === stops.exec) return next.stop;
-      if (next.stop !== stops.gone) this.#early.add(next.hostId);
+      if (next.hostTid === hostTid || next.stop === stops.exec) return next.stop;
+      if (next.stop !== stops.gone) this.#early.add(next.hostTid);
     }
     return stops.gone;
   }

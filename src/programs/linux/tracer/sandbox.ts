@@ -12,7 +12,7 @@ import { PTRACE, request, SIGCHLD, SIGKILL, stops, TracedGroup, traceOptions } f
 import { SharedPages, sharedDescriptor } from './shared-pages.ts';
 import { Tracee } from './tracee.ts';
 
-/** The real machine lacks something. The message is the tool's own. */
+/** The host lacks a prerequisite. The message comes from the tool that failed. */
 export class SandboxError extends Error {
   readonly missing: 'bubblewrap' | 'ptrace' | 'namespaces';
 
@@ -122,10 +122,10 @@ export class Sandbox {
 /** Follows the child of bubblewrap until it has executed the stub. */
 function awaitStub(group: TracedGroup): number | undefined {
   for (let next = group.next(); next !== undefined; next = group.next()) {
-    const { hostId, stop } = next;
-    if (stop === stops.exec && hostId !== group.id) return hostId;
+    const { hostTid, stop } = next;
+    if (stop === stops.exec && hostTid !== group.id) return hostTid;
     if (stop !== stops.gone)
-      request(stop === stops.fork && hostId === group.id ? PTRACE.DETACH : PTRACE.CONT, hostId, 0, 0);
+      request(stop === stops.fork && hostTid === group.id ? PTRACE.DETACH : PTRACE.CONT, hostTid, 0, 0);
   }
   return undefined;
 }

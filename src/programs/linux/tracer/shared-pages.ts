@@ -15,7 +15,7 @@ const MAP_FIXED_NOREPLACE = 0x100000;
 export const sharedDescriptor = 3;
 
 const argumentsOffset = 2 * pageBytes;
-/** With room for `ARG_MAX`. */
+/** Large enough for `ARG_MAX`. */
 const sharedBytes = argumentsOffset + 2 ** 21;
 
 /** The arguments of the guest's mmap(2). */
@@ -59,7 +59,7 @@ export class SharedPages {
   /** Calls `use` with the values of the arguments in the guest's registers. */
   withArguments<Value>(args: readonly Argument[], use: (values: readonly (number | bigint)[]) => Value): Value {
     this.#end = argumentsOffset;
-    const values = args.map((argument) => this.#place(argument));
+    const values = args.map((argument) => this.#store(argument));
     const result = use(values);
     for (const [index, argument] of args.entries()) {
       if (argument instanceof Uint8Array) this.#bytes.copy(argument, 0, Number(values[index]) - sharedAddress);
@@ -67,11 +67,11 @@ export class SharedPages {
     return result;
   }
 
-  #place(argument: Argument): number | bigint {
+  #store(argument: Argument): number | bigint {
     if (typeof argument === 'number' || typeof argument === 'bigint') return argument;
     if (typeof argument === 'string') return this.#append(Buffer.from(`${argument}\0`));
     if (argument instanceof Uint8Array) return this.#append(argument);
-    const pointers = BigInt64Array.from([...argument, 0], (item) => BigInt(this.#place(item)));
+    const pointers = BigInt64Array.from([...argument, 0], (item) => BigInt(this.#store(item)));
     return this.#append(new Uint8Array(pointers.buffer));
   }
 

@@ -21,7 +21,7 @@ export class TracedCall implements Call {
   readonly #strings: string[] = [];
 
   constructor(thread: Thread) {
-    this.name = callNames.get(thread.native.callNumber) ?? `${thread.native.callNumber}`;
+    this.name = callNames.get(thread.tracee.callNumber) ?? `${thread.tracee.callNumber}`;
     this.kernel = thread.process.kernel;
     this.process = thread.process;
     this.thread = thread;
@@ -29,7 +29,7 @@ export class TracedCall implements Call {
   }
 
   int(index: number): number {
-    return this.thread.native.registers.readInt32LE(registers.arguments[index]);
+    return this.thread.tracee.registers.readInt32LE(registers.arguments[index]);
   }
 
   uint(index: number): number {
@@ -37,7 +37,7 @@ export class TracedCall implements Call {
   }
 
   long(index: number): number {
-    return this.thread.native.get(registers.arguments[index]!);
+    return this.thread.tracee.get(registers.arguments[index]!);
   }
 
   pointer(index: number): number {
@@ -45,7 +45,7 @@ export class TracedCall implements Call {
   }
 
   bigint(index: number): bigint {
-    return this.thread.native.registers.readBigUInt64LE(registers.arguments[index]);
+    return this.thread.tracee.registers.readBigUInt64LE(registers.arguments[index]);
   }
 
   string(index: number): string {
@@ -54,14 +54,14 @@ export class TracedCall implements Call {
   }
 
   pass(): Result {
-    return this.thread.native.pass();
+    return this.thread.tracee.pass();
   }
 
   inject(name: string, ...args: readonly Argument[]): Result {
-    return this.thread.native.inject(name, ...args);
+    return this.thread.tracee.inject(name, ...args);
   }
 
-  /** Without a result, the call waits. */
+  /** `result` is undefined if the call blocks. */
   log(result?: Result): void {
     if (logFile === undefined) return;
     const { image, clock } = this.kernel;

@@ -25,7 +25,7 @@ const noCall = -1;
 const injected = Buffer.alloc(registers.size);
 const stopped = Buffer.alloc(registers.size);
 
-function standsAtInjectedCall(number: number): boolean {
+function isStoppedAtInjectedCall(number: number): boolean {
   return (
     i64.decode(stopped, registers.callNumber) === number &&
     registers.arguments.every((register) => u64.decode(stopped, register) === u64.decode(injected, register))
@@ -36,25 +36,25 @@ export class Tracee {
   readonly hostPid: number;
   readonly memory: RemoteMemory;
   readonly registers = Buffer.alloc(registers.size);
-  /** Of the last call of the program. */
+  /** The number of the program's last system call. */
   callNumber = noCall;
   readonly #context: TraceContext;
-  /** Whether the real thread still stands at the start of that call. */
+  /** Whether the real thread is still stopped at the entry of that call. */
   #isAtCall = false;
   #childId = 0;
   #processor: number | undefined;
 
-  /** The thread is stopped. */
-  constructor(context: TraceContext, hostId: number, hostPid: number) {
+  /** The thread must be stopped. */
+  constructor(context: TraceContext, hostTid: number, hostPid: number) {
     this.#context = context;
     this.hostPid = hostPid;
-    this.memory = new RemoteMemory(hostId);
+    this.memory = new RemoteMemory(hostTid);
     this.#loadRegisters();
   }
 
-  /** The id outside the sandbox. It differs between runs. */
-  get hostId(): number {
-    return this.memory.hostId;
+  /** The thread id outside the sandbox. It differs between runs. */
+  get hostTid(): number {
+    return this.memory.hostTid;
   }
 
   get(register: number): number {
@@ -62,7 +62,7 @@ export class Tracee {
   }
 
   set(register: number, value: number): void {
-    // An equal value may be rounded, as the result of sigreturn(2) is.
+    // Skips an equal value, because a number may be a rounded 64-bit register, such as the result of sigreturn(2).
     if (value !== this.get(register)) i64.encodeInto(this.registers, register, value);
   }
 
@@ -72,7 +72,7 @@ export class Tracee {
   }
 
   set signalMask(mask: bigint) {
-    request(PTRACE.SETSIGMASK, this.hostId, u64.size, encode(u64, mask));
+    request(PTRACE.SETSIGMASK, this.hostTid, u64.size, encode(u64, mask));
   }
 
   get siginfo(): Buffer {
@@ -81,7 +81,7 @@ export class Tracee {
 
   /** Runs the program's code. Returns `stops.seccomp` at a system call, or the signal of a fault. */
   run(): number {
-    request(PTRACE.SETREGS, this.hostId, 0, this.registers);
+    request(PTRACE.SETREGS, this.hostTid, 0, this.registers);
     const stop = this.#resume(PTRACE.CONT);
     this.callNumber = this.#loadRegisters();
     this.#isAtCall = stop === stops.seccomp;
@@ -111,10 +111,10 @@ export class Tracee {
         this.#childId = i64.decode(this.#query(PTRACE.GETEVENTMSG, i64.size));
         continue;
       }
-      request(PTRACE.GETREGS, this.hostId, 0, stopped);
+      request(PTRACE.GETREGS, this.hostTid, 0, stopped);
       if (stop === stops.seccomp && i64.decode(stopped, registers.instruction) === injection.done)
         return i64.decode(stopped, registers.arguments[0]);
-      if (stop !== stops.seccomp || !standsAtInjectedCall(number))
+      if (stop !== stops.seccomp || !isStoppedAtInjectedCall(number))
         throw new Breach('banned', 'is no program for x86-64, or has replaced the memory of the simulator');
     }
   }
@@ -143,10 +143,10 @@ export class Tracee {
    */
   enterHandler(signal: number, siginfo: Buffer, savedMask: bigint): void {
     // SIGSTOP cannot be blocked. At its delivery, the tracer replaces it with the signal.
-    request(PTRACE.SETREGS, this.hostId, 0, this.registers);
-    libc().tgkill(this.hostPid, this.hostId, SIGSTOP);
+    request(PTRACE.SETREGS, this.hostTid, 0, this.registers);
+    libc().tgkill(this.hostPid, this.hostTid, SIGSTOP);
     this.#resumeOnce(PTRACE.CONT, 0);
-    request(PTRACE.SETSIGINFO, this.hostId, 0, Buffer.concat([siginfo], siginfoBytes));
+    request(PTRACE.SETSIGINFO, this.hostTid, 0, Buffer.concat([siginfo], siginfoBytes));
     this.signalMask = 0n;
     if (this.#resume(PTRACE.SINGLESTEP, signal) !== SIGTRAP) {
       throw new Breach('endless', `has no room on its stack for the handler of signal ${signal}`);
@@ -157,7 +157,7 @@ export class Tracee {
 
   /** Ends this thread alone. A leader stays stopped instead, because the kernel would not report its end. */
   exit(): void {
-    if (this.hostId !== this.hostPid) {
+    if (this.hostTid !== this.hostPid) {
       this.#prepareCall(injection.start, callNumbers.get('exit')!, [0]);
       while (this.#resumeOnce(PTRACE.CONT, 0) !== stops.gone);
     }
@@ -166,7 +166,7 @@ export class Tracee {
 
   /** The real thread is gone, and another may get its id. */
   forget(): void {
-    this.memory.hostId = 0;
+    this.memory.hostTid = 0;
   }
 
   killProcess(): void {
@@ -178,18 +178,18 @@ export class Tracee {
     i64.encodeInto(injected, registers.instruction, address);
     i64.encodeInto(injected, registers.result, number);
     for (const [index, value] of values.entries()) u64.encodeInto(injected, registers.arguments[index]!, BigInt(value));
-    request(PTRACE.SETREGS, this.hostId, 0, injected);
+    request(PTRACE.SETREGS, this.hostTid, 0, injected);
   }
 
   #onExec(): number {
-    this.memory.hostId = this.hostPid;
+    this.memory.hostTid = this.hostPid;
     this.#loadRegisters();
     return 0;
   }
 
   /** Returns the number of the current call. The real kernel skips that call once the registers are written back. */
   #loadRegisters(): number {
-    request(PTRACE.GETREGS, this.hostId, 0, this.registers);
+    request(PTRACE.GETREGS, this.hostTid, 0, this.registers);
     const number = this.get(registers.callNumber);
     this.set(registers.callNumber, noCall);
     return number;
@@ -197,7 +197,7 @@ export class Tracee {
 
   #query(type: number, size: number): Buffer {
     const bytes = Buffer.allocUnsafe(size);
-    request(type, this.hostId, size, bytes);
+    request(type, this.hostTid, size, bytes);
     return bytes;
   }
 
@@ -211,8 +211,8 @@ export class Tracee {
 
   #resumeOnce(type: number, signal: number): number {
     this.#isAtCall = false;
-    this.#processor = joinTracer(this.hostId, this.#processor);
-    request(type, this.hostId, 0, signal);
-    return this.#context.group.awaitStop(this.hostId);
+    this.#processor = joinTracer(this.hostTid, this.#processor);
+    request(type, this.hostTid, 0, signal);
+    return this.#context.group.awaitStop(this.hostTid);
   }
 }

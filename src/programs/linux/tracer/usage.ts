@@ -8,7 +8,7 @@ import type { Watchdog } from './watchdog.ts';
 export interface GuestUsage {
   readonly stops: number;
   readonly processorMs: number;
-  /** At the end. */
+  /** The memory in use when the program ends. */
   readonly memoryMb: number;
 }
 
@@ -31,10 +31,10 @@ export class UsageMeter implements Subsystem {
   }
 
   onThreadExit(thread: Thread): void {
-    const { hostId } = thread.native;
+    const { hostTid } = thread.tracee;
     this.#threads.delete(thread);
-    if (hostId !== 0)
-      this.#processorMs += Number.parseInt(readFileSync(`/proc/${hostId}/schedstat`, 'latin1'), 10) / 1e6;
+    if (hostTid !== 0)
+      this.#processorMs += Number.parseInt(readFileSync(`/proc/${hostTid}/schedstat`, 'latin1'), 10) / 1e6;
   }
 
   onKill(): void {

@@ -1,6 +1,6 @@
 /**
  * Ends a guest that computes or allocates without end. The tracer is blocked while a thread runs, so each process has
- * a real timer on its processor time. The timer sends SIGSTOP, which no program can block, and the tracer discards it.
+ * a real timer on its CPU time. The timer sends SIGSTOP, which no program can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
 import { processorClock } from '../../../simulator/sandbox/processor-time.ts';
@@ -31,9 +31,9 @@ export function startTicks(thread: Tracee): void {
 export class Watchdog {
   readonly #processes: ReadonlyMap<number, Process>;
   readonly #openedFiles = new WeakSet<object>();
-  /** Processor time since all threads were last waiting, or since the guest loaded another file. */
+  /** CPU time since all threads were last waiting, or since the guest loaded another file. */
   #busyMs = 0;
-  /** The tracer's processor time at the last check of this step. */
+  /** The tracer's CPU time at the last check of this step. */
   #checkedMs: number | undefined;
 
   constructor({ processes }: Kernel) {
@@ -50,14 +50,17 @@ export class Watchdog {
     if (this.#processes.size % processesPerCheck === 0) this.#checkMemory();
   }
 
-  /** Counts the tracer's own time, which is all that short-lived processes leave behind. */
+  /** Counts the tracer's own time, because short-lived processes exit before their first tick. */
   onManyCalls(): void {
     const nowMs = tracerClock.read() / tracerClock.tolerance;
     this.#charge(nowMs - (this.#checkedMs ?? nowMs));
     this.#checkedMs = nowMs;
   }
 
-  /** RabbitMQ loads modules for many seconds without a wait. The existing files are finite, so each is progress. */
+  /**
+   * RabbitMQ loads modules for many seconds without a wait. The number of existing files is finite, so opening another
+   * one counts as progress.
+   */
   onOpen(file: object, mayBeNew: boolean): void {
     if (!mayBeNew && !this.#openedFiles.has(file)) this.#busyMs = 0;
     this.#openedFiles.add(file);
@@ -73,7 +76,7 @@ export class Watchdog {
   }
 
   #checkMemory(): void {
-    // The first figure counts shared pages once for each process. The second is exact, and slow.
+    // RSS counts shared pages once for each process. PSS is exact, but slow to read.
     if (this.#sumMb('status', /^Rss(?:Anon|Shmem):\s*(\d+)/gm) <= maxMemoryMb) return;
     if (this.memoryMb <= maxMemoryMb) return;
     throw new Breach('endless', `needs more than ${maxMemoryMb} MB of memory`);
@@ -85,7 +88,7 @@ export class Watchdog {
       threads: [thread],
     } of this.#processes.values()) {
       if (thread === undefined) continue;
-      const text = readFileSync(`/proc/${thread.native.hostId}/${file}`, 'latin1');
+      const text = readFileSync(`/proc/${thread.tracee.hostTid}/${file}`, 'latin1');
       for (const [, count] of text.matchAll(kilobytes)) sum += Number(count);
     }
     return sum / 1024;

@@ -1,7 +1,7 @@
 /**
  * The system calls for files, named after their manual pages. Paths are absolute. A call that needs the disk returns
- * `Pending`, takes effect when the disk completes it, and is answered by an event. The process is root: modes and owners are
- * stored, and not enforced.
+ * `Pending`, takes effect when the disk completes it, and is answered by an event. The process is root: modes and
+ * owners are stored, and not enforced.
  */
 import type { Failure } from '../failure.ts';
 
@@ -66,7 +66,7 @@ export interface DirectoryEntry {
   readonly kind: FileKind;
 }
 
-/** An open file, or a path whose last symbolic link is followed or not. */
+/** An open file or a path. `follows` says whether a final symbolic link is followed. */
 export type FileTarget = number | { readonly path: string; readonly follows: boolean };
 
 /** `file` names an open file description; the guest keeps the descriptors. Without `offset` the file's position is used. */
@@ -75,7 +75,7 @@ export interface FileCalls {
   close(file: number): void;
   seek(file: number, offset: number): void;
   read(file: number, length: number, offset?: number): Answer<Uint8Array>;
-  /** The machine keeps `bytes`. */
+  /** Takes ownership of `bytes`. */
   write(file: number, bytes: Uint8Array, offset?: number): Answer<number>;
   ftruncate(file: number, size: number): Answer<0>;
   fsync(file: number): Answer<0>;
@@ -97,8 +97,9 @@ export interface FileCalls {
   watch(path: string): number | Failure;
   unwatch(watch: number): void;
   /**
-   * The paths at which the files may differ from the source tree, without the first `known`. A guest may read all other
-   * paths from its own `SourceTree`. A path covers everything below it; with a final slash it covers only that directory.
+   * The paths at which the files may differ from the read-only lower layer, skipping the first `known` paths. A guest
+   * may read all other paths from its own `SourceTree`. A path covers everything below it; with a final slash it covers
+   * only that directory.
    */
   changedPaths(known: number): readonly string[];
 }

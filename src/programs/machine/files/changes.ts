@@ -1,6 +1,6 @@
 /**
- * The side effects of a change: new times in the inode, and events for its watchers (inotify(7)). The disk applies changes
- * outside the kernel's handlers, so times are those of the last system call, and events wait for the next `flush`.
+ * The side effects of a change: new timestamps in the inode, and events for its watchers (inotify(7)). The disk applies
+ * changes outside any system call, so timestamps come from the last system call, and events wait for the next `flush`.
  */
 import type { FileEvent } from './calls.ts';
 import type { EntryEdit, Inode } from './inode.ts';
@@ -8,7 +8,7 @@ import type { EntryEdit, Inode } from './inode.ts';
 export interface InodeEvent {
   readonly type: 'modify' | 'attrib' | 'moved-from' | 'moved-to' | 'create' | 'delete' | 'delete-self' | 'move-self';
   readonly subject: Inode;
-  /** Of the subject, in a watched directory. */
+  /** The subject's name in the watched directory. */
   readonly name?: string;
 }
 
@@ -54,28 +54,28 @@ export class Changes {
     this.#events.length = 0;
   }
 
-  ofContent(file: Inode): void {
+  contentChanged(file: Inode): void {
     file.metadata.mtimeUs = this.nowUs;
-    this.ofAttributes(file, 'modify');
+    this.attributesChanged(file, 'modify');
   }
 
-  ofAttributes(subject: Inode, type: 'modify' | 'attrib' = 'attrib'): void {
+  attributesChanged(subject: Inode, type: 'modify' | 'attrib' = 'attrib'): void {
     subject.metadata.ctimeUs = this.nowUs;
     this.#emit(subject.parent, { type, subject, name: subject.name });
     this.#emit(subject, { type, subject });
   }
 
-  /** `previous` had the name before. */
-  ofEntry({ directory, name, node }: EntryEdit, previous: Inode | undefined, isRename: boolean): void {
+  /** `previous` is the inode that the entry referred to before the edit. */
+  entryChanged({ directory, name, node }: EntryEdit, previous: Inode | undefined, isRename: boolean): void {
     directory.metadata.mtimeUs = this.nowUs;
     for (const each of [directory, node, previous]) if (each !== undefined) each.metadata.ctimeUs = this.nowUs;
-    if (previous !== undefined) this.#ofLostName(previous, isRename && node === undefined);
+    if (previous !== undefined) this.#unlinked(previous, isRename && node === undefined);
     if (node === undefined)
       this.#emit(directory, { type: isRename ? 'moved-from' : 'delete', subject: previous!, name });
     else this.#emit(directory, { type: isRename ? 'moved-to' : 'create', subject: node, name });
   }
 
-  #ofLostName(subject: Inode, isMoved: boolean): void {
+  #unlinked(subject: Inode, isMoved: boolean): void {
     if (isMoved) this.#emit(subject, { type: 'move-self', subject });
     else if (subject.kind === 'file') this.#emit(subject, { type: 'attrib', subject });
     if (subject.metadata.nlink === 0) this.#emit(subject, { type: 'delete-self', subject });

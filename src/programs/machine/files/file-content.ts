@@ -1,6 +1,6 @@
 /**
- * The bytes of one inode, in the page cache and on the disk. A power loss keeps or loses each unsynced sector, as for
- * protocols, but never keeps a change without the truncations before it: Linux journals those.
+ * The bytes of one inode, in the page cache and on the disk. A power loss keeps or loses each unsynced sector. It never
+ * keeps a change without the earlier truncations, because Linux journals those.
  */
 import { hashAppend, hashBytes } from '../../../simulator/digest/value-hash.ts';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
@@ -13,10 +13,10 @@ const maxImageBytes = 64 * 2 ** 20;
 
 /** A write or a truncation. */
 interface Change {
-  /** The changes of a file count from 1. */
+  /** The sequence number of the change within its file, from 1. */
   readonly nth: number;
   readonly operationId: string;
-  /** Of the file afterwards. */
+  /** The file's size after the change. */
   readonly size: number;
 }
 
@@ -38,7 +38,7 @@ export interface Mirror {
 export class FileContent implements StoredFile {
   /** The sectors that the last sync wrote. */
   lastBatch: readonly number[] = [];
-  /** Gets each change of the cache, while the file is mapped. */
+  /** The memory of mmap(2), while the file is mapped. It gets every change of the page cache. */
   mirror: Mirror | undefined;
   /** fallocate(2) has reserved the space below this offset. */
   reservedBytes = 0;
@@ -97,7 +97,10 @@ export class FileContent implements StoredFile {
     return offset + length <= cache.size && cache.sectorsOf(offset, length).every((each) => cache.sectors.has(each));
   }
 
-  /** `targetSector` is set for a misdirected write, which goes wrong only on its way to the disk. */
+  /**
+   * `targetSector` is set for a misdirected write, which is correct in the cache and lands in the wrong sector of the
+   * disk.
+   */
   write(offset: number, bytes: Uint8Array, operationId: string, targetSector?: number): void {
     this.#cache.write(offset, bytes);
     this.mirror?.write(offset, bytes);
@@ -201,7 +204,7 @@ export class FileContent implements StoredFile {
     return starts.map((from) => ({ from, length: Math.min(this.#sectorBytes, this.#durable.size - from) }));
   }
 
-  /** Processes see the damage at once, unless the cache holds a newer sector. */
+  /** Bit rot. Processes see the damage at once, unless the cache holds a newer sector. */
   rot(offset: number, bits: number): void {
     const sector = Math.floor(offset / this.#sectorBytes);
     const isClean = !this.#dirty.has(sector) && this.#truncations.every(({ size }) => offset < size);
@@ -218,7 +221,7 @@ export class FileContent implements StoredFile {
     this.#cache = this.#durable.clone();
   }
 
-  /** Applies the truncations up to a change to the disk. */
+  /** Makes the truncations up to change `nth` durable. */
   #commit(nth: number): void {
     for (const truncation of this.#truncations) if (truncation.nth <= nth) this.#durable.resize(truncation.size);
     this.#truncations = this.#truncations.filter((truncation) => truncation.nth > nth);

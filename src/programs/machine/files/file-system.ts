@@ -104,7 +104,7 @@ export class FileSystem {
     save: () => saveTree(this.#overlay),
   };
 
-  /** The names of Unix sockets. Both functions return the number of an inode. */
+  /** The socket files of Unix sockets. Both functions return an inode number. */
   readonly socketFiles = {
     create: (path: string) => this.#changes.during(() => this.#names.bind(path)),
     find: (path: string) => this.#withNode({ path, follows: true }, (node) => node.metadata.ino),
@@ -203,7 +203,7 @@ export class FileSystem {
   #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 {
     Object.assign(node.metadata, attributes);
     this.#overlay.markChanged(node);
-    this.#changes.during(() => this.#changes.ofAttributes(node));
+    this.#changes.during(() => this.#changes.attributesChanged(node));
     return 0;
   }
 }

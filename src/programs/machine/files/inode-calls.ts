@@ -34,6 +34,6 @@ export interface InodeCalls {
   /** Stores to the memory of a mapped file change the file from now on. */
   allowStores(file: Inode): void;
   unmapAll(): void;
-  /** The files as the page cache has them. */
+  /** A snapshot of all changed files, including unsynced data. */
   save(): SavedNode;
 }

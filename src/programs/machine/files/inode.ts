@@ -7,18 +7,18 @@ export class Inode {
   readonly kind: FileKind;
   /** A directory has one link, as on Btrfs and OverlayFS. `size` is only valid without `content`. */
   readonly metadata: { -readonly [Key in keyof FileStatus]: FileStatus[Key] };
-  /** The original in the lower layer. */
+  /** The original in the read-only lower layer. */
   readonly source: SourceNode | undefined;
-  /** The place of the newest link. The root is its own parent. */
+  /** `parent` and `name` are those of the newest hard link. The root is its own parent. */
   parent: Inode = this;
   name = '';
-  /** Of a symbolic link. */
+  /** Only for a symbolic link. */
   target: string;
-  /** Of a file that is on the simulated disk. */
+  /** Set once the file is on the simulated disk. */
   content: FileContent | undefined;
-  /** Of a file in the lower layer, once it has been read. */
+  /** The cached content of a file in the lower layer. */
   lowerBytes: Uint8Array | undefined;
-  /** Of a directory. An undefined value hides a name of the lower layer. */
+  /** Only for a directory. An undefined value is a whiteout: it hides a name of the lower layer. */
   entries = new Map<string, Inode | undefined>();
   readonly durableEntries = new Map<string, Inode | undefined>();
   /** Each open file reports a failed sync once (errseq_t in Linux). */
@@ -56,7 +56,7 @@ export class Inode {
   }
 }
 
-/** Sets a name of a directory, or removes it. */
+/** Sets a directory entry, or removes it if `node` is undefined. */
 export interface EntryEdit {
   readonly directory: Inode;
   readonly name: string;

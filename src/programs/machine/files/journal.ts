@@ -1,7 +1,7 @@
 /**
- * The changes of names that are not durable yet. Each is atomic. A sync of a directory commits the changes of that directory
- * and those that they depend on, and no others: fsync(2) guarantees no more. A power loss keeps the remaining changes up to
- * some point, in order, like the journals of ext4 and XFS.
+ * The changes of directory entries that are not durable yet. Each is atomic. A sync of a directory commits the changes
+ * of that directory and those that they depend on, and no others: fsync(2) guarantees no more. A power loss keeps the
+ * remaining changes up to some point, in order, like the journals of ext4 and XFS.
  */
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
 import { applyEdit, type EntryEdit, type Inode } from './inode.ts';
@@ -20,7 +20,7 @@ export class Journal {
   #open: Transaction[] = [];
   #nth = 0;
 
-  /** The number of the newest change. */
+  /** The sequence number of the newest change. */
   get nth(): number {
     return this.#nth;
   }

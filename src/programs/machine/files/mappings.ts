@@ -27,7 +27,7 @@ export class Mappings {
     this.#writeBack = writeBack;
   }
 
-  /** `memory` has the bytes of the file. */
+  /** `memory` must already hold the bytes of the file. */
   add(file: Inode, memory: MappedMemory): void {
     this.#memories.set(file, memory);
     this.attach(file);
@@ -38,7 +38,7 @@ export class Mappings {
     if (file.content !== undefined) file.content.mirror = this.#memories.get(file);
   }
 
-  /** The file is on the simulated disk, and has a shared mapping that may be written. */
+  /** Call this for a writable shared mapping. The file must be on the simulated disk. */
   allowStores(file: Inode): void {
     this.#writable.add(file);
     if (!file.isVolatile) this.#writeBack.poll(() => this.collectAll());
@@ -62,7 +62,7 @@ export class Mappings {
     for (const file of this.#writable) if (file.metadata.nlink > 0) this.collect(file);
   }
 
-  /** The memories are not used after this. */
+  /** Call this when the process ends. The mapped memory is not accessed afterwards. */
   clear(): void {
     this.collectAll();
     for (const { content } of this.#memories.keys()) if (content !== undefined) content.mirror = undefined;

@@ -16,7 +16,7 @@ export class Names {
     this.#changes = changes;
   }
 
-  /** Gives a free name to the inode from `make`. */
+  /** Links the inode from `make` at an unused name. */
   create<Value>(at: Location<Inode>, make: () => Inode, resultOf: (node: Inode) => Value): DiskWork<Value> {
     return new DiskWork<Value>('create', [pathOf(at)], (operationId) => {
       if (this.#overlay.isFullFor(at.directory)) return { errno: 'ENOSPC' };
@@ -50,7 +50,7 @@ export class Names {
     return isFailure(at) ? at : this.create(at, make, succeed);
   }
 
-  /** bind(2) of a Unix socket. It does not wait for the disk. Returns the number of the inode. */
+  /** bind(2) of a Unix socket. It does not wait for the disk. Returns the inode number. */
   bind(path: string): number | Failure {
     const at = this.#freeName(path);
     if (isFailure(at)) return at.errno === 'EEXIST' ? { errno: 'EADDRINUSE' } : at;
@@ -127,7 +127,7 @@ export class Names {
     const previous = edits.map(({ directory, name }) => directory.entries.get(name));
     this.#overlay.edit(operationId, edits);
     this.#overlay.writeBack.addNames();
-    for (const [nth, edit] of edits.entries()) this.#changes.ofEntry(edit, previous[nth], edits.length > 1);
+    for (const [nth, edit] of edits.entries()) this.#changes.entryChanged(edit, previous[nth], edits.length > 1);
     return 0;
   }
 }

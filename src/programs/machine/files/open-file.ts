@@ -27,7 +27,7 @@ export class OpenFile {
     this.#reportedFailures = node.failedSyncs;
   }
 
-  /** The lower layer is not on the simulated disk, so it answers at once and never fails. */
+  /** Unchanged files of the lower layer are not on the simulated disk, so their reads take no time and never fail. */
   read(length: number, offset: number | undefined): Plan<Uint8Array> {
     const { node } = this;
     if (this.flags & O_WRONLY) return { errno: 'EBADF' };
@@ -73,7 +73,7 @@ export class OpenFile {
     return new DiskWork('truncate', [this.node.path], (operationId) => {
       this.#overlay.writeBack.addFile(content);
       content.truncate(size, operationId);
-      this.#changes.ofContent(this.node);
+      this.#changes.contentChanged(this.node);
       return result();
     });
   }
@@ -91,7 +91,7 @@ export class OpenFile {
     });
   }
 
-  /** Covers the changes that are complete at the call. The sync of a file does not cover its name. */
+  /** Covers the changes that are complete at the call. The sync of a file does not make its directory entry durable. */
   fsync(): Plan<0> {
     const { node } = this;
     if (node.kind === 'device') return { errno: 'EINVAL' };
@@ -112,10 +112,10 @@ export class OpenFile {
     const targetSector = faultInjector.misdirectedSector(operationId, Math.floor(offset / sectorBytes), sectors);
     this.#overlay.writeBack.addFile(content);
     content.write(offset, bytes, operationId, targetSector);
-    this.#changes.ofContent(this.node);
+    this.#changes.contentChanged(this.node);
   }
 
-  /** It also fails if another sync has failed meanwhile, which may have dropped the same pages. */
+  /** Also fails if a concurrent sync has failed, because that sync may have dropped the same pages. */
   #syncContent<Value>(content: FileContent, result: Value): DiskWork<Value> {
     const snapshot = content.snapshot();
     const knownFailures = this.#reportedFailures;
@@ -124,8 +124,8 @@ export class OpenFile {
       this.#reportedFailures = this.node.failedSyncs;
       return this.node.failedSyncs === knownFailures ? result : { errno: 'EIO' };
     });
-    work.fail = (way) => {
-      content.failSync(snapshot, way === 2);
+    work.fail = (variant) => {
+      content.failSync(snapshot, variant === 2);
       this.#reportedFailures = ++this.node.failedSyncs;
     };
     return work;

@@ -1,6 +1,6 @@
 /**
- * The tree of inodes on a machine's disk, over all its boots. It lies over the source tree like OverlayFS: a file moves to the
- * simulated disk at its first change, and its old bytes are durable there.
+ * The tree of inodes on a machine's disk, across all its boots. As in OverlayFS, the project is a read-only lower
+ * layer: a file is copied up to the simulated disk at its first change, and its old bytes are durable there.
  */
 import {
   closeSync,
@@ -98,7 +98,7 @@ export class Overlay implements Volume {
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
-  /** An inode without a name. */
+  /** Creates an inode without a link. */
   allocate(kind: FileKind, mode: number, nowUs: number): Inode {
     const size = kind === 'directory' ? blockBytes : 0;
     const node = new Inode({
@@ -119,7 +119,7 @@ export class Overlay implements Volume {
     return node;
   }
 
-  /** Changes names in the cache, as one transaction. Each name must have been looked up. */
+  /** Changes directory entries in the cache, as one transaction. Each name must have been looked up. */
   edit(operationId: string, edits: readonly EntryEdit[]): void {
     if (!edits[0]!.directory.isVolatile) this.journal.add(operationId, edits);
     for (const edit of edits) {
@@ -133,7 +133,7 @@ export class Overlay implements Volume {
     }
   }
 
-  /** Marks an inode, or one name of a directory. */
+  /** Adds an inode, or one entry of a directory, to `changedPaths`. */
   markChanged({ source }: Inode, name?: string): void {
     if (source === undefined) return;
     if (name !== undefined) this.changedPaths.add(childPath(source.path, name));
@@ -158,7 +158,7 @@ export class Overlay implements Volume {
     return new Uint8Array(this.bytesOf(file).subarray(offset, offset + length));
   }
 
-  /** The files with a name. */
+  /** The inodes that have a link. */
   linked(): readonly Inode[] {
     return linksBelow(this.root, 'entries').map(({ node }) => node);
   }
@@ -174,7 +174,7 @@ export class Overlay implements Volume {
     return file.content;
   }
 
-  /** Reports name the files of the project relative to it. */
+  /** The path for reports: relative to the project, if the file lies in it. */
   nameOf(path: string): string {
     return path.startsWith(`${this.#mountPoint}/`) ? path.slice(this.#mountPoint.length + 1) : path;
   }

@@ -13,8 +13,8 @@ export class DiskWork<Value> {
   readonly effect: (operationId: string) => Value | Failure;
   /** More arguments for the digest and the trace. */
   details: readonly unknown[] = [];
-  /** The effect of an I/O error, in one of two ways. */
-  fail: (way: 1 | 2) => void = () => undefined;
+  /** Applies an I/O error. The disk chooses `variant`: with 2, a failed sync also evicts the dirty pages. */
+  fail: (variant: 1 | 2) => void = () => undefined;
   /** More work before the call returns. */
   next: ((value: Value) => Plan<Value>) | undefined;
 
@@ -28,7 +28,10 @@ export class DiskWork<Value> {
 /** The outcome of a call's checks: its result, or the work that is left. */
 export type Plan<Value> = Value | Failure | DiskWork<Value>;
 
-/** Names may change while the disk works, so a call that resolves paths is planned again when its turn has come. */
+/**
+ * Directories may change while the call waits for the disk, so its paths are resolved and checked again when it
+ * completes.
+ */
 export function replanned<Value>(plan: () => Plan<Value>): Plan<Value> {
   const first = plan();
   if (!(first instanceof DiskWork)) return first;
@@ -64,7 +67,9 @@ export class Requests {
     this.#cancelled.add(pending);
   }
 
-  /** The process has ended: each of its calls takes effect now or never, so that none can surprise the next process. */
+  /**
+   * The process has ended: each of its calls takes effect now or never, so that none completes during the next process.
+   */
   abandon(): void {
     this.#overlay.device.operations.crash();
   }
@@ -96,8 +101,8 @@ export class Requests {
 }
 
 /**
- * The path in ids of decisions, which are split at spaces. Numbers and random words such as `vM7qM3Yk` become `#`:
- * they change when shrinking removes other decisions, and a fault must still hit its file.
+ * Normalizes a path for the ids of random decisions, which cannot contain spaces. Numbers and random words such as
+ * `vM7qM3Yk` become `#`: they change during shrinking, and a fault must still hit the same file.
  */
 export function fileClassOf(path: string): string {
   const looksRandom = (word: string) => /.[A-Z]/.test(word) && /[a-z]/.test(word);

@@ -5,7 +5,7 @@ import type { FileKind } from './calls.ts';
 interface TreeNode<Node> {
   readonly kind: FileKind;
   readonly parent: Node;
-  /** Of a symbolic link. */
+  /** Only for a symbolic link. */
   readonly target: string;
 }
 
@@ -14,7 +14,7 @@ interface Tree<Node> {
   child(directory: Node, name: string): Node | undefined;
 }
 
-/** The last name of a path in its directory. The name may be `.` or `..`. */
+/** The final component of a path, and its directory. The name may be `.` or `..`. */
 export interface Location<Node> {
   readonly directory: Node;
   readonly name: string;
@@ -26,7 +26,7 @@ const maxLinks = 40;
 const maxNameBytes = 255;
 const maxPathBytes = 4_095;
 
-/** The last name need not exist. `follows` says whether it is followed if it is a symbolic link. */
+/** The final component need not exist. `follows` says whether it is followed if it is a symbolic link. */
 export function locate<Node extends TreeNode<Node>>(
   tree: Tree<Node>,
   path: string,

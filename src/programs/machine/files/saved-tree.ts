@@ -1,6 +1,6 @@
 /**
- * The changes that a `setup` command has made to the files, as plain data. A restored file belongs to the lower layer: it
- * moves to the simulated disk at its first change, so all runs share its bytes.
+ * The changes that a `setup` command has made to the files, as plain data. A restored file belongs to the read-only
+ * lower layer: it moves to the simulated disk at its first change, so all runs share its bytes.
  */
 import { getOrCreate } from '../../../contract/maps.ts';
 import type { FileKind } from './calls.ts';
@@ -12,9 +12,9 @@ export interface SavedNode {
   readonly mode: number;
   readonly target: string;
   readonly bytes: Uint8Array | undefined;
-  /** A directory of the source tree, whose other names stay. */
+  /** A directory that also exists in the lower layer. Its entries there stay visible. */
   readonly isMerged: boolean;
-  /** An undefined value hides a name of the source tree. */
+  /** An undefined value is a whiteout: it hides a name of the lower layer. */
   readonly entries: Map<string, SavedNode | undefined>;
 }
 
@@ -49,7 +49,7 @@ export function saveTree(tree: Tree): SavedNode {
   return save(tree.root);
 }
 
-/** The restored names are durable, and have the time of the source tree. */
+/** The restored names are durable, and have the fixed timestamp of the lower layer. */
 export function restoreTree(tree: Tree, root: SavedNode): void {
   const nodes = new Map<SavedNode, Inode>();
   const fill = (directory: Inode, { mode, entries }: SavedNode) => {

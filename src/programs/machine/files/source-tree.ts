@@ -42,7 +42,7 @@ export const blockBytes = 4_096;
 /** 2020-01-01. */
 const sourceTimeUs = 1_577_836_800_000_000;
 
-/** A tmpfs: its files never reach the disk, meet no disk fault, and are gone after a power loss. */
+/** A tmpfs: its files never reach the disk, get no disk faults, and are gone after a power loss. */
 export const volatileDirectory = '/dev/shm';
 
 export function isVolatilePath(path: string): boolean {
@@ -74,7 +74,7 @@ export class SourceNode {
   isExecutable = false;
   isSystem = false;
   mtimeUs = sourceTimeUs;
-  /** Of a file that has no real path. */
+  /** The content of a generated file, which has no real path. */
   bytes: Uint8Array | undefined;
   /** The names that have been looked up. */
   readonly children = new Map<string, SourceNode | undefined>();

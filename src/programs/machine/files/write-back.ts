@@ -14,7 +14,7 @@ export class WriteBack {
   readonly #journal: Journal;
   /** The round that flushes each file. */
   readonly #files = new Map<FileContent, number>();
-  /** The change of the journal up to which each round commits. */
+  /** For each round, the last journal entry that it commits. */
   readonly #commits = new Map<number, number>();
   #round = 0;
   #isScheduled = false;
@@ -31,19 +31,19 @@ export class WriteBack {
     this.#schedule();
   }
 
-  /** Call this after each change of names. */
+  /** Call this after each change of a directory. */
   addNames(): void {
     this.#commits.set(this.#round + expiryRounds, this.#journal.nth);
     this.#schedule();
   }
 
-  /** Calls `findChanges` in each round, for changes that no system call announces. */
+  /** Calls `findChanges` in each round, for stores to mapped memory, which need no system call. */
   poll(findChanges: (() => void) | undefined): void {
     this.#findChanges = findChanges;
     if (findChanges !== undefined) this.#schedule();
   }
 
-  /** All dirty files are among these. */
+  /** A superset of the dirty files. */
   get files(): readonly FileContent[] {
     return [...this.#files.keys()];
   }

@@ -33,7 +33,7 @@ export function unmapped(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, '');
 }
 
-/** Whether a socket that is bound to `bound` gets connections to `address`. Both are unmapped. */
+/** Whether a socket that is bound to `bound` gets connections to `address`. Neither is IPv4-mapped. */
 export function covers(bound: string, address: string, ipv6Only = false): boolean {
   if (bound === '::') return isIpv6(address) || !ipv6Only;
   return bound === address || (bound === '0.0.0.0' && !isIpv6(address));

@@ -1,11 +1,11 @@
-/** The addresses that the sockets of one machine have taken: ports as in ip(7), and paths as in unix(7). */
+/** The addresses that the sockets of one machine are bound to: ports as in ip(7), and paths as in unix(7). */
 import { type Failure, isFailure } from '../failure.ts';
 import { covers, isLoopback, isWildcard, unmapped } from './addresses.ts';
 import type { InetAddress, SocketAddress } from './calls.ts';
 import type { Socket } from './socket.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
 
-/** Both return the number of an inode. */
+/** Both return an inode number. */
 export interface SocketFiles {
   create(path: string): number | Failure;
   find(path: string): number | Failure;
@@ -15,7 +15,7 @@ export class Bindings {
   readonly #ownAddress: string;
   readonly #files: SocketFiles;
   readonly #ports = new Map<Socket, InetAddress>();
-  /** An inode, or an abstract name. */
+  /** An inode number, or an abstract name. */
   readonly #paths = new Map<Socket, number | string>();
   readonly #nextSerial: () => number;
 
@@ -32,7 +32,7 @@ export class Bindings {
       .filter((port) => this.listenerAt({ address: this.#ownAddress, port }) !== undefined);
   }
 
-  /** Returns the address that the socket has got. */
+  /** Returns the bound address, which has an ephemeral port if `wanted` has port 0. */
   bind(socket: Socket, wanted: SocketAddress): SocketAddress | Failure {
     if ('path' in wanted) return this.#bindPath(socket, wanted.path) ?? wanted;
     const address = unmapped(wanted.address);
@@ -43,13 +43,13 @@ export class Bindings {
     return bound;
   }
 
-  /** The file of a Unix socket stays. */
+  /** Does not unlink the file of a Unix socket. */
   release(socket: Socket): void {
     this.#ports.delete(socket);
     this.#paths.delete(socket);
   }
 
-  /** With `SO_REUSEADDR`, only a listener keeps other sockets from its address. */
+  /** With `SO_REUSEADDR`, an address is in use only if a socket listens on it. */
   isTaken({ options }: Socket, { address, port }: InetAddress): boolean {
     return this.#listenersOn(port).some(
       ([other, bound]) =>
@@ -58,7 +58,7 @@ export class Bindings {
     );
   }
 
-  /** If listeners have all ports, the result is one of theirs. */
+  /** An ephemeral port. If every port has a listener, the result is a port in use. */
   freePort(): number {
     for (let attempt = 1; ; attempt++) {
       const port = ephemeralPorts.first + (this.#nextSerial() % ephemeralPorts.count);

@@ -1,7 +1,7 @@
 /** The system calls for stream sockets, as in socket(7), tcp(7) and unix(7). Every socket is non-blocking. */
 import type { Failure } from '../failure.ts';
 
-/** Never used twice while the machine has power. */
+/** Unique until the machine reboots. */
 export type SocketId = number;
 
 export interface InetAddress {
@@ -39,7 +39,7 @@ export interface SocketOptions {
   readonly ipv6Only?: boolean;
   /** `SO_REUSEPORT` */
   readonly reusePort?: boolean;
-  /** For epoll(7): each arrival brings a `readable` event, and the end of each backpressure a `writable` one. */
+  /** For edge-triggered epoll(7): each arrival emits `readable`, and each end of backpressure emits `writable`. */
   readonly reportsEdges?: boolean;
 }
 
@@ -66,7 +66,7 @@ export interface SocketCalls {
   connect(socket: SocketId, address: SocketAddress): Failure | undefined;
   /** `SO_ERROR` */
   takeError(socket: SocketId): Failure | undefined;
-  /** No bytes mean the end of the stream. */
+  /** An empty result is the end of the stream. */
   read(socket: SocketId, maxBytes: number): Uint8Array | Failure;
   /** `MSG_PEEK` */
   peek(socket: SocketId, maxBytes: number): Uint8Array | Failure;
@@ -85,9 +85,9 @@ export interface SocketCalls {
 }
 
 /**
- * `readable`: `read` or `accept` has a result. The event comes once, and again after each such call that leaves another
- * result, so a guest needs no call that ends with `EAGAIN`. `writable`: `connect` has ended, or a `write` that did not
- * fit can continue.
+ * `readable`: `read` or `accept` would not block. The event fires once, and again after each such call if more is
+ * available, so a program need not read until `EAGAIN`. `writable`: `connect` has ended, or a `write` that did not fit
+ * can continue.
  */
 export interface SocketEvent {
   readonly type: 'socket';

@@ -1,4 +1,4 @@
-/** The TCP connections of one machine, and the way of their segments: through the simulated network, or within the machine. */
+/** The TCP connections of one machine, and the routing of their segments: over the simulated network, or locally. */
 import type { Host, NodeId } from '../../../contract/index.ts';
 import type { OpenConnection } from '../../../simulator/index.ts';
 import type { Hosts } from './hosts.ts';
@@ -6,7 +6,10 @@ import { type Packet, resetFor, type Syn } from './packets.ts';
 import { type Medium, TcpConnection } from './tcp.ts';
 
 export interface NetworkHost extends Pick<Host<Packet>, 'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs'> {
-  /** A keyed decision, by name and count, drawn from an unsigned 32-bit word. Its default is 0. */
+  /**
+   * A random choice that depends on the seed, `name` and the call count. `draw` maps a random uint32 to the result.
+   * Shrinking sets the result to 0.
+   */
   decide(name: string, draw: (word: number) => number): number;
 }
 
@@ -123,7 +126,7 @@ export class ConnectionTable {
       medium,
       send,
       nowUs: () => host.monotonicUs(),
-      // Loopback has segments of 64 KiB, and its writes join in the receive buffer.
+      // Loopback has segments of 64 KiB, and its writes are coalesced in the receive buffer.
       decide: (name, draw) => (medium === 'ethernet' ? host.decide(`${name} ${id}`, draw) : 0),
       clearTimer: (timer) => host.clearTimer(`${timer} ${id}`),
       setTimer: (timer, delayUs) =>

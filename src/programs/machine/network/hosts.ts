@@ -1,7 +1,7 @@
 /**
- * The names and addresses of a run. A program with several copies has a virtual address, like a Service of Kubernetes:
- * each connection to it goes to one copy that listens on the port. The load balancer learns at once who listens, and
- * knows nothing of partitions or pauses.
+ * The host names and addresses in a run. A program with several copies has a virtual address, like a Service of
+ * Kubernetes: each connection to it goes to one copy that listens on the port. The load balancer knows at once which
+ * copies listen, and knows nothing of partitions or pauses.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import { addressOf } from './addresses.ts';
@@ -17,7 +17,7 @@ interface Route {
   readonly name: string;
   readonly copies: readonly NodeId[];
   readonly isSticky: boolean;
-  /** By client, the index of its latest copy. */
+  /** For each client, the index of the copy that it last connected to. */
   readonly latest: Map<NodeId, number>;
 }
 

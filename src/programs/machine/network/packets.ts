@@ -5,9 +5,9 @@ import type { Codec } from '../../../contract/index.ts';
 const { byteString, framed, text, u32, u53, variants } = format;
 
 const header = {
-  /** Chosen by the client and unique within a run. It stands for the ports and the client's initial sequence number. */
+  /** Chosen by the client and unique within a run. It replaces the ports and the client's initial sequence number. */
   connection: text,
-  /** Stands for the server's initial sequence number: each SYN that opens a connection gets a new one. 0 in a SYN. */
+  /** Replaces the server's initial sequence number: each SYN that opens a connection gets a new one. 0 in a SYN. */
   epoch: u53,
   sequence: u53,
   acknowledged: u53,

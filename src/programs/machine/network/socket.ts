@@ -6,12 +6,12 @@ export class Socket {
   readonly id: SocketId;
   readonly family: Family;
   options: SocketOptions = {};
-  /** IPv4 addresses are unmapped. */
+  /** IPv4-mapped addresses are stored as plain IPv4. */
   local: SocketAddress | undefined;
   peer: SocketAddress | undefined;
   connection: TcpConnection | undefined;
   isListening = false;
-  /** Of a listener: the connections in their handshake, and those that wait for `accept`. */
+  /** Only for a listener: its SYN queue and its accept queue. */
   readonly handshakes = new Set<Socket>();
   readonly acceptQueue: Socket[] = [];
   /** Whether the process gets an event when the socket is ready. */

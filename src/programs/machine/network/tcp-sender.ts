@@ -32,7 +32,7 @@ export class TcpSender {
   }
 
   /** Linux wakes a writer when a third of the buffer is free. */
-  get hasRoom(): boolean {
+  get hasSpace(): boolean {
     return 3 * this.#buffer.length <= 2 * this.#capacityBytes;
   }
 
@@ -61,7 +61,7 @@ export class TcpSender {
   /** Returns whether the acknowledgement is new. */
   acknowledge(acknowledged: number, windowEnd: number): boolean {
     // Autotuning: the buffer grows while it limits the transfer, and the peer reads.
-    if (!this.hasRoom && windowEnd > this.#windowEnd && this.next < this.#windowEnd) {
+    if (!this.hasSpace && windowEnd > this.#windowEnd && this.next < this.#windowEnd) {
       this.#capacityBytes = Math.min(sendBufferBytes.max, this.#capacityBytes + windowEnd - this.#windowEnd);
     }
     this.#windowEnd = Math.max(this.#windowEnd, windowEnd);
@@ -90,8 +90,8 @@ export class TcpSender {
   }
 
   /**
-   * One packet of lost bytes, once the packet before it is acknowledged. Small writes are joined, as on Linux. The packets
-   * start small and grow, so that a timeout on a slow link does not add to its queue.
+   * The next packet to retransmit, once the previous one is acknowledged. Small writes are coalesced, as on Linux. The
+   * packets start small and grow, so that a timeout on a slow link does not add to its queue.
    */
   takeLost(): readonly StreamSegment[] {
     if (this.acknowledged < this.#retransmittedEnd) return [];

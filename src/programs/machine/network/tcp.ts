@@ -1,6 +1,7 @@
 /**
- * One end of a TCP connection (RFC 9293), with Linux's choices. It knows no addresses and no process.
- * The closing states follow from the two halves. TIME-WAIT is left out, since ids of connections are never reused.
+ * One end of a TCP connection (RFC 9293), following Linux where the RFC leaves a choice. Addresses and processes are
+ * handled elsewhere. The closing states are derived from the sender and the receiver. TIME-WAIT is left out, because
+ * connection ids are never reused.
  */
 import type { Failure } from '../failure.ts';
 import type { SocketOptions, SocketStatus } from './calls.ts';
@@ -23,7 +24,10 @@ export interface TcpEnvironment {
   /** Calls `timeout` of the connection after the delay. */
   setTimer(timer: TcpTimer, delayUs: number): void;
   clearTimer(timer: TcpTimer): void;
-  /** A keyed decision, drawn from an unsigned 32-bit word. Its default is 0. */
+  /**
+   * A seeded random choice: whether to split a read, or to coalesce writes. `draw` maps a random uint32 to the result.
+   * Shrinking sets the result to 0.
+   */
   decide(name: 'split' | 'join', draw: (word: number) => number): number;
 }
 
@@ -32,7 +36,7 @@ const summaries = { 'syn-ack': 'SYN-ACK', ack: 'ACK', probe: 'a TCP probe', fin:
 export class TcpConnection {
   readonly id: string;
   state: 'syn-sent' | 'syn-received' | 'established' | 'closed' = 'closed';
-  /** The application has closed its socket, and the kernel finishes alone. */
+  /** The application has closed its socket, and the kernel still sends the remaining data. */
   isOrphan = false;
   readonly #environment: TcpEnvironment;
   readonly #sender: TcpSender;
@@ -42,12 +46,12 @@ export class TcpConnection {
   #syn: Syn | undefined;
   #epoch = 0;
   #errno: string | undefined;
-  #owesAck = false;
-  #joinsWrites: boolean | undefined;
+  #isAckPending = false;
+  #coalescesWrites: boolean | undefined;
   #readLimitBytes = Infinity;
   #timer: TcpTimer | undefined;
   #restartsTimer = false;
-  /** Timeouts since the last progress, and since the last segment of the peer. */
+  /** `backoffs` counts timeouts since the last progress, `unanswered` since the peer's last segment. */
   #backoffs = 0;
   #unanswered = 0;
   /** The time of the last progress, or of the change to the current timer. */
@@ -65,7 +69,7 @@ export class TcpConnection {
   }
 
   get isWritable(): boolean {
-    return this.state === 'closed' || (this.state === 'established' && this.#sender.hasRoom);
+    return this.state === 'closed' || (this.state === 'established' && this.#sender.hasSpace);
   }
 
   get status(): SocketStatus {
@@ -111,7 +115,7 @@ export class TcpConnection {
   read(maxBytes: number): Uint8Array | Failure {
     if (!this.isReadable) return { errno: 'EAGAIN' };
     const bytes = this.#receiver.read(Math.min(maxBytes, this.#readLimitBytes));
-    this.#owesAck ||= this.#receiver.needsWindowUpdate;
+    this.#isAckPending ||= this.#receiver.needsWindowUpdate;
     return bytes.length > 0 || this.#receiver.hasEnded ? bytes : (this.takeError() ?? bytes);
   }
 
@@ -124,8 +128,8 @@ export class TcpConnection {
     if (this.state !== 'established') return { errno: 'EAGAIN' };
     const count = this.#sender.write(bytes);
     // Writes within microseconds reach the reader together if it is slower, or if the kernel corks them.
-    this.#joinsWrites ??= this.#environment.decide('join', (word) => word & 1) !== 0;
-    if (!this.#joinsWrites) this.#transmit();
+    this.#coalescesWrites ??= this.#environment.decide('join', (word) => word & 1) !== 0;
+    if (!this.#coalescesWrites) this.#transmit();
     return count === 0 && bytes.length > 0 ? { errno: 'EAGAIN' } : count;
   }
 
@@ -163,7 +167,7 @@ export class TcpConnection {
   flush(): void {
     if (this.state === 'established') {
       this.#transmit();
-      if (this.#owesAck) this.#sendControl('ack');
+      if (this.#isAckPending) this.#sendControl('ack');
       if (this.#sender.isFinAcknowledged && this.#receiver.hasEnded) this.#end(undefined);
     }
     const [timer, backoffUs = 0] = this.#neededTimer();
@@ -221,7 +225,7 @@ export class TcpConnection {
   #receiveReset(sequence: number): void {
     const { next, hasEnded } = this.#receiver;
     if (this.state === 'syn-sent') this.#end('ECONNREFUSED');
-    else if (sequence > next) this.#owesAck = true;
+    else if (sequence > next) this.#isAckPending = true;
     else if (hasEnded && sequence >= next - 1) this.#end('EPIPE');
     else if (sequence === next) this.#end('ECONNRESET');
   }
@@ -233,7 +237,7 @@ export class TcpConnection {
     this.#unanswered = 0;
     if (isProgress) this.#backoffs = 0;
     this.#restartsTimer ||= isProgress || this.#timer === 'keep-alive';
-    this.#owesAck ||= packet.kind !== 'ack';
+    this.#isAckPending ||= packet.kind !== 'ack';
     if (packet.kind === 'fin') this.#receiver.addFin(packet.sequence);
     if (packet.kind !== 'data' || packet.sequence + packet.bytes.length <= this.#receiver.next) return;
     if (this.isOrphan) this.abort();
@@ -272,7 +276,7 @@ export class TcpConnection {
   }
 
   #header(summary: string) {
-    this.#owesAck = false;
+    this.#isAckPending = false;
     return {
       connection: this.id,
       epoch: this.#epoch,

@@ -1,4 +1,6 @@
-/** The work that the simulator's thread does for the module loader of a process, so that it is done once for all. */
+/**
+ * Calls from the module loader of a process to the simulator's thread, which caches the results for later processes.
+ */
 
 export type ModuleFormat = 'module' | 'commonjs';
 
@@ -16,7 +18,7 @@ export interface CompileError {
 
 /** V8's code cache of one module. It holds bytecode, and no state of any process. */
 export interface CachedCode {
-  /** Of the source. V8 compares only its length. */
+  /** A checksum of the source. V8 itself compares only the length. */
   readonly checksum: number;
   /** The process had handled this many events. V8 compiles a function at its first call, so more is better. */
   readonly events: number;
@@ -24,7 +26,7 @@ export interface CachedCode {
   readonly bytes: Uint8Array;
 }
 
-/** V8's code cache of the bundle, from a process that had handled so many events. */
+/** V8's code cache of tutti's own code in the thread (`main.cjs`), saved after `events` events. */
 export interface BundleCode {
   readonly events: number;
   readonly bytes: Uint8Array;
@@ -38,10 +40,10 @@ export interface ModuleCalls {
   aliases(specifier: string, importer: string): readonly string[];
   /** Replaces positions in compiled TypeScript with those in the source. */
   mapStack(stack: string): string;
-  /** Facts about installed packages. All are dropped when one of their real files changes. */
-  loadAnswers(): ReadonlyMap<string, unknown>;
-  saveAnswer(key: string, value: unknown, realPath: string | undefined): void;
-  /** By path or URL of the module. */
+  /** Cached module resolutions and sources of installed packages. All are dropped when one of their files changes. */
+  loadLookups(): ReadonlyMap<string, unknown>;
+  saveLookup(key: string, value: unknown, realPath: string | undefined): void;
+  /** Keyed by the path or URL of the module. */
   loadCode(): ReadonlyMap<string, CachedCode>;
   saveCode(code: ReadonlyMap<string, CachedCode>): void;
   saveBundleCode(code: BundleCode): void;

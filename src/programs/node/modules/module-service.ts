@@ -1,4 +1,4 @@
-/** Answers the module loader of one process. Compiled TypeScript and V8's code cache are kept for later processes. */
+/** Serves the module loader of one process. Compiled TypeScript and V8's code cache are kept for later processes. */
 import { statSync } from 'node:fs';
 import { createRequire, type SourceMap } from 'node:module';
 import { dirname, join, posix, relative, sep } from 'node:path';
@@ -11,10 +11,10 @@ import type { CachedCode, CompiledSource, CompileError, ModuleCalls, ModuleForma
 import { type Compilation, compileErrorOf, compileTypeScript } from './typescript.ts';
 
 interface ProgramCache {
-  readonly answers: Map<string, unknown>;
-  /** Of the real files behind the answers. */
+  readonly lookups: Map<string, unknown>;
+  /** The ctime of each real file that `lookups` depends on. */
   readonly changeTimes: Map<string, number | undefined>;
-  /** Both by path. An entry is replaced when its source changes. */
+  /** Both are keyed by path. An entry is replaced when its source changes. */
   readonly code: Map<string, CachedCode>;
   readonly compilations: Map<string, { readonly input: string; readonly output: Compilation }>;
 }
@@ -25,7 +25,7 @@ const caches = new Map<string, ProgramCache>();
 function cacheOf({ sourceRoot, file, env }: ProcessImage): ProgramCache {
   if (caches.size > maxCachedPrograms) caches.delete(caches.keys().next().value!);
   return getOrCreate(caches, [sourceRoot, file, env.NODE_OPTIONS, env.NODE_PATH].join(), () => ({
-    answers: new Map(),
+    lookups: new Map(),
     changeTimes: new Map(),
     code: new Map(),
     compilations: new Map(),
@@ -85,17 +85,17 @@ export class ModuleService implements ModuleCalls {
     });
   }
 
-  loadAnswers(): ReadonlyMap<string, unknown> {
-    const { answers, changeTimes } = this.#cache;
+  loadLookups(): ReadonlyMap<string, unknown> {
+    const { lookups, changeTimes } = this.#cache;
     if (runUnguarded(() => [...changeTimes].some(([path, time]) => changeTimeOf(path) !== time))) {
-      answers.clear();
+      lookups.clear();
       changeTimes.clear();
     }
-    return answers;
+    return lookups;
   }
 
-  saveAnswer(key: string, value: unknown, realPath: string | undefined): void {
-    this.#cache.answers.set(key, value);
+  saveLookup(key: string, value: unknown, realPath: string | undefined): void {
+    this.#cache.lookups.set(key, value);
     if (realPath !== undefined)
       getOrCreate(this.#cache.changeTimes, realPath, () => runUnguarded(() => changeTimeOf(realPath)));
   }

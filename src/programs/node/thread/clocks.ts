@@ -31,8 +31,8 @@ export function installClocks(): void {
 export function replaceDate(global: { readonly Date: DateConstructor }): void {
   const RealDate = global.Date;
   const VirtualDate: DateConstructor = new Proxy(RealDate, {
-    construct: (target, given, made) =>
-      Reflect.construct(target, given.length === 0 ? [now()] : given, made === VirtualDate ? target : made),
+    construct: (target, args, newTarget) =>
+      Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget === VirtualDate ? target : newTarget),
     apply: () => new RealDate(now()).toString(),
   });
   replace(RealDate, { now });
@@ -75,7 +75,7 @@ function replacePerformance(): void {
   replaceEventTimes();
 }
 
-/** `Event` keeps the real clock from Node's start. An event gets its virtual time at the first read. */
+/** `Event` captured the real clock when Node started. An event gets its virtual time at the first read. */
 function replaceEventTimes(): void {
   const times = new WeakMap<object, number>();
   Object.defineProperty(Event.prototype, 'timeStamp', {

@@ -1,6 +1,6 @@
 /**
  * libuv's event loop on virtual time, under Node's own timers: timers, poll, check, close (docs.libuv.org, "Design
- * overview"). It runs within one callback of the real loop, so nothing real can complete behind its back.
+ * overview"). It runs within one callback of the real loop, so no real I/O callback can run in between.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { GuestEvent } from '../../machine/guest.ts';
@@ -20,17 +20,19 @@ const { memoryUsage } = process;
 
 const turnsPerCheck = 64;
 
-/** A busy turn costs 1 µs, and 1 µs more after each so many in a row. So a long poll takes little real time. */
+/**
+ * A busy turn of the loop costs 1 µs, plus 1 µs for each this many in a row. So long polling takes little real time.
+ */
 const turnsPerSlowdown = 10_000;
 
 /** A busy loop is legal and may still end, so these bounds only cause a warning. */
 const maxBusyTurns = 100_000;
 const maxClockReads = 500_000;
 
-/** So a `setTimeout(0)` of the main script comes before its `setImmediate`, as it usually does. */
+/** The virtual run time of the main script. It makes `setTimeout(0)` fire before `setImmediate`, as it usually does. */
 const mainScriptUs = 1_000;
 
-/** Work in the thread pool takes at least the first, and rarely as long as the second. */
+/** The range of delays for work in the thread pool. Most are near the minimum. */
 const minWorkUs = 50;
 const maxWorkUs = 5_000;
 
@@ -39,12 +41,12 @@ const referenced = new Set<object>();
 /** Sorted by time, then by order of arrival. */
 const pending: { readonly dueUs: number; readonly task: Task }[] = [];
 const closing: Task[] = [];
-const notedTimersMs = new Set<string>();
-const maxNotedTimers = 100;
+const reportedTimersMs = new Set<string>();
+const maxReportedTimers = 100;
 let timersDueUs = Infinity;
 let turnCount = 0;
 let busyTurnCount = 0;
-/** Within the current turn. */
+/** Clock reads in the current turn. */
 let clockReadCount = 0;
 let realWorkCount = 0;
 let realTurnCount = 0;
@@ -66,13 +68,13 @@ export function keepAlive(handle: object, isAlive: boolean): void {
 export const activeHandles = (): object[] => [...referenced];
 
 /** Binds a callback to the current asynchronous context, for `AsyncLocalStorage` and hooks. Call the result once. */
-export function withContext<Given extends unknown[]>(
-  callback: (...given: Given) => void,
+export function withContext<Args extends unknown[]>(
+  callback: (...args: Args) => void,
   type = 'TASK',
-): (...given: Given) => void {
+): (...args: Args) => void {
   const resource = new AsyncResource(type, { requireManualDestroy: true });
-  return (...given) => {
-    resource.runInAsyncScope(attempt, undefined, () => callback(...given));
+  return (...args) => {
+    resource.runInAsyncScope(runCatching, undefined, () => callback(...args));
     resource.emitDestroy();
   };
 }
@@ -84,7 +86,10 @@ export function queueTask(task: Task, delayUs = 0): void {
   pending.splice(index, 0, { dueUs, task: withContext(task) });
 }
 
-/** Like `queueTask`, after a seeded delay: work in the thread pool completes in any order. `name` keys the decision. */
+/**
+ * Like `queueTask`, after a seeded delay: work in the thread pool completes in any order. `name` identifies the random
+ * decision.
+ */
 export function queueWork(name: string, task: Task, extraUs = 0): void {
   const draw = system.process.random(name);
   queueTask(task, extraUs + minWorkUs + Math.floor(draw * draw * draw * draw * (maxWorkUs - minWorkUs)));
@@ -112,7 +117,7 @@ export function requestRealTurns(count: number): void {
 }
 
 /** False if the task threw, and a handler of the program kept the process alive. */
-export function attempt(task: Task): boolean {
+export function runCatching(task: Task): boolean {
   try {
     task();
     return true;
@@ -124,12 +129,12 @@ export function attempt(task: Task): boolean {
 
 /** Runs a macrotask now, and then all ticks and microtasks. Only for listeners that make several callbacks. */
 export function runTask(task: Task): void {
-  attempt(task);
+  runCatching(task);
   drainTicks();
 }
 
 function drainTicks(): void {
-  while (!attempt(runNextTicks));
+  while (!runCatching(runNextTicks));
 }
 
 const loopTimeMs = (): number => Math.floor((monotonicUs() - startUs) / 1_000);
@@ -146,7 +151,7 @@ function runTimers(): void {
     const expiryMs = Math.abs(processTimers(nowMs));
     scheduleTimer(expiryMs === 0 ? Infinity : expiryMs - loopTimeMs());
   };
-  while (!attempt(runDue));
+  while (!runCatching(runDue));
   drainTicks();
 }
 
@@ -159,16 +164,16 @@ function isAlive(): boolean {
 /** A loop that reads the clock lets virtual time pass, so the watchdog never sees it. */
 export function countClockRead(): void {
   if (++clockReadCount !== maxClockReads) return;
-  const [place = 'an unknown line'] = /(?<=[( ]|file:\/\/)\/.*:\d+/.exec(String(new Error().stack)) ?? [];
-  post.process.warn(`blocks its event loop: it reads the clock ${maxClockReads} times without waiting, at ${place}`);
+  const [location = 'an unknown line'] = /(?<=[( ]|file:\/\/)\/.*:\d+/.exec(String(new Error().stack)) ?? [];
+  post.process.warn(`blocks its event loop: it reads the clock ${maxClockReads} times without waiting, at ${location}`);
 }
 
 /** Node keeps one list of timers for each duration. */
-function noteTimers(): void {
-  if (notedTimersMs.size >= maxNotedTimers) return;
+function reportTimerDurations(): void {
+  if (reportedTimersMs.size >= maxReportedTimers) return;
   for (const durationMs in timerListMap) {
-    if (!notedTimersMs.has(durationMs)) post.process.noteTimer(Number(durationMs) * 1_000);
-    notedTimersMs.add(durationMs);
+    if (!reportedTimersMs.has(durationMs)) post.process.noteTimer(Number(durationMs) * 1_000);
+    reportedTimersMs.add(durationMs);
   }
 }
 
@@ -182,7 +187,7 @@ function poll(): void {
   }
   if (isBusy) spend(Math.ceil(busyTurnCount / turnsPerSlowdown));
   else {
-    noteTimers();
+    reportTimerDurations();
     block(dueUs);
   }
   const dueCount = pending.findLastIndex((each) => each.dueUs <= monotonicUs()) + 1;
@@ -196,7 +201,7 @@ function poll(): void {
 
 function runImmediates(): void {
   if (timers.immediateInfo[immediateInfoFields.kCount] === 0) return;
-  while (!attempt(processImmediate) && timers.immediateInfo[immediateInfoFields.kHasOutstanding]);
+  while (!runCatching(processImmediate) && timers.immediateInfo[immediateInfoFields.kHasOutstanding]);
   drainTicks();
 }
 

@@ -1,6 +1,7 @@
 /**
- * The thread of one process. It puts the simulated machine below Node's own modules, and then runs the program.
- * Every process pays for this: reach Node's modules through `beforeLoad` and `whenLoaded`, and do not import them.
+ * The worker thread of one process. Replaces Node's bindings with the simulated machine, then runs the program. This
+ * code adds to every process's startup, so patch Node's modules with `beforeLoad` and `whenLoaded`, and do not import
+ * them.
  */
 import { installClocks } from './clocks.ts';
 import { runEventLoop } from './event-loop.ts';

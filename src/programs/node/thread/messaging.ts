@@ -24,8 +24,8 @@ function replacePorts(): void {
     }
   };
   replace(MessagePort.prototype, {
-    postMessage(...given: unknown[]) {
-      postMessage.apply(this, given);
+    postMessage(...args: unknown[]) {
+      postMessage.apply(this, args);
       for (const port of listening) if (port.listenerCount('message') > 0) collect(port);
     },
     // Node calls this for the first listener.
@@ -40,8 +40,8 @@ function replacePorts(): void {
       unref.call(this);
       keepAlive(this, false);
     },
-    close(...given: unknown[]) {
-      close.apply(this, given);
+    close(...args: unknown[]) {
+      close.apply(this, args);
       requestRealTurns(turnsToClose);
     },
     dispatchEvent(event: Event) {

@@ -1,4 +1,4 @@
-/** `process` as the main thread of a real Node has it: arguments, environment, standard streams, signals and exit. */
+/** Makes `process` look as on Node's main thread: arguments, environment, standard streams, signals and exit. */
 import { activeHandles, queueTask, subscribe } from './event-loop.ts';
 import { BuiltinModule, binding, errorOf, exit, type Internal, image, internal, post, replace } from './system.ts';
 
@@ -7,7 +7,10 @@ const { process } = globalThis;
 
 const signalNumbers: Readonly<Record<string, number>> = binding('constants').os.signals;
 
-/** Without a listener these do not end the process: see signal(7). Node itself handles SIGPIPE, SIGUSR1 and SIGXFSZ. */
+/**
+ * These signals do not end a process that has no listener: see signal(7). Node itself handles SIGPIPE, SIGUSR1 and
+ * SIGXFSZ.
+ */
 const harmlessSignals = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGPIPE', 'SIGUSR1', 'SIGXFSZ']);
 
 /** Node documents these under "Exit codes" of `process`. */
@@ -30,7 +33,7 @@ export function installProcess(): void {
     _getActiveHandles: () =>
       activeHandles().flatMap((handle: Internal) => handle[binding('symbols').owner_symbol] ?? []),
     _fatalException: onUncaught,
-    _rawDebug: (...given: unknown[]) => post.process.print(`${internal('util').format(...given)}\n`),
+    _rawDebug: (...args: unknown[]) => post.process.print(`${internal('util').format(...args)}\n`),
   });
   // The machine has no permissions, so dropping privileges changes nothing.
   for (const name of credentialSetters) replace(process, { [name]: () => undefined });

@@ -1,4 +1,4 @@
-/** The two things below a program: the system calls of its machine, and the internals of Node. */
+/** Access to the system calls of the simulated machine, and to Node's internal modules and bindings. */
 import { readlinkSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import type { GuestState, ProcessImage, ThrownError } from '../../machine/guest.ts';
@@ -28,7 +28,7 @@ const bindingPatches = new Map<string, (() => void)[]>();
 /** A native binding, such as `tcp_wrap`. Node's modules copy from it when they load, so replace its parts before. */
 export function binding<Exports = Internal>(name: string): Exports {
   for (const patch of bindingPatches.get(name)?.splice(0) ?? []) patch();
-  // Node hands this one out to nobody. Only `v8.queryObjects` needs it, which is refused.
+  // Node does not expose this binding. Only `v8.queryObjects` needs it, and that call is refused.
   return name === 'internal_only_v8' ? ({} as Exports) : internalBinding(name);
 }
 
@@ -37,7 +37,7 @@ export function beforeBinding(name: string, patch: () => void): void {
   bindingPatches.set(name, [...(bindingPatches.get(name) ?? []), patch]);
 }
 
-/** Calls `patch` as soon as a module of Node's `lib` has loaded. A program that never uses the module pays nothing. */
+/** Calls `patch` as soon as a module of Node's `lib` has loaded. Does not load the module itself. */
 export function whenLoaded(id: string, patch: (exports: Internal) => void): void {
   const module = BuiltinModule.map.get(id);
   if (module?.loaded) patch(module.exports);
@@ -82,7 +82,7 @@ export function replace(owner: object, properties: Readonly<Record<PropertyKey, 
 const channel = new Channel(workerData, 'thread');
 channel.threadId = linuxThreadId();
 
-// A bug of tutti during the start must reach the simulator, which is blocked. `process.ts` replaces this handler.
+// A bug in tutti during startup must reach the simulator, which is blocked. `process.ts` replaces this handler.
 Reflect.set(process, '_fatalException', (error: unknown) => {
   channel.awaitTurn();
   exit({ code: 70, error: errorOf(error) });
@@ -138,8 +138,8 @@ function stubs(send: (message: ThreadMessage) => unknown): unknown {
 }
 
 type WithoutResults<Calls> = {
-  readonly [Name in keyof Calls]: Calls[Name] extends (...given: infer Given) => unknown
-    ? (...given: Given) => void
+  readonly [Name in keyof Calls]: Calls[Name] extends (...args: infer Args) => unknown
+    ? (...args: Args) => void
     : never;
 };
 
@@ -191,13 +191,13 @@ function readError(thrown: unknown): ThrownError {
   };
 }
 
-/** The line of the scenario that runs this program as a Linux program. */
+/** Advice that shows the `exec:` line for running this program as a Linux process. */
 export function execAdvice(): string {
   const command = `node ${/\.[cm]?tsx?$/.test(image.file) ? '--import tsx ' : ''}${image.fileFromExec}`;
   return `on Linux, \`exec: ${command}\` in place of \`run\` allows it`;
 }
 
-/** Reports a call that cannot be simulated, and throws at the program. */
+/** Reports a call that cannot be simulated, and throws an error in the program. */
 export function refuse(call: string, advice: string): never {
   // The program's own line may lie below many frames of Node and of packages.
   Error.stackTraceLimit = 100;

@@ -1,6 +1,6 @@
 /**
- * Computations that Node and V8 run on other threads: compression, cryptography, WebAssembly. The real code computes the
- * result while virtual time stands still. The program gets it after a seeded delay.
+ * Computations that Node and V8 run on other threads: compression, cryptography, WebAssembly. The real code computes
+ * the result while virtual time is paused. The program gets it after a seeded delay.
  */
 import { beginRealWork, queueWork } from './event-loop.ts';
 import { beforeBinding, beforeLoad, binding, type Internal, replace } from './system.ts';
@@ -22,8 +22,8 @@ export function afterRealWork(name: string, done: Callback, extraUs = 0): Callba
   const finish = beginRealWork();
   let results: unknown[] = [];
   queueWork(name, () => done(...results), extraUs);
-  return (...given) => {
-    results = given;
+  return (...args) => {
+    results = args;
     finish();
   };
 }
@@ -43,25 +43,25 @@ export function afterRealPromise(name: string, real: Promise<unknown>, extraUs =
 function replaceCompression(prototype: Internal): void {
   const { init, writeSync, close } = prototype;
   const states = new WeakMap<object, { onWritten: Callback; isWriting: boolean; isClosed: boolean }>();
-  const tryWrite = (handle: Internal, given: unknown[]) => {
+  const tryWrite = (handle: Internal, args: unknown[]) => {
     const { onerror } = handle;
     let failure: unknown[] | undefined;
     handle.onerror = (...details: unknown[]) => (failure = details);
-    writeSync.apply(handle, given);
+    writeSync.apply(handle, args);
     handle.onerror = onerror;
     return failure;
   };
   replace(prototype, {
-    init(...given: Internal[]) {
-      const onWritten = given.find((each) => typeof each === 'function');
+    init(...args: Internal[]) {
+      const onWritten = args.find((each) => typeof each === 'function');
       states.set(this, { onWritten, isWriting: false, isClosed: false });
-      return init.apply(this, given);
+      return init.apply(this, args);
     },
-    write(this: Internal, ...given: unknown[]) {
+    write(this: Internal, ...args: unknown[]) {
       const state = states.get(this)!;
       state.isWriting = true;
       queueWork('zlib', () => {
-        const failure = tryWrite(this, given);
+        const failure = tryWrite(this, args);
         state.isWriting = false;
         if (state.isClosed) close.call(this);
         if (failure === undefined) state.onWritten.call(this);
@@ -77,7 +77,7 @@ function replaceCompression(prototype: Internal): void {
 }
 
 /** Password hashes are slow on purpose. Rough microseconds on a current processor, from the arguments of the job. */
-const jobCosts: Readonly<Record<string, (given: Internal[]) => number>> = {
+const jobCosts: Readonly<Record<string, (args: Internal[]) => number>> = {
   PBKDF2Job: ([, , , iterations]) => iterations / 4,
   ScryptJob: ([, , , cost, blockSize, parallelization]) => (cost * blockSize * parallelization) / 4,
 };
@@ -96,9 +96,9 @@ function replaceCryptoJobs(): void {
   }
   for (const [name, costUs] of Object.entries(jobCosts)) {
     crypto[name] = new Proxy(crypto[name], {
-      construct(Job, given) {
-        const job = new Job(...given);
-        costsUs.set(job, Math.floor(costUs(given)));
+      construct(Job, args) {
+        const job = new Job(...args);
+        costsUs.set(job, Math.floor(costUs(args)));
         return job;
       },
     });
@@ -109,9 +109,9 @@ function replaceWebAssembly(): void {
   const webAssembly: Internal = Reflect.get(globalThis, 'WebAssembly');
   const { Module, Instance } = webAssembly;
   const delay = () => new Promise<void>((resolve) => queueWork('wasm', resolve));
-  const compile = async (...given: unknown[]) => {
+  const compile = async (...args: unknown[]) => {
     try {
-      return new Module(...given);
+      return new Module(...args);
     } finally {
       await delay();
     }

@@ -5,7 +5,7 @@
 import type { ClockReadings, GuestEvent } from '../../machine/guest.ts';
 import { nextStep } from './system.ts';
 
-/** A busy process runs at most this far ahead of its machine. */
+/** A busy process advances its own clock at most this far beyond the machine's clock. */
 const maxLeadUs = 1_000;
 
 /** Invariant: machineUs <= nowUs < machineUs + maxLeadUs. */

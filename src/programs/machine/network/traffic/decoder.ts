@@ -1,9 +1,9 @@
 /** Decoders see bytes as Latin-1 text, one character for each byte. */
 
 export interface Decoded {
-  /** Empty for a message that says nothing of interest. */
+  /** Empty for a message that traces leave out. */
   readonly text: string;
-  /** Of the message in bytes. It may reach into later segments. */
+  /** The message's length in bytes. It may extend into later segments. */
   readonly length: number;
 }
 

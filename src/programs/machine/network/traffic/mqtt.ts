@@ -5,7 +5,7 @@ const publishType = 3;
 const continuationBit = 0x80;
 const maxShortBodyBytes = 8;
 
-/** Each returns undefined for a body that its packet cannot have. */
+/** Returns undefined if the body is invalid for the packet type. */
 type BodyReader = (body: string) => string | undefined;
 
 const empty: BodyReader = (body) => (body.length <= 2 ? '' : undefined);
@@ -14,7 +14,7 @@ const packetId: BodyReader = (body) =>
 /** MQTT 5 has properties between the id and the filter. */
 const topicFilter: BodyReader = (body) => stringAt(body, 2) ?? stringAt(body, 3 + body.charCodeAt(2));
 
-/** By the first byte. */
+/** Packet types by their first byte. */
 const packets = new Map<number, readonly [string, BodyReader]>([
   [0x10, ['CONNECT', (body) => (stringAt(body, 0) === 'MQTT' ? '' : undefined)]],
   [0x20, ['CONNACK', (body) => (body.charCodeAt(0) <= 1 ? `code ${body.charCodeAt(1)}` : undefined)]],

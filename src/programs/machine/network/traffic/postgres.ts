@@ -9,7 +9,7 @@ const maxStatementCharacters = 50;
 const nullLength = 0xffffffff;
 
 /** The first message of a connection has a code in place of a letter. */
-const openings = new Map([
+const startupMessages = new Map([
   [0x30000, 'Startup'],
   [80877102, 'CancelRequest'],
   [80877103, 'SSLRequest'],
@@ -38,12 +38,12 @@ const messages: Readonly<Record<string, (body: string) => string>> = {
   X: () => 'Terminate',
   Z: () => 'ReadyForQuery',
 };
-/** Acknowledgements and descriptions of columns. */
+/** Acknowledgements and column descriptions, which the summary leaves out. */
 const routineTypes = /^[123GHIKTWcnst]/;
 
 export const decodePostgres: Decoder = (bytes) => {
-  const opening = integerAt(bytes, 0, 4) === bytes.length ? openings.get(integerAt(bytes, 4, 4)) : undefined;
-  if (opening !== undefined) return { text: [opening, ...stringsOf(bytes.slice(8))].join(' '), length: bytes.length };
+  const startup = integerAt(bytes, 0, 4) === bytes.length ? startupMessages.get(integerAt(bytes, 4, 4)) : undefined;
+  if (startup !== undefined) return { text: [startup, ...stringsOf(bytes.slice(8))].join(' '), length: bytes.length };
   const length = 1 + integerAt(bytes, 1, 4);
   if (!(length > 4 && length <= maxMessageBytes)) return undefined;
   const text = routineTypes.test(bytes) ? '' : messages[bytes.charAt(0)]?.(bytes.slice(5, length));

@@ -17,7 +17,7 @@ export function describeSocketIo(text: string): string {
   return event === undefined ? text : `"${event}" ${rest}`;
 }
 
-/** By the first byte: FIN, the bit for compression, and the opcode. */
+/** Frame types by their first byte: FIN, the bit for compression, and the opcode. */
 const frameKinds = new Map([
   [0x81, 'text'],
   [0x82, 'binary'],

@@ -8,12 +8,12 @@ import { absolute, masked } from './paths.ts';
 import { findSource, sourceTree, whileChanging } from './source.ts';
 import { type Call, checked, completed, type Path, runNow, type Work } from './work.ts';
 
-/** Node itself uses the numbers below. */
+/** Node itself uses the lower numbers. */
 const firstDescriptor = 17;
 /** RLIMIT_NOFILE. */
 const maxDescriptors = 65_536;
 
-/** An unchanged source file or a device, which the machine has not opened. */
+/** An unchanged project file, which this thread reads without a system call. */
 interface LocalFile {
   readonly node: SourceNode;
   position: number;
@@ -27,13 +27,16 @@ const devices = new Map(['stdin', 'stdout', 'stderr'].entries());
 
 const tables = [machineFiles, sourceFiles, devices];
 
-/** Makes a system call that may change paths. Open source files move to the machine first, so that they see the change. */
+/**
+ * Makes a system call that may change paths. Open `LocalFile`s are reopened on the machine first, so that they see the
+ * change.
+ */
 export function* change<Value>(call: () => Answer<Value>): Work<Value | Failure> {
   for (const fd of sourceFiles.keys()) machineFile(fd);
   return yield* whileChanging(completed(call()));
 }
 
-/** The machine's number for a descriptor. The machine answers an unknown descriptor with EBADF. */
+/** The machine's open file for a descriptor. An unknown descriptor gives -1, for which the machine returns EBADF. */
 export function machineFile(fd: number): number {
   const local = sourceFiles.get(fd);
   const path = local?.node.path ?? (devices.has(fd) ? `/dev/${devices.get(fd)}` : undefined);
@@ -96,7 +99,7 @@ export function* write(fd: number, bytes: Uint8Array, offset?: number): Work<num
   const device = devices.get(fd);
   if (device === 'stdout' || device === 'stderr') post.process.print(Buffer.from(bytes).toString());
   if (device !== undefined) return bytes.length;
-  // The machine keeps the bytes, and a message does not copy shared memory.
+  // The machine takes ownership of the bytes, and `postMessage` does not copy shared memory.
   const own = bytes.buffer instanceof ArrayBuffer ? bytes : new Uint8Array(bytes);
   return checked(yield* completed(system.files.write(machineFile(fd), own, offset)), 'write');
 }

@@ -1,4 +1,7 @@
-/** The handle below a `FileHandle` of `fs/promises`. Garbage collection never closes it, since that would differ between runs. */
+/**
+ * The native handle behind a `FileHandle` of `fs/promises`. Garbage collection never closes it, since that would differ
+ * between runs.
+ */
 import { binding, type Internal } from '../system.ts';
 import { close, read } from './descriptors.ts';
 import { computed, runAsPromise, runInPool } from './work.ts';

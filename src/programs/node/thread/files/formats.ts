@@ -52,7 +52,7 @@ export function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Bu
   return Buffer.from(buffer, byteOffset, byteLength);
 }
 
-/** Undefined stands for the position of the file. */
+/** Undefined means the current file position. */
 export function offsetOf(position: unknown): number | undefined {
   const isOffset = typeof position === 'bigint' || Number.isSafeInteger(position);
   return isOffset && Number(position) >= 0 ? Number(position) : undefined;
@@ -68,7 +68,7 @@ export function validDescriptor(fd: number): number {
   return fd;
 }
 
-/** Of `access` and `copyFile`. */
+/** Validates the `mode` argument of `access` and `copyFile`. */
 export function validMode(mode: unknown): number {
   const value = mode ?? 0;
   if (typeof value !== 'number')

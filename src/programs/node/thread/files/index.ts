@@ -1,4 +1,6 @@
-/** Puts the machine's file system below Node's own `fs`. A function of the bindings that is not known here is refused. */
+/**
+ * Replaces the bindings of Node's `fs` with the simulated file system. Unknown functions of the bindings are refused.
+ */
 import { binding, refuse, replace } from '../system.ts';
 import { copyOperations } from './copies.ts';
 import { close, linuxFlags, open } from './descriptors.ts';

@@ -1,4 +1,4 @@
-/** Node 26 reads, writes and copies whole files in one piece of work for the thread pool. */
+/** Node 26 reads, writes and copies whole files in a single job of the thread pool. */
 import { binding, type Internal, internal, replace } from '../system.ts';
 import { copyDirectory } from './copies.ts';
 import { bytesOf } from './formats.ts';
@@ -11,8 +11,8 @@ function jobClass(name: string, operation: Operation, ...more: unknown[]) {
     readonly run: () => void;
     ondone: Internal;
 
-    constructor(...given: unknown[]) {
-      this.run = () => runInPool(name, operation(...given), (...outcome) => this.ondone(...outcome, ...more));
+    constructor(...args: unknown[]) {
+      this.run = () => runInPool(name, operation(...args), (...outcome) => this.ondone(...outcome, ...more));
     }
   };
 }
@@ -26,8 +26,8 @@ export const jobs = {
 };
 
 /**
- * `node:fs` has copied two of the real classes, whose instances hide their arguments. A second instance of the module sees
- * the replacements, and lends the two functions that use them. Call this after the binding is replaced.
+ * `node:fs` has copied two of the real classes, whose instances hide their arguments. A second instance of the module
+ * sees the replacements, and supplies `readFile` and `writeFile`. Call this after the binding is replaced.
  */
 export function rebindJobs(): void {
   if (binding('fs').ReadFileJob === undefined) return;

@@ -22,14 +22,14 @@ function stat(syscall: 'stat' | 'lstat') {
 }
 
 /** 1 for a directory, 0 for another file, or an error number. Some versions of Node pass a receiver first. */
-function internalModuleStat(...given: Path[]): Work<number> {
+function internalModuleStat(...args: Path[]): Work<number> {
   return computed(() => {
-    const status = statusOf(given.at(-1)!, true);
+    const status = statusOf(args.at(-1)!, true);
     return isFailure(status) ? errorNumberOf(status) : Number(status.kind === 'directory');
   });
 }
 
-/** Root may do everything but execute a file that nobody may execute. */
+/** Root has all permissions, except that executing needs at least one execute bit. */
 function access(path: Path, wanted: unknown): Work {
   const executes = validMode(wanted) & X_OK;
   return computed(() => {

@@ -1,6 +1,6 @@
 /**
- * Answers reads of unchanged source within the thread, because a program loads thousands of files and each round trip to the
- * machine costs. The machine would give the same answers.
+ * Reads unchanged project files within the thread. A program loads thousands of files, and a round trip to the
+ * simulator for each would be slow. The results are the same.
  */
 
 import { type Failure, isFailure } from '../../../machine/failure.ts';
@@ -43,7 +43,7 @@ export function sourceTree(): SourceTree {
   return tree;
 }
 
-/** Undefined if only the machine knows the answer for this absolute path. */
+/** Looks up an absolute path. Undefined if the path may have changed, so that the caller must make a system call. */
 export function findSource(path: string, follows: boolean): SourceNode | Failure | undefined {
   const found = changesInFlight > 0 ? undefined : findUnchanged(path, follows);
   if (found === undefined || !isStale) return found;
@@ -56,7 +56,7 @@ function refresh(): void {
   isStale = false;
 }
 
-/** As `changedPaths` of the machine. */
+/** The paths that may differ from the project on the real disk: see `FileCalls.changedPaths`. */
 export function listChangedPaths(): readonly string[] {
   if (isStale || changesInFlight > 0) refresh();
   return [...changedPaths];

@@ -14,7 +14,7 @@ import { errorNumberOf, type Path, textOf } from './work.ts';
 const { setInterval, clearInterval } = internal<typeof import('node:timers')>('timers');
 
 const listeners = new Map<number, (change: string, name: string | undefined) => void>();
-/** How to stop each active handle. */
+/** The function that stops each active handle. */
 const active = new Map<object, () => void>();
 
 const handleMethods = {

@@ -1,4 +1,4 @@
-/** Runs a function of the `fs` binding in the three ways of Node: blocking, with a callback, or with a promise. */
+/** Runs a function of the `fs` binding in Node's three modes: synchronously, with a callback, or with a promise. */
 import { isUtf8 } from 'node:buffer';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { type Answer, type FileEvent, isPending, type Pending } from '../../../machine/files/calls.ts';
@@ -44,7 +44,7 @@ export function errorNumberOf({ errno }: Failure): number {
   return binding('uv')[`UV_${errno}`];
 }
 
-/** Throws a failure as the error of Node's C++ code. */
+/** Returns the value, or throws the error that Node's C++ code would throw for the failure. */
 export function checked<Value>(result: Value | Failure, ...[syscall, ...paths]: Call): Value {
   if (!isFailure(result)) return result;
   const errno = errorNumberOf(result);
@@ -108,16 +108,16 @@ export function runAsPromise<Value>(name: string, work: Work<Value>): Promise<Va
   });
 }
 
-export type Operation = (...given: Internal[]) => Work<unknown>;
+export type Operation = (...args: Internal[]) => Work<unknown>;
 
 /** A request among the arguments makes the call asynchronous. `operation` may reject its arguments before it returns. */
-export function asBindingFunction(name: string, operation: Operation): (...given: Internal[]) => unknown {
+export function asBindingFunction(name: string, operation: Operation): (...args: Internal[]) => unknown {
   const { FSReqCallback, kUsePromises } = binding('fs');
-  const bindingFunction = (...given: Internal[]) => {
+  const bindingFunction = (...args: Internal[]) => {
     try {
-      const work = operation(...given);
-      if (given.includes(kUsePromises)) return runAsPromise(name, work);
-      const request = given.find((each) => each instanceof FSReqCallback);
+      const work = operation(...args);
+      if (args.includes(kUsePromises)) return runAsPromise(name, work);
+      const request = args.find((each) => each instanceof FSReqCallback);
       return request ? runInPool(name, work, (...outcome) => request.oncomplete(...outcome)) : runNow(work);
     } catch (error) {
       if (error instanceof Error) Error.captureStackTrace(error, bindingFunction);

@@ -1,5 +1,5 @@
 /**
- * Native addons run outside the simulation, so only those that compute may load. Any other fails as if it had not been
+ * Native addons run outside the simulation, so only those without I/O may load. Any other fails as if it had not been
  * built, and its package can fall back to JavaScript.
  */
 import { isFailure } from '../../../machine/failure.ts';
@@ -8,10 +8,10 @@ import { packageNameOf } from '../modules/packages.ts';
 import { binding, execAdvice, type Internal, image, post, refuse, replace } from '../system.ts';
 import { afterRealPromise, afterRealWork } from '../thread-pool.ts';
 
-const computing = ['bcrypt', 'argon2', 'bufferutil', 'utf-8-validate'];
+const pureAddons = ['bcrypt', 'argon2', 'bufferutil', 'utf-8-validate'];
 
-/** They reach the real disk or network. */
-const doingIo =
+/** Addons that are known to use the real disk or network. */
+const ioAddons =
   /sqlite|libsql|duckdb|leveldown|classic-level|rocksdb|lmdb|libpq|oracledb|odbc|couchbase|realm|prisma|kafka|zeromq|zmq|grpc|uwebsockets|temporalio|serialport|node-pty|fsevents|watcher|fs-ext|unix-dgram|koffi|\bffi\b/i;
 
 export function installAddons(): void {
@@ -21,8 +21,8 @@ export function installAddons(): void {
       checkAddon(packageNameOf(file) ?? file);
       dlopen(module, realPathOf(file), ...flags);
       const { exports } = module;
-      for (const value of Object.values<Internal>(exports)) if (value?.prototype) followMethods(value.prototype);
-      followMethods(exports);
+      for (const value of Object.values<Internal>(exports)) if (value?.prototype) wrapMethods(value.prototype);
+      wrapMethods(exports);
     },
   });
 }
@@ -30,8 +30,8 @@ export function installAddons(): void {
 function checkAddon(name: string): void {
   // Binaries often come in a package for each platform, such as `@scope/name-linux-x64`.
   const base = name.replace(/-(?:linux|darwin|win32).*/, '');
-  const isListed = [...computing, ...image.addons].some((each) => [name, base, base.split('/')[1]].includes(each));
-  const doesIo = doingIo.test(name);
+  const isListed = [...pureAddons, ...image.addons].some((each) => [name, base, base.split('/')[1]].includes(each));
+  const doesIo = ioAddons.test(name);
   if (isListed && !doesIo) return;
   const advice = doesIo
     ? `it uses the real disk or network; ${execAdvice()}`
@@ -51,7 +51,7 @@ function failToLoad(message: string): never {
   throw Object.assign(new Error(message), { code: 'ERR_DLOPEN_FAILED' });
 }
 
-function followMethods(owner: object): void {
+function wrapMethods(owner: object): void {
   for (const [name, { value, writable }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
     if (typeof value !== 'function' || !writable || name === 'constructor') continue;
     replace(owner, { [name]: new Proxy(value, { apply: callAddon }) });
@@ -61,12 +61,12 @@ function followMethods(owner: object): void {
 const { async_id_fields: asyncIds, constants } = binding('async_wrap');
 
 /** Work on real threads completes after a seeded delay. A call that starts such work takes a new asynchronous id. */
-function callAddon(call: Internal, receiver: unknown, given: Internal[]): unknown {
-  let callback = given.at(-1);
+function callAddon(call: Internal, receiver: unknown, args: Internal[]): unknown {
+  let callback = args.at(-1);
   const hasCallback = typeof callback === 'function';
   const apply = (_callback: unknown, self: unknown, results: unknown[]) => Reflect.apply(callback, self, results);
   const lastId = asyncIds[constants.kAsyncIdCounter];
-  const result = Reflect.apply(call, receiver, hasCallback ? given.with(-1, new Proxy(callback, { apply })) : given);
+  const result = Reflect.apply(call, receiver, hasCallback ? args.with(-1, new Proxy(callback, { apply })) : args);
   if (result instanceof Promise) return afterRealPromise('addon', result);
   if (hasCallback && asyncIds[constants.kAsyncIdCounter] !== lastId) callback = afterRealWork('addon', callback);
   return result;

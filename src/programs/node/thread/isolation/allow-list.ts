@@ -1,5 +1,5 @@
 /**
- * The built-in modules and native bindings that a program may use: they only compute, or they are simulated. Any other,
+ * The built-in modules and native bindings that a program may use: they do no I/O, or they are simulated. Any other,
  * such as one that a later Node adds, loads as usual and refuses every call. This stops accidents, not attacks.
  */
 import { loadBuiltin, resetBuiltin } from '../builtins.ts';
@@ -49,8 +49,8 @@ function adviceFor(subject: string): string {
 function refusing(real: Internal, subject: string, name: string, isExempt = () => false): unknown {
   const check = () => isExempt() || refuse(`${subject}.${name}`, adviceFor(subject));
   return new Proxy(real, {
-    apply: (_real, receiver, given) => check() && Reflect.apply(real, receiver, given),
-    construct: (_real, given, made) => check() && Reflect.construct(real, given, made),
+    apply: (_real, receiver, args) => check() && Reflect.apply(real, receiver, args),
+    construct: (_real, args, newTarget) => check() && Reflect.construct(real, args, newTarget),
   });
 }
 
@@ -64,7 +64,7 @@ function refuseCalls(owner: Internal, subject: string, names: readonly string[])
   }
 }
 
-/** The public modules that stand above a binding. */
+/** The public module that each binding implements. */
 const modulesOfBindings: Readonly<Record<string, string>> = {
   process_wrap: 'child_process',
   spawn_sync: 'child_process',
@@ -72,7 +72,7 @@ const modulesOfBindings: Readonly<Record<string, string>> = {
   worker: 'worker_threads',
 };
 
-/** The binding as a module of Node gets it. A module may set its binding up while it loads. */
+/** Wraps a binding so that its calls are refused, unless allowed. Calls pass while the using module loads. */
 function checkedBinding(name: string, real: Internal, isLoading?: () => boolean): Internal {
   if (allowedBindings.has(name)) return real;
   const checked = Object.create(real);

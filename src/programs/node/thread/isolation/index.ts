@@ -1,4 +1,4 @@
-/** Nothing is silently real: each thing that has no simulation of its own is fixed, seeded, refused or named in a warning. */
+/** Each remaining source of nondeterminism is made constant, seeded, refused, or reported in a warning. */
 
 import { primordials, resetBuiltin } from '../builtins.ts';
 import { replaceDate } from '../clocks.ts';

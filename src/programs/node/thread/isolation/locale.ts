@@ -1,12 +1,12 @@
 /**
- * Every machine is in UTC and speaks `en-US`. ICU has one time zone and one locale for all threads, and they belong to the
- * user of tutti. So the defaults are replaced in JavaScript.
+ * Fixes the time zone to UTC and the locale to `en-US`. ICU shares both among all threads, including tutti's own, so
+ * the defaults are replaced in JavaScript.
  */
 import { type Internal, replace } from '../system.ts';
 
 type Global = typeof globalThis;
 
-/** The last choice also covers locales that ICU does not know. */
+/** `en-US` is also the fallback for locales that ICU does not know. */
 const withDefault = (locales: Internal) =>
   locales === undefined ? 'en-US' : [...Intl.getCanonicalLocales(locales), 'en-US'];
 
@@ -15,11 +15,11 @@ function inUtc(options: Internal): object {
 }
 
 /** Changes the arguments of a function or a class. */
-function adapt(owner: Internal, name: string, change: (...given: Internal[]) => unknown[]): void {
+function adapt(owner: Internal, name: string, change: (...args: Internal[]) => unknown[]): void {
   const real = owner[name];
   const adapted: Internal = new Proxy(real, {
-    apply: (_real, receiver, given) => Reflect.apply(real, receiver, change(...given)),
-    construct: (_real, given, made) => Reflect.construct(real, change(...given), made === adapted ? real : made),
+    apply: (_real, receiver, args) => Reflect.apply(real, receiver, change(...args)),
+    construct: (_real, args, newTarget) => Reflect.construct(real, change(...args), newTarget === adapted ? real : newTarget),
   });
   replace(owner, { [name]: adapted });
   if (real.prototype !== undefined) replace(real.prototype, { constructor: adapted });
@@ -100,9 +100,9 @@ export function fixTimeZone(global: Global): void {
     },
   });
   adapt(global.Date, 'parse', (text) => [withZone(`${text}`)]);
-  adapt(global, 'Date', (...given) => {
-    if (given.length > 1) return [Reflect.apply(UTC, undefined, given)];
-    return typeof given[0] === 'string' ? [withZone(given[0])] : given;
+  adapt(global, 'Date', (...args) => {
+    if (args.length > 1) return [Reflect.apply(UTC, undefined, args)];
+    return typeof args[0] === 'string' ? [withZone(args[0])] : args;
   });
 }
 

@@ -62,11 +62,11 @@ function checkSeeding({ randomFillSync }: Internal): void {
 
 function replaceJobs(crypto: Internal): void {
   const { kCryptoJobSync, kCryptoJobAsync } = crypto;
-  const replaceJob = (name: string, compute: (...given: Internal[]) => unknown) => {
-    const construct = (Job: Internal, [mode, ...given]: unknown[]) => {
-      if (mode === kCryptoJobSync) return { run: () => [undefined, compute(...given)] };
-      if (mode !== kCryptoJobAsync) return new Job(mode, ...given);
-      const job: Internal = { run: () => queueWork('crypto', () => job.ondone(undefined, compute(...given))) };
+  const replaceJob = (name: string, compute: (...args: Internal[]) => unknown) => {
+    const construct = (Job: Internal, [mode, ...args]: unknown[]) => {
+      if (mode === kCryptoJobSync) return { run: () => [undefined, compute(...args)] };
+      if (mode !== kCryptoJobAsync) return new Job(mode, ...args);
+      const job: Internal = { run: () => queueWork('crypto', () => job.ondone(undefined, compute(...args))) };
       return job;
     };
     crypto[name] = new Proxy(crypto[name], { construct });
@@ -86,8 +86,8 @@ function replaceWebKeys(subtle: Internal): void {
   if (binding('crypto').kCryptoJobWebCrypto === undefined) return;
   const { generateKey, importKey } = subtle;
   replace(subtle, {
-    async generateKey(...given: unknown[]) {
-      const key = await generateKey.apply(this, given);
+    async generateKey(...args: unknown[]) {
+      const key = await generateKey.apply(this, args);
       if (key.type !== 'secret') return key;
       const bytes = fill(new Uint8Array(Math.ceil((key.algorithm.length ?? 256) / 8)));
       const format = /^(?:HMAC|AES-(?!OCB))/.test(key.algorithm.name) ? 'raw' : 'raw-secret';

@@ -1,4 +1,4 @@
-/** The figures of the machine and the process: one idle processor, constant memory, and no visible garbage collection. */
+/** Fixed resource statistics: one idle CPU, constant memory, and no observable garbage collection. */
 import { beforeLoad, binding, type Internal, image, post, replace, whenLoaded } from '../system.ts';
 import { monotonicUs, startUs } from '../time.ts';
 import { warnOnUse } from './warnings.ts';
@@ -11,7 +11,7 @@ const execPath = '/usr/local/bin/node';
 
 const ignore = () => undefined;
 
-/** A hundredth of the time since the start. */
+/** The reported CPU time: 1% of the uptime. */
 const processorUs = (): number => Math.floor((monotonicUs() - startUs) / 100);
 
 export function installResources(): void {
@@ -27,7 +27,7 @@ export function installResources(): void {
   replace(performance, {
     installGarbageCollectionTracking: ignore,
     removeGarbageCollectionTracking: ignore,
-    createELDHistogram: (...given: unknown[]) => Object.assign(createELDHistogram(...given), { start: ignore }),
+    createELDHistogram: (...args: unknown[]) => Object.assign(createELDHistogram(...args), { start: ignore }),
   });
   whenLoaded('internal/histogram', ({ RecordableHistogram }) => {
     warnOnUse(
@@ -72,7 +72,7 @@ function replaceOs(): void {
   });
 }
 
-/** As Docker derives it. Generators of ids rely on different addresses. */
+/** Derived from the IP address, as in Docker. Id generators rely on distinct MAC addresses. */
 function macAddress(): string {
   return [2, 0x42, ...image.address.split('.')].map((byte) => Number(byte).toString(16).padStart(2, '0')).join(':');
 }
@@ -80,7 +80,7 @@ function macAddress(): string {
 function replaceUsage(): void {
   const cpuUsage = (since?: NodeJS.CpuUsage) => ({ user: processorUs() - (since?.user ?? 0), system: 0 });
   const noUsage = Object.fromEntries(Object.keys(process.resourceUsage()).map((name) => [name, 0]));
-  const figures = {
+  const statistics = {
     cpuUsage,
     threadCpuUsage: cpuUsage,
     memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
@@ -95,7 +95,7 @@ function replaceUsage(): void {
     execPath,
     argv: process.argv.with(0, execPath),
   };
-  replace(process, Object.fromEntries(Object.entries(figures).filter(([name]) => name in process)));
+  replace(process, Object.fromEntries(Object.entries(statistics).filter(([name]) => name in process)));
 }
 
 /** The binding returns its results in shared buffers. */
@@ -131,15 +131,15 @@ const targets = new WeakMap<object, unknown>();
 /** A `WeakRef` keeps its target, and no finalizer runs. ECMAScript allows both. */
 export function hideGarbageCollection(global: typeof globalThis): void {
   const StrongRef = new Proxy(global.WeakRef, {
-    construct(Real, given, made) {
-      const reference = Reflect.construct(Real, given, made);
-      targets.set(reference, given[0]);
+    construct(Real, args, newTarget) {
+      const reference = Reflect.construct(Real, args, newTarget);
+      targets.set(reference, args[0]);
       return reference;
     },
   });
   const SilentRegistry = new Proxy(global.FinalizationRegistry, {
-    construct: (Real, [finalize], made) =>
-      Reflect.construct(Real, [typeof finalize === 'function' ? ignore : finalize], made),
+    construct: (Real, [finalize], newTarget) =>
+      Reflect.construct(Real, [typeof finalize === 'function' ? ignore : finalize], newTarget),
   });
   replace(global, { WeakRef: StrongRef, FinalizationRegistry: SilentRegistry });
 }

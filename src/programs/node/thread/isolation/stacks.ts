@@ -1,6 +1,6 @@
 /**
- * Stack traces as the program sees them. Frames of tutti are left out, because their real paths would reach the digest
- * through printed errors. Positions in TypeScript refer to the source.
+ * Stack traces as the program sees them. Frames of tutti are left out, because their real paths in printed errors would
+ * make runs differ between machines. Positions in TypeScript refer to the source.
  */
 import { isTypeScript } from '../modules/typescript.ts';
 import { binding, internal, system } from '../system.ts';

@@ -10,7 +10,7 @@ const { vm_dynamic_import_default_internal: defaultImport } = binding('symbols')
 const { makeContextifyScript, runScriptInThisContext } = internal('internal/vm');
 const { script: bundle, code: bundleCode } = internal('worker_threads').workerData;
 
-/** A process saves its code after this many events, unless another process has. */
+/** A process saves its code cache after these numbers of events, unless another process already has. */
 const savePoints = [1, 16, 128];
 
 interface CompiledModule {
@@ -72,10 +72,10 @@ export function compileCommonJs(source: string, name: string, ...options: unknow
 /** Node takes cached code in place of the module's link to its loader, which `import.meta` needs. */
 const needsLoader = /\bimport\s*\.\s*meta\b/;
 
-function compileEsModule(given: Internal[]): object {
-  const [name, context, source, line, column] = given;
+function compileEsModule(args: Internal[]): object {
+  const [name, context, source, line, column] = args;
   if (typeof source !== 'string' || !name.startsWith('file:') || needsLoader.test(source)) {
-    return new ModuleWrap(...given);
+    return new ModuleWrap(...args);
   }
   const checksum = crc32(source, 0);
   const bytes = cachedCode(name, checksum)?.bytes;
@@ -84,7 +84,7 @@ function compileEsModule(given: Internal[]): object {
   } catch {
     // V8 rejects a cache after its flags have changed.
   }
-  const wrap = new ModuleWrap(...given);
+  const wrap = new ModuleWrap(...args);
   // V8 cannot serialize a module after it has run.
   const code = wrap.createCachedData();
   compiled.push({ name, checksum, serialize: () => code });
@@ -92,11 +92,11 @@ function compileEsModule(given: Internal[]): object {
 }
 
 export const moduleWrapBinding = {
-  ModuleWrap: new Proxy(ModuleWrap, { construct: (_target, given) => compileEsModule(keepDefaultExport(given)) }),
+  ModuleWrap: new Proxy(ModuleWrap, { construct: (_target, args) => compileEsModule(keepDefaultExport(args)) }),
   // Cached code may have lost the link to its loader. The last argument names the importer.
-  setImportModuleDynamicallyCallback(load: (...given: unknown[]) => unknown) {
-    setImportModuleDynamicallyCallback((link: unknown, ...given: string[]) =>
-      load(cache.has(given.at(-1)!) ? defaultImport : link, ...given),
+  setImportModuleDynamicallyCallback(load: (...args: unknown[]) => unknown) {
+    setImportModuleDynamicallyCallback((link: unknown, ...args: string[]) =>
+      load(cache.has(args.at(-1)!) ? defaultImport : link, ...args),
     );
   },
 };

@@ -6,7 +6,7 @@ import { resetBuiltin } from '../builtins.ts';
 import { BuiltinModule, binding, type Internal, image, internal, whenLoaded } from '../system.ts';
 import { compileCommonJs, installCodeCache, moduleWrapBinding } from './code-cache.ts';
 import { readNodeOptions } from './node-options.ts';
-import { readText, remember } from './package-cache.ts';
+import { readText, memoize } from './package-cache.ts';
 import { fsBinding, modulesBinding, pathOf, realPathOf } from './packages.ts';
 import { provided } from './provided.ts';
 import { compile, importsLikeTypeScript, isTypeScript, resolveTypeScript, withExtension } from './typescript.ts';
@@ -15,7 +15,7 @@ const fs = internal('fs');
 const { pathToFileURL } = internal('internal/url');
 const { getOptionValue } = internal('internal/options');
 
-/** By name of a module or a binding: the parts that the loaders see replaced. */
+/** The replaced exports that the loaders see, by module or binding name. */
 type Overrides = Readonly<Record<string, object>>;
 
 function withOverrides(load: (name: string) => Internal, overrides: Overrides): (name: string) => Internal {
@@ -58,14 +58,14 @@ function followsTypeScript(specifier: string, importer: string | undefined): imp
   return importer?.[0] === '/' && importsLikeTypeScript(importer) && !BuiltinModule.isBuiltin(specifier);
 }
 
-/** With an absolute path, a package loads a file of the program. */
-function rememberImport<Found>(
+/** Absolute specifiers are not cached: a package uses them to load files of the program. */
+function memoizeImport<Found>(
   verb: string,
   specifier: string,
   importer: string | undefined,
   find: () => Found,
 ): Found {
-  return importer && !/^(?:\/|file:)/.test(specifier) ? remember(importer, `${verb} ${specifier}`, find) : find();
+  return importer && !/^(?:\/|file:)/.test(specifier) ? memoize(importer, `${verb} ${specifier}`, find) : find();
 }
 
 function extendRequire({ Module }: Internal): void {
@@ -74,7 +74,7 @@ function extendRequire({ Module }: Internal): void {
     const importer = options?.paths === undefined ? parent?.filename : undefined;
     const source = followsTypeScript(specifier, importer) ? resolveTypeScript(specifier, importer) : undefined;
     const find = () => resolve.call(Module, source ?? specifier, parent, isMain, options);
-    return provided.get(specifier)?.path ?? rememberImport('require', specifier, importer, find);
+    return provided.get(specifier)?.path ?? memoizeImport('require', specifier, importer, find);
   };
 }
 
@@ -89,7 +89,7 @@ function extendImport(resolver: Internal): void {
     if (path !== undefined) return { url: `file://${path}`, format: 'commonjs' };
     const importer = context.parentURL && pathOf(String(context.parentURL));
     if (!followsTypeScript(specifier, importer)) {
-      return rememberImport('import', specifier, importer, () => defaultResolve(specifier, context));
+      return memoizeImport('import', specifier, importer, () => defaultResolve(specifier, context));
     }
     try {
       const source = resolveTypeScript(specifier, importer);

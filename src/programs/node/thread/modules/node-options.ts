@@ -1,10 +1,10 @@
 /** The options of `NODE_OPTIONS` that concern modules. */
 import { image, post } from '../system.ts';
 
-/** They load TypeScript, which tutti does itself. */
+/** TypeScript loaders are skipped, because tutti compiles TypeScript itself. */
 const compilers = /^(?:tsx|ts-node|tsconfig-paths|jiti|esbuild-register|@swc-node)(?:\/|$)/;
 
-/** They change nothing that the simulation shows. */
+/** These options have no effect on the simulation. */
 const harmless = /^--(?:max[-_]|trace-|enable-source-maps|no-warnings|no-deprecation|experimental-\w+-types)/;
 
 export function readNodeOptions(): Readonly<Record<'require' | 'import' | 'conditions', string[]>> {

@@ -5,7 +5,7 @@
 import { isFailure } from '../../../machine/failure.ts';
 import { findSource } from '../files/source.ts';
 import { internal, system } from '../system.ts';
-import { remember } from './package-cache.ts';
+import { memoize } from './package-cache.ts';
 
 const { basename, dirname, join, resolve } = internal<typeof import('node:path')>('path');
 const { readFileSync, realpathSync } = internal<typeof import('node:fs')>('fs');
@@ -33,7 +33,7 @@ export function realPathOf(path: string): string {
 export const isFile = (path: string): boolean => kindAt(path) === 0;
 
 function readManifest(path: string): string | undefined {
-  return remember(path, 'manifest', () =>
+  return memoize(path, 'manifest', () =>
     isFile(path) ? readFileSync(path, 'utf8').replace(/^\uFEFF/, '') : undefined,
   );
 }
@@ -92,7 +92,7 @@ function legacyMainResolve(location: string, main: string | undefined, base: str
 
 export const fsBinding = {
   // Some versions pass a receiver first.
-  internalModuleStat: (...given: string[]) => kindAt(given.at(-1)!),
+  internalModuleStat: (...args: string[]) => kindAt(args.at(-1)!),
   internalModuleReadJSON: (path: string) => [readManifest(path), true],
   legacyMainResolve,
   getFormatOfExtensionlessFile: () => 0,

@@ -23,7 +23,7 @@ interface ThreadOptions {
   readonly workerData: unknown;
 }
 
-/** Stands for the class that `thread-stream` exports. Lines that come before the module is loaded wait. */
+/** Replaces the class that `thread-stream` exports. Buffers lines until the module is loaded. */
 export class ThreadStream extends Writable {
   readonly #options: ThreadOptions;
   #destination: Destination | undefined;
@@ -43,10 +43,10 @@ export class ThreadStream extends Writable {
   async #load(): Promise<void> {
     const { filename, workerData } = this.#options;
     const loader = internal('internal/modules/esm/loader').getOrInitializeCascadedLoader();
-    let made: unknown = await loader.import(filename, 'file:///', {});
-    // Compiled modules have one `default` in another.
-    while (typeof made === 'object' && made !== null && 'default' in made) made = made.default;
-    this.#destination = await (made as MakeDestination)(workerData);
+    let factory: unknown = await loader.import(filename, 'file:///', {});
+    // Transpiled modules nest one `default` in another.
+    while (typeof factory === 'object' && factory !== null && 'default' in factory) factory = factory.default;
+    this.#destination = await (factory as MakeDestination)(workerData);
     this.#destination.on('error', (error) => this.destroy(error));
   }
 

@@ -31,7 +31,7 @@ function declaredFormat(file: string): CompiledSource['format'] | undefined {
   return file.endsWith('.mts') || packageTypeOf(file) === 'module' ? 'module' : undefined;
 }
 
-/** The file that a path or an alias means. Undefined for packages, and if there is none. */
+/** Resolves a path or an alias to a file. Undefined for packages, and if no file matches. */
 export function resolveTypeScript(specifier: string, importer: string): string | undefined {
   if (specifier.startsWith('/')) return withExtension(specifier);
   if (/^\.\.?$/.test(specifier)) return withExtension(join(dirname(importer), specifier, '/'));
@@ -53,10 +53,10 @@ export function withExtension(path: string): string | undefined {
  * Adapts the arguments of a `ModuleWrap`. Node imports all of a CommonJS module as its default export, but the author of a
  * file that tutti compiled to CommonJS means its `export default`.
  */
-export function keepDefaultExport(given: Internal[]): Internal[] {
-  const [url, , , evaluate, module] = given;
-  if (typeof evaluate !== 'function' || !/\.(?:ts|[tj]sx)$/.test(url)) return given;
-  return given.with(3, function evaluateCompiled(this: Internal) {
+export function keepDefaultExport(args: Internal[]): Internal[] {
+  const [url, , , evaluate, module] = args;
+  if (typeof evaluate !== 'function' || !/\.(?:ts|[tj]sx)$/.test(url)) return args;
+  return args.with(3, function evaluateCompiled(this: Internal) {
     evaluate.call(this);
     if (module.exports?.__esModule && 'default' in module.exports) this.setExport('default', module.exports.default);
   });

@@ -1,4 +1,4 @@
-/** Node's binding `cares_wrap` on the machine's names. Each name has one IPv4 address, and no other records. */
+/** Node's binding `cares_wrap` on the simulated host names. Each name has one IPv4 address, and no other records. */
 import { isFailure } from '../../../machine/failure.ts';
 import { queueWork } from '../event-loop.ts';
 import { binding, replace, system } from '../system.ts';

@@ -51,9 +51,9 @@ export function installHttpConnections(): void {
   const { initialize } = prototype;
   replace(binding('http_parser'), { ConnectionsList });
   replace(prototype, {
-    initialize(this: Internal, ...given: unknown[]) {
-      const list = given.find((each) => each instanceof ConnectionsList);
-      initialize.call(this, ...given.map((each) => (each === list ? undefined : each)));
+    initialize(this: Internal, ...args: unknown[]) {
+      const list = args.find((each) => each instanceof ConnectionsList);
+      initialize.call(this, ...args.map((each) => (each === list ? undefined : each)));
       if (list === undefined) return;
       lists.set(this, list);
       list.begin(this);
@@ -72,10 +72,10 @@ function watch(parser: Internal): void {
   const { kOnHeadersComplete, kOnMessageComplete } = binding('http_parser').HTTPParser;
   const { [kOnHeadersComplete]: onHeaders, [kOnMessageComplete]: onComplete } = parser;
   watched.add(parser);
-  parser[kOnHeadersComplete] = (...given: unknown[]) => {
+  parser[kOnHeadersComplete] = (...args: unknown[]) => {
     const request = lists.get(parser)?.requests.get(parser);
     if (request !== undefined) request.hasHeaders = true;
-    return onHeaders.apply(parser, given);
+    return onHeaders.apply(parser, args);
   };
   parser[kOnMessageComplete] = () => {
     lists.get(parser)?.requests.set(parser, undefined);

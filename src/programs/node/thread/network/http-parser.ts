@@ -1,5 +1,5 @@
 /**
- * Lets the parser of an HTTP server read from a simulated handle, past the socket's stream (`Parser::Consume` in
+ * Lets the parser of an HTTP server read from a simulated handle, bypassing the socket's stream (`Parser::Consume` in
  * src/node_http_parser.cc). Node's fallback on `data` events has another order of callbacks.
  */
 import { runTask } from '../event-loop.ts';

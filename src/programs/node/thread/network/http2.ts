@@ -1,5 +1,5 @@
 /**
- * Connects Node's native HTTP/2 sessions to simulated sockets. nghttp2 only computes, but it needs a native stream, and
+ * Connects Node's native HTTP/2 sessions to simulated sockets. nghttp2 does no I/O, but it needs a native stream, and
  * Node sends its frames from the real event loop.
  */
 import { queueTask, requestRealTurns } from '../event-loop.ts';
@@ -38,9 +38,9 @@ function withVirtualDuration(callback: Internal): unknown {
 function settleAfterCalls(prototype: Internal): void {
   for (const [name, { value, writable }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
     if (typeof value !== 'function' || !writable || name === 'constructor') continue;
-    prototype[name] = function (...given: unknown[]) {
+    prototype[name] = function (...args: unknown[]) {
       requestRealTurns(turnsToSettle);
-      return value.apply(this, given);
+      return value.apply(this, args);
     };
   }
 }

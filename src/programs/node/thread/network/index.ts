@@ -1,4 +1,7 @@
-/** Puts the machine's sockets below Node's own `net`, `dns`, `tls` and `http`, and so below `fetch` and `WebSocket`. */
+/**
+ * Replaces the bindings of Node's `net`, `dns`, `tls` and `http` with simulated sockets. `fetch` and `WebSocket` build
+ * on these.
+ */
 import { subscribe } from '../event-loop.ts';
 import { BuiltinModule, beforeLoad, binding, internal, replace } from '../system.ts';
 import { installDns } from './dns.ts';

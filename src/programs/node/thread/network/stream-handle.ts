@@ -1,7 +1,7 @@
 /** Node's `StreamBase` (src/stream_base.cc): the calls with which `net` reads from a handle and writes to it. */
 import { AsyncResource } from 'node:async_hooks';
 import type { Failure } from '../../../machine/failure.ts';
-import { attempt } from '../event-loop.ts';
+import { runCatching } from '../event-loop.ts';
 import { binding } from '../system.ts';
 
 export interface Request {
@@ -33,7 +33,7 @@ export function readResult(buffer: ArrayBuffer | undefined): Buffer | number {
   return buffer === undefined ? count : Buffer.from(buffer, streamBaseState[kArrayBufferOffset], count);
 }
 
-/** Native streams accept it too. */
+/** Creates a write request, which native streams also accept. */
 export function writeRequest(oncomplete: Request['oncomplete'] = () => undefined): Request {
   return Object.assign(new WriteWrap(), { oncomplete, writeStatus: null });
 }
@@ -124,7 +124,7 @@ export abstract class StreamHandle {
   }
 
   protected inContext(callback: () => void): void {
-    this.#resource.runInAsyncScope(attempt, undefined, callback);
+    this.#resource.runInAsyncScope(runCatching, undefined, callback);
   }
 
   protected emitBytes(bytes: Uint8Array): void {

@@ -1,6 +1,6 @@
 /**
  * The `TLSWrap` below Node's `tls`, without encryption: OpenSSL's randomness cannot be seeded. The handshake takes one
- * round trip, as in TLS 1.3. Each side sends one line, which settles the server's name and ALPN. Plain bytes follow.
+ * round trip, as in TLS 1.3. Each side sends one line, with the server name (SNI) and ALPN. Plain bytes follow.
  * Certificates are not exchanged, and every peer counts as authorized.
  */
 import { queueTask, withContext } from '../event-loop.ts';
@@ -20,7 +20,7 @@ class TLSWrap extends StreamHandle {
   readonly #stream: Internal;
   readonly #isServer: boolean;
   #name: string | undefined;
-  /** The offer, and after the handshake the choice. */
+  /** The offered ALPN protocols; after the handshake, the negotiated one. */
   #protocols: readonly string[] = [];
   #hasSentHello = false;
   #isEstablished = false;
