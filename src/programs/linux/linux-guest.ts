@@ -2,7 +2,7 @@
 import { constants } from 'node:os';
 import type { ClockReadings, Guest, GuestEvent, GuestState, MachineCalls, ProcessImage } from '../machine/guest.ts';
 import { Clock, machineUs } from './kernel/clock.ts';
-import { Breach } from './kernel/errno.ts';
+import { ProgramViolation } from './kernel/errno.ts';
 import type { ExitStatus, Process } from './kernel/kernel.ts';
 import { alignUp } from './kernel/struct.ts';
 import { startProgram } from './processes/exec.ts';
@@ -68,9 +68,9 @@ export class LinuxGuest implements Guest {
       return this.#run(clocks);
     } catch (error) {
       this.kill();
-      if (!(error instanceof Breach)) throw error;
+      if (!(error instanceof ProgramViolation)) throw error;
       const thrown = { name: 'Error', message: error.message, stack: '', isReported: true };
-      this.#kernel.calls.process.breach(error.clause, error.message, thrown);
+      this.#kernel.calls.process.reportViolation(error.clause, error.message, thrown);
       return { type: 'exited', code: signalExitBase + SIGKILL, signal: 'SIGKILL', error: thrown };
     } finally {
       unpinTracer();

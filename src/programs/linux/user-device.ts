@@ -1,6 +1,6 @@
 /**
- * `/dev/tutti`: the requests and reports of `tutti/user` as lines of JSON. A report takes effect within its write(2), so
- * no crash can lose it. The device reads like a FIFO, so event loops can wait for it.
+ * `/dev/tutti`: the requests and reports of `tutti/user` as lines of JSON. A report takes effect within its write(2),
+ * so no crash can lose it. The device reads like a FIFO, so event loops can wait for it.
  */
 import { z } from 'zod';
 import type { GuestEvent } from '../machine/guest.ts';
@@ -51,20 +51,20 @@ export class UserDevice implements Subsystem {
   report(line: string): void {
     const report = parseReport(line);
     if (typeof report === 'string') {
-      this.#breach(
+      this.#reportViolation(
         'misused',
         `writes ${line.slice(0, maxQuotedCharacters)} to /dev/tutti, which is no report: ${report}`,
       );
     } else if (report.type === 'unreachable') {
-      this.#breach('asserted', report.description);
+      this.#reportViolation('asserted', report.description);
     } else {
       if (report.type === 'listens') this.#listened.add(report.kind);
       this.#kernel.calls.process.report(report);
     }
   }
 
-  #breach(clause: 'misused' | 'asserted', message: string): void {
-    this.#kernel.calls.process.breach(clause, message, { name: 'Error', message, stack: '' });
+  #reportViolation(clause: 'misused' | 'asserted', message: string): void {
+    this.#kernel.calls.process.reportViolation(clause, message, { name: 'Error', message, stack: '' });
   }
 }
 

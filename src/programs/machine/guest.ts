@@ -41,7 +41,7 @@ export interface ProcessCalls {
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
   /** The program has failed an assertion, used something that cannot be simulated, or does not yield. */
-  breach(clause: 'asserted' | 'banned' | 'misused' | 'endless', description: string, error: ThrownError): void;
+  reportViolation(clause: 'asserted' | 'banned' | 'misused' | 'endless', description: string, error: ThrownError): void;
 }
 
 export type GuestEvent =

@@ -152,7 +152,7 @@ export class ProgramMachine implements Machine<Packet> {
       },
       noteTimer: (durationUs) => diagnostics.timerSet(durationUs),
       warn: (description) => void diagnostics.warnings.add(description),
-      breach: (clause, description, error) => recordBreach(clause, description, this.#withRealPaths(error)),
+      reportViolation: (clause, description, error) => recordBreach(clause, description, this.#withRealPaths(error)),
     };
   }
 

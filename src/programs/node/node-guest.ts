@@ -38,7 +38,7 @@ export class NodeGuest implements Guest {
         message: error.message,
         stack: this.#calls.modules.mapStack(String(error.stack)),
       };
-      this.#calls.process.breach('endless', error.message, thrown);
+      this.#calls.process.reportViolation('endless', error.message, thrown);
       return { type: 'exited', code: killedCode, signal: 'SIGKILL', error: { ...thrown, isReported: true } };
     }
   }

@@ -40,7 +40,7 @@ const link = {
 export function runSetup({ program, image, diskImage, createGuest }: Setup): SavedNode {
   const diagnostics = new Diagnostics(program, () => false);
   let machineCalls: MachineCalls | undefined;
-  const breach = simulate({
+  const violation = simulate({
     image,
     diskImage,
     diagnostics,
@@ -55,16 +55,16 @@ export function runSetup({ program, image, diskImage, createGuest }: Setup): Sav
     },
   });
   const { isReady, exitReason, output } = diagnostics;
-  if (isReady && breach === undefined) return machineCalls!.inodes.save();
+  if (isReady && violation === undefined) return machineCalls!.inodes.save();
   const end =
     exitReason === undefined ? `does not end within ${maxMinutes} virtual minutes` : `ends with ${exitReason}`;
-  throw new SetupFailure(program, breach?.description.replace(`${image.hostName} `, '') ?? end, output);
+  throw new SetupFailure(program, violation?.description.replace(`${image.hostName} `, '') ?? end, output);
 }
 
 /** Runs until the program exits, or until it first violates the contract, as by an uncaught exception. */
 function simulate(options: MachineOptions): ContractBreach | undefined {
   const { diagnostics, image } = options;
-  const breaches: ContractBreach[] = [];
+  const violations: ContractBreach[] = [];
   const node: ProgramNodeSpec<Packet> = {
     name: image.hostName,
     role: 'server',
@@ -87,9 +87,9 @@ function simulate(options: MachineOptions): ContractBreach | undefined {
     disk: { latency, sectorBytes: blockBytes },
     clocks: { skewUs: 0, driftPpm: 0 },
     observer: ignoringAllBut({
-      contractBroken: (_, breach) => void breaches.push(breach),
+      contractBroken: (_, violation) => void violations.push(violation),
       get isDecided() {
-        return breaches.length + diagnostics.exitCount > 0;
+        return violations.length + diagnostics.exitCount > 0;
       },
     }),
   });
@@ -99,7 +99,7 @@ function simulate(options: MachineOptions): ContractBreach | undefined {
     simulator.nodeControl.restart(setupNodeId);
   });
   simulator.run();
-  return breaches[0];
+  return violations[0];
 }
 
 function ignoringAllBut(observer: Partial<RunObserver>): RunObserver {

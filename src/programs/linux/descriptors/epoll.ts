@@ -1,4 +1,6 @@
-/** epoll(7). Each wait examines the whole interest list. `EPOLLEXCLUSIVE` wakes all waiters, which the manual allows. */
+/**
+ * epoll(7). Each wait examines the whole interest list. `EPOLLEXCLUSIVE` wakes all waiters, which the manual allows.
+ */
 
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';

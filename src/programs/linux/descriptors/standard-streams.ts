@@ -1,7 +1,7 @@
 /** The first three descriptors of a program, as in a container: no input, and output that never blocks. */
 import { StringDecoder } from 'node:string_decoder';
 import type { Call } from '../kernel/call.ts';
-import { Breach } from '../kernel/errno.ts';
+import { ProgramViolation } from '../kernel/errno.ts';
 import { O_RDONLY, O_WRONLY, OpenDescription, POLLOUT } from './description.ts';
 
 const maxLineLength = 16_384;
@@ -38,7 +38,8 @@ export class StandardOutput extends OpenDescription {
 
   override write(_call: Call, bytes: Uint8Array): number {
     this.#writtenBytes += bytes.length;
-    if (this.#writtenBytes > maxOutputMb * 2 ** 20) throw new Breach('endless', `prints more than ${maxOutputMb} MB`);
+    if (this.#writtenBytes > maxOutputMb * 2 ** 20)
+      throw new ProgramViolation('endless', `prints more than ${maxOutputMb} MB`);
     this.#unprinted += this.#decoder.write(bytes);
     const { length } = this.#unprinted;
     const linesEnd = this.#unprinted.lastIndexOf('\n') + 1;

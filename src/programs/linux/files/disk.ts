@@ -3,7 +3,7 @@ import type { Failure } from '../../machine/failure.ts';
 import { type Answer, isPending } from '../../machine/files/calls.ts';
 import type { GuestEvent } from '../../machine/guest.ts';
 import type { Call } from '../kernel/call.ts';
-import { Breach, orFail } from '../kernel/errno.ts';
+import { orFail, ProgramViolation } from '../kernel/errno.ts';
 import type { Kernel, Subsystem } from '../kernel/kernel.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 
@@ -41,7 +41,7 @@ export class WriteLimit {
     if (this.#uncheckedBytes < bytesPerCheck) return;
     this.#uncheckedBytes = 0;
     if (this.#kernel.calls.inodes.writtenBytes() + length <= maxFilesMb * 2 ** 20) return;
-    throw new Breach('endless', `writes more than ${maxFilesMb} MB of files`);
+    throw new ProgramViolation('endless', `writes more than ${maxFilesMb} MB of files`);
   }
 }
 

@@ -1,6 +1,7 @@
 /**
- * mmap(2) of files. An unchanged system or project file is mapped from the real disk. Each other file gets a region of one
- * sparse memfd, which all processes inherit and the machine keeps coherent. Left out: SIGBUS beyond the end of such a file.
+ * mmap(2) of files. An unchanged system or project file is mapped from the real disk. Each other file gets a region of
+ * one sparse memfd, which all processes inherit and the machine keeps coherent. Left out: SIGBUS beyond the end of such
+ * a file.
  */
 
 import { closeSync, ftruncateSync, openSync } from 'node:fs';

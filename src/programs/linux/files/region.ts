@@ -1,4 +1,7 @@
-/** The part of a real memfd that holds one mapped file. Databases map gigabytes that they never touch, so holes cost nothing. */
+/**
+ * The part of a real memfd that holds one mapped file. Databases map gigabytes that they never touch, so holes cost
+ * nothing.
+ */
 import { readSync, writeSync } from 'node:fs';
 import type { MappedMemory } from '../../machine/files/mappings.ts';
 import { checked, libc } from '../tracer/libc.ts';

@@ -3,7 +3,7 @@
  * tracer only emulates blocking, and hides real timestamps.
  */
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
-import { Breach, errno } from '../kernel/errno.ts';
+import { errno, ProgramViolation } from '../kernel/errno.ts';
 import type { Subsystem } from '../kernel/kernel.ts';
 import { array, chars, encode, i32, i64, struct, timespec, u16 } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
@@ -50,7 +50,7 @@ function shmget(call: Call): Result {
   const info = Buffer.alloc(shmInfo.size);
   call.inject('shmctl', 0, SHM_INFO, info);
   if (shmInfo.decode(info).residentPages * pageBytes <= maxMemoryMb * 2 ** 20) return id;
-  throw new Breach('endless', `needs more than ${maxMemoryMb} MB of memory`);
+  throw new ProgramViolation('endless', `needs more than ${maxMemoryMb} MB of memory`);
 }
 
 /** shmctl(2), semctl(2) and msgctl(2). The buffer follows the command. */

@@ -111,10 +111,10 @@ export function orFail<Value>(result: Value | Failure): Value {
  * The program did something unsupported (`banned`), or exceeded a limit (`endless`). This fails the run. The message
  * follows the program's name: "calls ioctl with request 0x5412".
  */
-export class Breach extends Error {
+export class ProgramViolation extends Error {
   readonly clause: 'banned' | 'endless';
 
-  constructor(clause: Breach['clause'], message: string) {
+  constructor(clause: ProgramViolation['clause'], message: string) {
     super(message);
     this.clause = clause;
   }
@@ -122,5 +122,5 @@ export class Breach extends Error {
 
 /** Ends the run, because the program uses `feature`, such as "futex with FUTEX_LOCK_PI". */
 export function unsupported(feature: string): never {
-  throw new Breach('banned', `uses ${feature}, which cannot be simulated`);
+  throw new ProgramViolation('banned', `uses ${feature}, which cannot be simulated`);
 }

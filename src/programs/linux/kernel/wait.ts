@@ -5,8 +5,9 @@ export interface Wait {
   /** On the monotonic clock. */
   readonly deadlineNs?: number | undefined;
   /**
-   * The effect of a signal, as in signal(7). With `none`, the signal stays pending. Otherwise the handler is resumed with
-   * `signal`. If it then fails with `EINTR`, `restart` repeats the call under `SA_RESTART`, and `eintr` never does.
+   * The effect of a signal, as in signal(7). With `none`, the signal stays pending. Otherwise the handler is resumed
+   * with `signal`. If it then fails with `EINTR`, `restart` repeats the call under `SA_RESTART`, and `eintr` never
+   * does.
    */
   readonly interruption: 'restart' | 'eintr' | 'none';
 }

@@ -2,7 +2,7 @@
 import { copyIntoGuest, findExecutable } from '../files/executable.ts';
 import { sandboxPathOf } from '../files/mappings.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
-import { Breach, CallFailure, errorName } from '../kernel/errno.ts';
+import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';
 import { prepareProgram, startRandomBytes } from '../tracer/new-program.ts';
@@ -30,7 +30,7 @@ export function startProgram(call: Call): Result {
     ([name, value]) => `${name}=${value}`,
   );
   const failure = (cause: string | undefined) =>
-    new Breach('banned', `cannot start: execve of ${file} fails with ${cause}`);
+    new ProgramViolation('banned', `cannot start: execve of ${file} fails with ${cause}`);
   try {
     const result = execute(call, file, [file, ...args], variables);
     if (result < 0) throw failure(errorName(result));

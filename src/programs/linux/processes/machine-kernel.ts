@@ -29,7 +29,8 @@ export class MachineKernel implements Kernel {
   }
 
   randomBytes(length: number): Buffer {
-    // Shrinking gives all processes of a node one seed. The time keeps a restarted server from repeating its unique ids.
+    // Shrinking gives all processes of a node one seed. The time keeps a restarted server from repeating its unique
+    // ids.
     this.#random ??= keyStream(`${this.image.seed} ${this.clock.nowNs} ${this.clock.wallOffsetNs}`);
     return this.#random.update(Buffer.alloc(length));
   }

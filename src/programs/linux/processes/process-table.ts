@@ -2,7 +2,7 @@
  * The live processes of a machine. Each start, execve(2) and exit goes through this table, which calls the hooks of the
  * subsystems.
  */
-import { Breach } from '../kernel/errno.ts';
+import { ProgramViolation } from '../kernel/errno.ts';
 import { type ExitStatus, type Kernel, Process, Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import type { Tracee } from '../tracer/tracee.ts';
@@ -26,7 +26,8 @@ export class ProcessTable {
   }
 
   addProcess(pid: number, tracee: Tracee, creator?: Thread, sharesMemory = false): Thread {
-    if (this.processes.size >= maxProcesses) throw new Breach('endless', `has more than ${maxProcesses} processes`);
+    if (this.processes.size >= maxProcesses)
+      throw new ProgramViolation('endless', `has more than ${maxProcesses} processes`);
     const process = new Process(this.#kernel, pid, creator?.process);
     if (sharesMemory) process.addressSpace = creator!.process.addressSpace;
     this.processes.set(pid, process);
@@ -36,7 +37,7 @@ export class ProcessTable {
   }
 
   addThread(process: Process, tid: number, tracee: Tracee, creator: Thread | undefined): Thread {
-    if (++this.#threadCount > maxThreads) throw new Breach('endless', `has more than ${maxThreads} threads`);
+    if (++this.#threadCount > maxThreads) throw new ProgramViolation('endless', `has more than ${maxThreads} threads`);
     const thread = new Thread(process, tid, tracee);
     process.threads.add(thread);
     this.hooks.each((hook) => hook.onThreadStart?.(thread, creator));

@@ -1,5 +1,5 @@
 /** Parents, zombies, process groups and sessions. There is no controlling terminal. See credentials(7). */
-import { Breach } from '../kernel/errno.ts';
+import { ProgramViolation } from '../kernel/errno.ts';
 import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import { SA_NOCLDSTOP, SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGCONT, sentBy } from '../signals/signal.ts';
@@ -64,7 +64,10 @@ export class ProcessTree implements Subsystem {
 
   onProcessStart(process: Process): void {
     if (this.#processes.size - process.kernel.processes.size >= maxZombies)
-      throw new Breach('endless', `has more than ${maxZombies} zombies: it does not wait for its child processes`);
+      throw new ProgramViolation(
+        'endless',
+        `has more than ${maxZombies} zombies: it does not wait for its child processes`,
+      );
     const parent = process.parent && this.of(process.parent);
     this.#processes.set(process, {
       groupId: parent?.groupId ?? initPid,

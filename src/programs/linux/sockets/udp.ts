@@ -1,4 +1,6 @@
-/** UDP within a machine, as in udp(7). A datagram to the DNS port is answered at once. Other machines are unreachable. */
+/**
+ * UDP within a machine, as in udp(7). A datagram to the DNS port is answered at once. Other machines are unreachable.
+ */
 import {
   covers,
   isIpv6,

@@ -1,5 +1,5 @@
 /** Requests and stops of ptrace(2), and waiting for the threads of one sandbox. */
-import { Breach } from '../kernel/errno.ts';
+import { ProgramViolation } from '../kernel/errno.ts';
 import { lastError, libc } from './libc.ts';
 
 export const PTRACE = {
@@ -34,8 +34,8 @@ const waitOptions = 0x4000_0000 | 0x2000_0000;
 const stoppedStatus = 0x7f;
 const status = new Int32Array(new ArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
-export function killedFromOutside(): Breach {
-  return new Breach('endless', 'is killed by the real machine, which may be out of memory');
+export function killedFromOutside(): ProgramViolation {
+  return new ProgramViolation('endless', 'is killed by the real machine, which may be out of memory');
 }
 
 export function request(type: number, hostTid: number, address: number, data: number | Uint8Array): void {

@@ -1,6 +1,6 @@
 /** A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. */
 
-import { Breach } from '../kernel/errno.ts';
+import { ProgramViolation } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
 import { encode, i64, u64 } from '../kernel/struct.ts';
 import { callInstructionBytes, callNumbers, injection, registers, savedMaskOffset } from '../x86-64.ts';
@@ -115,7 +115,7 @@ export class Tracee {
       if (stop === stops.seccomp && i64.decode(stopped, registers.instruction) === injection.done)
         return i64.decode(stopped, registers.arguments[0]);
       if (stop !== stops.seccomp || !isStoppedAtInjectedCall(number))
-        throw new Breach('banned', 'is no program for x86-64, or has replaced the memory of the simulator');
+        throw new ProgramViolation('banned', 'is no program for x86-64, or has replaced the memory of the simulator');
     }
   }
 
@@ -149,7 +149,7 @@ export class Tracee {
     request(PTRACE.SETSIGINFO, this.hostTid, 0, Buffer.concat([siginfo], siginfoBytes));
     this.signalMask = 0n;
     if (this.#resume(PTRACE.SINGLESTEP, signal) !== SIGTRAP) {
-      throw new Breach('endless', `has no room on its stack for the handler of signal ${signal}`);
+      throw new ProgramViolation('endless', `has no room on its stack for the handler of signal ${signal}`);
     }
     this.#loadRegisters();
     this.memory.set(this.get(registers.arguments[2]) + savedMaskOffset, u64, savedMask);

@@ -1,4 +1,6 @@
-/** Measures the cost of a guest for the benchmark. getrusage(2) misses guests, because no real parent waits for them. */
+/**
+ * Measures the cost of a guest for the benchmark. getrusage(2) misses guests, because no real parent waits for them.
+ */
 import { channel } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { processorClock } from '../../../simulator/sandbox/processor-time.ts';
 import { handlerLimitMs } from '../../../simulator/sandbox/time-limit.ts';
-import { Breach } from '../kernel/errno.ts';
+import { ProgramViolation } from '../kernel/errno.ts';
 import type { Kernel, Process } from '../kernel/kernel.ts';
 import { array, chars, encode, i32, i64, struct, timespec } from '../kernel/struct.ts';
 import { SIGSTOP } from './ptrace.ts';
@@ -79,7 +79,7 @@ export class Watchdog {
     // RSS counts shared pages once for each process. PSS is exact, but slow to read.
     if (this.#sumMb('status', /^Rss(?:Anon|Shmem):\s*(\d+)/gm) <= maxMemoryMb) return;
     if (this.memoryMb <= maxMemoryMb) return;
-    throw new Breach('endless', `needs more than ${maxMemoryMb} MB of memory`);
+    throw new ProgramViolation('endless', `needs more than ${maxMemoryMb} MB of memory`);
   }
 
   #sumMb(file: string, kilobytes: RegExp): number {
@@ -97,7 +97,7 @@ export class Watchdog {
   #charge(ms: number): void {
     this.#busyMs += ms;
     if (this.#busyMs <= handlerLimitMs()) return;
-    throw new Breach(
+    throw new ProgramViolation(
       'endless',
       `does not become idle within ${handlerLimitMs() / 1_000} s of processor time (limits.handler)`,
     );

@@ -1,8 +1,8 @@
 /**
- * The read-only lower layer of every machine: a few standard directories, and the project at its mount point. `/node_modules`
- * merges the `node_modules` above the project, so that packages resolve as they really do. A symbolic link that leaves the
- * project appears as its target, like a bind mount. Nothing else of the real disk is visible, and neither are its times,
- * owners and inode numbers. A Linux guest also gets a `SystemLayer`.
+ * The read-only lower layer of every machine: a few standard directories, and the project at its mount point.
+ * `/node_modules` merges the `node_modules` above the project, so that packages resolve as they really do. A symbolic
+ * link that leaves the project appears as its target, like a bind mount. Nothing else of the real disk is visible, and
+ * neither are its times, owners and inode numbers. A Linux guest also gets a `SystemLayer`.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import type { FileKind, FileStatus } from './calls.ts';

@@ -1,4 +1,6 @@
-/** A section of a byte stream: bytes are appended at the end and dropped at the start. Offsets are those of the stream. */
+/**
+ * A section of a byte stream: bytes are appended at the end and dropped at the start. Offsets are those of the stream.
+ */
 export class ByteQueue {
   start = 0;
   end = 0;

@@ -1,4 +1,6 @@
-/** TCP segments as packets of the simulator. Sequence numbers count bytes from 0 and never wrap; a FIN counts as one. */
+/**
+ * TCP segments as packets of the simulator. Sequence numbers count bytes from 0 and never wrap; a FIN counts as one.
+ */
 import { format } from '../../../bytes/index.ts';
 import type { Codec } from '../../../contract/index.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Evaluates modules of Node's `lib` with a `require` and an `internalBinding` of our choice. Node passes both to each of
- * its modules as parameters (`BuiltinModule` in `lib/internal/bootstrap/realm.js`).
+ * Evaluates modules of Node's `lib` with a `require` and an `internalBinding` of our choice. Node passes both to each
+ * of its modules as parameters (`BuiltinModule` in `lib/internal/bootstrap/realm.js`).
  */
 import { BuiltinModule, binding, type Internal, internal } from './system.ts';
 

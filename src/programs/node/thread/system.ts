@@ -202,6 +202,6 @@ export function refuse(call: string, advice: string): never {
   // The program's own line may lie below many frames of Node and of packages.
   Error.stackTraceLimit = 100;
   const error = new RefusedCall(`${call} cannot be simulated; ${advice}`);
-  post.process.breach('banned', `calls ${call}, which cannot be simulated; ${advice}`, errorOf(error));
+  post.process.reportViolation('banned', `calls ${call}, which cannot be simulated; ${advice}`, errorOf(error));
   throw error;
 }

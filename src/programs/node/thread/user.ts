@@ -15,7 +15,7 @@ export function installUser(): void {
     },
     report: (report: UserReport) => post.process.report(report),
     assert(condition: unknown, description: string) {
-      if (!condition) post.process.breach('asserted', description, errorOf(new Error(description)));
+      if (!condition) post.process.reportViolation('asserted', description, errorOf(new Error(description)));
     },
   };
   Object.defineProperty(globalThis, Symbol.for('tutti.simulation'), { value: simulation });

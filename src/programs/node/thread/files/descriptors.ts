@@ -1,4 +1,7 @@
-/** The file descriptors of the process. Like Linux it reuses the lowest free number, so a double close can hit another file. */
+/**
+ * The file descriptors of the process. Like Linux it reuses the lowest free number, so a double close can hit another
+ * file.
+ */
 
 import type { Failure } from '../../../machine/failure.ts';
 import { type Answer, type FileStatus, openFlags } from '../../../machine/files/calls.ts';

@@ -19,7 +19,8 @@ function adapt(owner: Internal, name: string, change: (...args: Internal[]) => u
   const real = owner[name];
   const adapted: Internal = new Proxy(real, {
     apply: (_real, receiver, args) => Reflect.apply(real, receiver, change(...args)),
-    construct: (_real, args, newTarget) => Reflect.construct(real, change(...args), newTarget === adapted ? real : newTarget),
+    construct: (_real, args, newTarget) =>
+      Reflect.construct(real, change(...args), newTarget === adapted ? real : newTarget),
   });
   replace(owner, { [name]: adapted });
   if (real.prototype !== undefined) replace(real.prototype, { constructor: adapted });

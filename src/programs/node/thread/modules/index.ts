@@ -1,12 +1,13 @@
 /**
- * Node's own loaders for CommonJS and ES modules. The program gets a second instance of them: the first has loaded tutti
- * from the real disk. This one sees the simulated disk, reads synchronously, and finds TypeScript already compiled.
+ * Node's own loaders for CommonJS and ES modules. The program gets a second instance of them: the first has loaded
+ * tutti from the real disk. This one sees the simulated disk, reads synchronously, and finds TypeScript already
+ * compiled.
  */
 import { resetBuiltin } from '../builtins.ts';
 import { BuiltinModule, binding, type Internal, image, internal, whenLoaded } from '../system.ts';
 import { compileCommonJs, installCodeCache, moduleWrapBinding } from './code-cache.ts';
 import { readNodeOptions } from './node-options.ts';
-import { readText, memoize } from './package-cache.ts';
+import { memoize, readText } from './package-cache.ts';
 import { fsBinding, modulesBinding, pathOf, realPathOf } from './packages.ts';
 import { provided } from './provided.ts';
 import { compile, importsLikeTypeScript, isTypeScript, resolveTypeScript, withExtension } from './typescript.ts';
@@ -59,12 +60,7 @@ function followsTypeScript(specifier: string, importer: string | undefined): imp
 }
 
 /** Absolute specifiers are not cached: a package uses them to load files of the program. */
-function memoizeImport<Found>(
-  verb: string,
-  specifier: string,
-  importer: string | undefined,
-  find: () => Found,
-): Found {
+function memoizeImport<Found>(verb: string, specifier: string, importer: string | undefined, find: () => Found): Found {
   return importer && !/^(?:\/|file:)/.test(specifier) ? memoize(importer, `${verb} ${specifier}`, find) : find();
 }
 

@@ -50,8 +50,8 @@ export function withExtension(path: string): string | undefined {
 }
 
 /**
- * Adapts the arguments of a `ModuleWrap`. Node imports all of a CommonJS module as its default export, but the author of a
- * file that tutti compiled to CommonJS means its `export default`.
+ * Adapts the arguments of a `ModuleWrap`. Node imports all of a CommonJS module as its default export, but the author
+ * of a file that tutti compiled to CommonJS means its `export default`.
  */
 export function keepDefaultExport(args: Internal[]): Internal[] {
   const [url, , , evaluate, module] = args;
