@@ -12,91 +12,104 @@ import { processTerminal, type Terminal, version } from './terminal.ts';
 interface CommandEntry {
   readonly name: string;
   readonly summary: string;
+  /** The heading of the command in `--help`. */
+  readonly group?: string;
   /** Imports the command's code, which takes up to a second. */
-  readonly load: () => Promise<CommandSetup>;
+  readonly load?: () => Promise<CommandSetup>;
+  readonly subcommands?: readonly CommandEntry[];
 }
+
+const clusterCommands: readonly CommandEntry[] = [
+  {
+    name: 'serve',
+    summary: 'run one node, or a local cluster (--local)',
+    load: async () => (await import('./commands/cluster/serve.ts')).serveCommand,
+  },
+  {
+    name: 'chat',
+    summary: 'chat in the terminal',
+    load: async () => (await import('./commands/cluster/chat.ts')).chatCommand,
+  },
+  {
+    name: 'soak',
+    summary: 'kill, pause and partition the servers of a local cluster, and check what its clients saw',
+    load: async () => (await import('./commands/cluster/soak.ts')).soakCommand,
+  },
+];
 
 /** In the order of `--help`. */
 const commands: readonly CommandEntry[] = [
   {
+    name: 'run',
+    group: 'Simulate:',
+    summary: 'run scenarios and check their guarantees',
+    load: async () => (await import('./commands/run.ts')).runCommand,
+  },
+  {
+    name: 'explore',
+    group: 'Simulate:',
+    summary: 'run many seeds on all cores, and shrink the failures',
+    load: async () => (await import('./commands/explore.ts')).exploreCommand,
+  },
+  {
+    name: 'replay',
+    group: 'Simulate:',
+    summary: 'repeat a failure, or compare two runs (--against)',
+    load: async () => (await import('./commands/replay.ts')).replayCommand,
+  },
+  {
     name: 'tour',
+    group: 'Get started:',
     summary: 'see in half a minute how tutti finds a lost message',
     load: async () => (await import('./commands/tour.ts')).tourCommand,
   },
   {
     name: 'init',
-    summary: 'write an example to start from: a scenario with a protocol, or with a Node service (--program)',
+    group: 'Get started:',
+    summary: 'write an example: a protocol, or a Node service (--program)',
     load: async () => (await import('./commands/init.ts')).initCommand,
   },
   {
-    name: 'run',
-    summary: 'run scenarios and check that all guarantees are kept',
-    load: async () => (await import('./commands/run.ts')).runCommand,
-  },
-  {
-    name: 'explore',
-    summary: 'run scenarios with many seeds on all cores, and shrink what fails',
-    load: async () => (await import('./commands/explore.ts')).exploreCommand,
-  },
-  {
-    name: 'replay',
-    summary: 'repeat the run of a failure file, and check that it fails in the same way',
-    load: async () => (await import('./commands/replay.ts')).replayCommand,
-  },
-  {
-    name: 'shrink',
-    summary: 'reduce a failure to the few faults and operations that it needs',
-    load: async () => (await import('./commands/shrink.ts')).shrinkCommand,
-  },
-  {
-    name: 'explain',
-    summary: 'show why a run fails: compare it with a similar run that holds',
-    load: async () => (await import('./commands/explain.ts')).explainCommand,
-  },
-  {
-    name: 'diff',
-    summary: 'find the first event at which two runs differ',
-    load: async () => (await import('./commands/diff.ts')).diffCommand,
-  },
-  {
-    name: 'exhaust',
-    summary: 'try every order of events in a tiny scenario, up to a number of deviations from the default order',
-    load: async () => (await import('./commands/exhaust.ts')).exhaustCommand,
-  },
-  {
-    name: 'merge',
-    summary: 'combine the results of an exploration that ran on several machines',
-    load: async () => (await import('./commands/merge.ts')).mergeCommand,
-  },
-  {
-    name: 'judge',
-    summary: 'check a recorded history of any system: who sent what, and who was shown what',
-    load: async () => (await import('./commands/judge.ts')).judgeCommand,
-  },
-  {
-    name: 'serve',
-    summary: 'run the chat protocol for real, on sockets and files: one node, or a local cluster (--local)',
-    load: async () => (await import('./commands/serve.ts')).serveCommand,
-  },
-  {
-    name: 'chat',
-    summary: 'chat in the terminal, on a cluster of tutti serve',
-    load: async () => (await import('./commands/chat.ts')).chatCommand,
-  },
-  {
-    name: 'soak',
-    summary: 'kill, pause and cut off the servers of a real local cluster, and judge what its clients saw',
-    load: async () => (await import('./commands/soak.ts')).soakCommand,
-  },
-  {
     name: 'list',
-    summary: 'list the available scenarios, protocols, properties, faults or keys',
+    group: 'Get started:',
+    summary: 'list scenarios, protocols, properties, faults or keys',
     load: async () => (await import('./commands/list.ts')).listCommand,
   },
   {
     name: 'schema',
+    group: 'Get started:',
     summary: 'print the JSON Schema of a file format',
     load: async () => (await import('./commands/schema.ts')).schemaCommand,
+  },
+  {
+    name: 'shrink',
+    group: 'Work with results:',
+    summary: 'reduce a failure to the faults and operations that it needs',
+    load: async () => (await import('./commands/shrink.ts')).shrinkCommand,
+  },
+  {
+    name: 'explain',
+    group: 'Work with results:',
+    summary: 'compare a failure with a similar run that holds',
+    load: async () => (await import('./commands/explain.ts')).explainCommand,
+  },
+  {
+    name: 'merge',
+    group: 'Work with results:',
+    summary: 'combine the shards of an exploration on several machines',
+    load: async () => (await import('./commands/merge.ts')).mergeCommand,
+  },
+  {
+    name: 'check',
+    group: 'Real systems:',
+    summary: 'check the recorded history of any system',
+    load: async () => (await import('./commands/check.ts')).checkCommand,
+  },
+  {
+    name: 'cluster',
+    group: 'Real systems:',
+    summary: "run tutti's chat protocol on real sockets and files",
+    subcommands: clusterCommands,
   },
 ];
 
@@ -111,26 +124,21 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
   const isJson = words.includes('--json');
   let errorOutput = '';
   let exitCode: ExitCode = ExitCode.asExpected;
-  const program = createProgram();
-  for (const command of [program, ...program.commands]) {
-    command.exitOverride().configureOutput({
+  const program = createProgram()
+    .exitOverride()
+    .configureOutput({
       writeOut: (text) => terminal.print(text.trimEnd()),
       writeErr: (text) => {
         errorOutput += text;
       },
     });
-  }
-  const chosenName = words.find((word) => !word.startsWith('-'));
   try {
     requireNoEmptyWord(words);
     requireCurrentFolder();
-    for (const { name, load } of commands.filter(({ name }) => name === chosenName)) {
-      const setUp = await load();
-      const command = program.commands.find((known) => known.name() === name) as Command;
-      setUp(command, terminal, (code) => {
-        exitCode = code;
-      });
-    }
+    const names = words.filter((word) => !word.startsWith('-'));
+    await addCommands(program, commands, names, terminal, (code) => {
+      exitCode = code;
+    });
     await program.parseAsync(words, { from: 'user' });
     return exitCode;
   } catch (error) {
@@ -163,15 +171,29 @@ function requireNoEmptyWord(words: readonly string[]): void {
   throw InputError.of(place, 'the last word is empty', 'is a variable of the shell not set?');
 }
 
-/** Its commands have a name and a summary only. */
 function createProgram(): Command {
-  const program = new Command('tutti')
+  return new Command('tutti')
     .description('Finds the messages that your system loses: runs it with simulated faults and checks every delivery.')
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
     .helpCommand(false)
     .showSuggestionAfterError()
     .addHelpText('after', '\nExample:\n  tutti run scenarios\n\ntutti COMMAND --help explains a command.');
-  for (const { name, summary } of commands) program.command(name).description(summary);
-  return program;
+}
+
+/** Loads only the command that `names` selects. The others get a name and a summary, for `--help`. */
+async function addCommands(
+  parent: Command,
+  entries: readonly CommandEntry[],
+  [selected, ...names]: readonly string[],
+  terminal: Terminal,
+  onExit: (code: ExitCode) => void,
+): Promise<void> {
+  for (const { name, summary, group, load, subcommands = [] } of entries) {
+    const command = parent.command(name).description(summary).helpCommand(false);
+    if (group !== undefined) command.helpGroup(group);
+    if (name !== selected) continue;
+    (await load?.())?.(command, terminal, onExit);
+    await addCommands(command, subcommands, names, terminal, onExit);
+  }
 }

@@ -1,4 +1,4 @@
-/** `--history`: executes a run again, and writes its messages and faults as a log for `tutti judge`. */
+/** `--history`: executes a run again, and writes its messages and faults as a log for `tutti check`. */
 import { writeWhole } from '../files/write.ts';
 import { exportHistory } from '../history-files/export.ts';
 import type { Execution } from '../run/execution.ts';

@@ -4,7 +4,7 @@
  * option that no table declares does not compile. Options that several commands share stand here.
  */
 
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { optionFlag } from '../report/command.ts';
 import { InputError } from '../scenario/errors.ts';
 import { duration, type QuantityKind, readQuantity } from '../scenario/units.ts';
@@ -22,6 +22,8 @@ interface OptionSpec {
   readonly isList?: true;
   /** Whether it switches something off: `shrink` is then `--no-shrink`, and false when given. */
   readonly isNegated?: true;
+  /** The heading of the option in `--help`. */
+  readonly group?: string;
 }
 
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
@@ -66,21 +68,57 @@ export function defineCommand<const Arguments extends readonly ArgumentSpec[], c
     for (const [name, spec] of Object.entries<OptionSpec>(definition.options)) {
       const flag = optionFlag(name, spec.isNegated !== true);
       const flags = `${spec.short === undefined ? '' : `-${spec.short}, `}${flag}`;
-      const syntax = spec.value === undefined ? flags : `${flags} <${spec.value}>`;
-      if (spec.isList === true) command.option(syntax, spec.help, appendValue);
-      else command.option(syntax, spec.help);
+      const option = new Option(spec.value === undefined ? flags : `${flags} <${spec.value}>`, spec.help);
+      if (spec.isList === true) option.argParser(appendValue);
+      if (spec.group !== undefined) option.helpGroup(spec.group);
+      command.addOption(option);
     }
     const details = definition.details === undefined ? '' : `\n\n${definition.details}`;
     command.addHelpText('after', `\nExample:\n  ${definition.example}${details}`).action(async (...given) => {
-      // Commander passes the command itself last.
-      const values = given.slice(0, -1) as [...ArgumentValues<Arguments>, OptionValues<Options>];
-      onExit(await definition.action(...values, terminal));
+      // Commander passes the options and the command last. Its defaults are dropped, so that modes can reject options.
+      const typed = Object.entries(command.opts()).filter(([name]) => command.getOptionValueSource(name) === 'cli');
+      const values = given.slice(0, -2) as ArgumentValues<Arguments>;
+      onExit(await definition.action(...values, Object.fromEntries(typed) as OptionValues<Options>, terminal));
     });
   };
 }
 
 function appendValue(value: string, earlier: readonly string[] = []): string[] {
   return [...earlier, value];
+}
+
+/** Lists these options under a heading in `--help`. */
+export function optionGroup<const Table extends OptionTable>(group: string, table: Table): Table {
+  return Object.fromEntries(
+    Object.entries(table).map(([name, spec]) => [name, { ...spec, group }]),
+  ) as OptionTable as Table;
+}
+
+/** @throws InputError if an option is given that does not apply to the mode that the option `mode` selects. */
+export function allowOnly<Request extends object>(
+  request: Request,
+  mode: keyof Request & string,
+  allowed: readonly string[],
+): void {
+  for (const [name, value] of Object.entries(request)) {
+    if (value === undefined || name === mode || allowed.includes(name)) continue;
+    throw conflictError(optionFlag(name, value !== false), optionFlag(mode));
+  }
+}
+
+/** @throws InputError if one of the `dependent` options is given without the option `mode`. */
+export function requireMode<Request extends object>(
+  request: Request,
+  mode: keyof Request & string,
+  dependent: readonly (keyof Request & string)[],
+): void {
+  const name = dependent.find((one) => request[one] !== undefined);
+  if (name !== undefined && request[mode] === undefined)
+    throw InputError.of(optionFlag(name), `needs ${optionFlag(mode)}`);
+}
+
+export function conflictError(flag: string, other: string, remedy = 'leave one of them out'): InputError {
+  return InputError.of(flag, `cannot go with ${other}`, remedy);
 }
 
 export const protocolOption = {
@@ -102,7 +140,11 @@ export const setOption = {
 } as const;
 
 /** Options of every command that runs scenarios. */
-export const scenarioOptions = { set: setOption, protocol: protocolOption, mutant: mutantOption } as const;
+export const scenarioOptions = optionGroup('Scenario:', {
+  set: setOption,
+  protocol: protocolOption,
+  mutant: mutantOption,
+});
 
 export const jsonOption = { help: 'print one JSON object instead of text' } as const;
 

@@ -24,7 +24,7 @@ export const pictureOptions = {
   svg: { value: 'file', help: 'draw its main events in a small picture' },
   perfetto: { value: 'file', help: 'export the run for ui.perfetto.dev' },
   shiviz: { value: 'file', help: 'export the run for ShiViz' },
-  history: { value: 'file', help: 'export its messages and faults as a log for tutti judge' },
+  history: { value: 'file', help: 'export its messages and faults as a log for tutti check' },
 } as const;
 
 type PictureRequest = OptionValues<typeof pictureOptions>;

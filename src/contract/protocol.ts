@@ -30,7 +30,7 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly topologyOptions?: readonly ('shards' | 'replicas' | 'gateways' | 'retention')[];
   readonly settings?: Readonly<Record<string, Setting>>;
   readonly codec?: Codec<Packet>;
-  /** Whether a client may send this packet. Real clients may lie, so `tutti serve` asks. Default: any packet. */
+  /** Whether a client may send this packet. Real clients may lie, so `tutti cluster serve` asks. Default: any packet. */
   admits?(packet: Packet, rights: ClientRights): boolean;
   /** Reads a node's log from its durable bytes; undefined for a node without a log. */
   diskReader?(node: NodeSpec<Packet>): DiskReader | undefined;

@@ -149,7 +149,7 @@ function nodeCountsOf({ nodes }: Simulator): NodeCounts {
 /** The input that a shrunk failure was found with. */
 export interface FailureOrigin {
   readonly inputHash: string;
-  /** For failures of `exhaust`, which uses no seeds, the violated clause. */
+  /** For failures of `explore --exhaustive`, which uses no seeds, the violated clause. */
   readonly seed: string;
 }
 

@@ -1,4 +1,4 @@
-/** Writes the history of a simulated run as a log for `tutti judge`. */
+/** Writes the history of a simulated run as a log for `tutti check`. */
 import type { HistoryEvent, MessageCopy } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';

@@ -62,7 +62,7 @@ const lineSchema = z.discriminatedUnion('event', [
     startLine: z.int().optional().describe('the first line that was written after the read began; default: this line'),
     baseline: z.array(message).optional().describe('the result of a final read without faults, if that is only a part'),
   }),
-  line('options', 'defaults for the options of tutti judge', {
+  line('options', 'defaults for the options of tutti check', {
     delivery: z.enum(guaranteeValues.delivery).optional(),
     order: z.enum(guaranteeValues.order).optional(),
     to: z.enum(guaranteeValues.to).optional(),
@@ -89,7 +89,7 @@ export function timeUsOf({ time }: HistoryLine): number | undefined {
 export const eventKinds = lineSchema.options.map(({ shape }) => shape.event.value);
 
 export function historyJsonSchema(): object {
-  return { title: 'One line of a history that tutti judge reads', ...z.toJSONSchema(lineSchema, { io: 'input' }) };
+  return { title: 'One line of a history that tutti check reads', ...z.toJSONSchema(lineSchema, { io: 'input' }) };
 }
 
 export interface LineMistake {

@@ -5,7 +5,7 @@ type OptionValues = Readonly<Record<string, string | boolean | readonly string[]
 
 /** A call of tutti. */
 export interface CommandCall {
-  readonly command: 'run' | 'replay' | 'explain' | 'exhaust' | 'explore' | 'shrink';
+  readonly command: 'run' | 'replay' | 'explain' | 'explore' | 'shrink';
   readonly file: string;
   readonly options?: OptionValues;
 }

@@ -1,5 +1,7 @@
+export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { type CommandCall, commandLine, pathInFolder } from './command.ts';
+export { type ExhaustiveReport, exhaustiveJson, exhaustiveText } from './exhaustive-text.ts';
 export { differenceText, explainText } from './explain-text.ts';
 export { explorationText, foundLine } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
@@ -14,7 +16,6 @@ export {
   reportSchema,
   runLine,
 } from './json.ts';
-export { judgementText } from './judge-text.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
 export { listingLines, replayText, shrinkText } from './replay-text.ts';
 export {
@@ -25,7 +26,6 @@ export {
   counterexampleText,
   runText,
 } from './run-text.ts';
-export { type SearchReport, searchJson, searchText } from './search-text.ts';
 export { changesSection, type FailureFileChanges, judgedByText } from './sections.ts';
 export { survivalText } from './survival.ts';
 export { testSnippet } from './test-snippet.ts';

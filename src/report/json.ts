@@ -83,7 +83,7 @@ const survivalSchema = z.strictObject({
     .describe('the settings under which these runs pass; null if there are none'),
 });
 
-/** Only in reports of `explore`, `merge` and `exhaust`. `run` has `failures` too. */
+/** Only in reports of `explore` and `merge`. `run` has `failures` too. */
 const explorationFields = {
   failures: z
     .array(failureSchema)
@@ -111,7 +111,7 @@ const explorationFields = {
       isComplete: z.boolean().describe('whether the search covered every run within the bound'),
     })
     .optional()
-    .describe('what exhaust has searched'),
+    .describe('the runs that explore --exhaustive has searched'),
   measured: z
     .strictObject({
       wallMs: countSchema,

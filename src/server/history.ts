@@ -1,5 +1,5 @@
 /**
- * Writes observations as the JSON lines that `tutti judge` reads. A replica counts as a reader: it is shown each message
+ * Writes observations as the JSON lines that `tutti check` reads. A replica counts as a reader: it is shown each message
  * that it applies. Lines are written at once, so a killed process loses at most its last one.
  */
 import { closeSync, openSync, writeFileSync } from 'node:fs';

@@ -69,9 +69,9 @@ export interface ServerProcess {
   readonly ended: Promise<number | string>;
 }
 
-/** Runs `tutti serve` with these words. The child ends when this process does. */
+/** Runs `tutti cluster serve` with these words. The child ends when this process does. */
 export function spawnServer(words: readonly string[], onLine: (line: string) => void): ServerProcess {
-  const child = fork(new URL('../../dist/cli/main.js', import.meta.url), ['serve', ...words], {
+  const child = fork(new URL('../../dist/cli/main.js', import.meta.url), ['cluster', 'serve', ...words], {
     execArgv: [],
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   });

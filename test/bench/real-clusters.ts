@@ -24,7 +24,7 @@ export type Defer = (cleanUp: () => unknown) => void;
 const room = 'general';
 const timeoutMs = 60_000;
 
-/** The cluster of `tutti serve --local`, without its limit on the rate of a user. */
+/** The cluster of `tutti cluster serve --local`, without its limit on the rate of a user. */
 export async function startTutti(folder: string, senders: number, defer: Defer): Promise<RealCluster> {
   const users = Array.from({ length: senders }, (_, nth) => `user${nth}`);
   const file = await ensureLocalCluster(folder, { ports: await freePorts(localPortCount), users });

@@ -42,7 +42,7 @@ it.each([
   const folder = temporaryFolder();
   writeLog(join(folder, 'log.jsonl'), readers, messages);
   const environment = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(tellMemory)}` };
-  const { code, out, err } = await tutti(folder, ['judge', 'log.jsonl'], { environment });
+  const { code, out, err } = await tutti(folder, ['check', 'log.jsonl'], { environment });
   expect(code).toBe(1);
   const last = `n${readers}`;
   expect(out.match(/^✗ \S.*$/gm)).toEqual([

@@ -39,7 +39,7 @@ workload: { broadcasts: 1 }
 `;
     const folder = temporaryFolder({ 'tiny.yaml': tiny });
     const exhaust = (...words: readonly string[]) =>
-      tutti(folder, ['exhaust', 'tiny.yaml', '--json', '--deviations', '1', ...words]);
+      tutti(folder, ['explore', 'tiny.yaml', '--exhaustive', '--json', '--deviations', '1', ...words]);
     const mutant = ['--mutant', 'ack-before-sync'];
     const caught = await exhaust('--workers', '2', ...mutant);
     expect([caught.code, reportOf(caught).failures?.[0]?.signature]).toEqual([1, 'persisted/overwritten']);

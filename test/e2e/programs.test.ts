@@ -17,7 +17,7 @@ describe('the programs of', () => {
   });
 });
 
-it('tutti serve fails its scenario if replicas acknowledge before they sync', () => {
+it('tutti cluster serve fails its scenario if replicas acknowledge before they sync', () => {
   const run = simulate('scenarios/programs/rooms.yaml', { set: ['programs.s1r.args=[--mutant, ack-before-sync]'] });
   expect(run.violations).toMatchObject([{ kind: 'lost', property: 'persisted' }]);
   expect(run.faults.get('power-loss')).toBe(5);

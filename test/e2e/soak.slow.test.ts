@@ -17,10 +17,10 @@ const shownTo = (node: string, history: string) =>
 
 const repeat = (folder: string, out: string) => tutti(folder, matches(out, /repeat +tutti (.*)/g)[0]!.split(' '));
 
-describe('tutti soak', () => {
+describe('tutti cluster soak', () => {
   it('holds under each kind of fault, and a new client reads every accepted message', async () => {
     const folder = temporaryFolder();
-    const { code, out, err } = await tutti(folder, ['soak', '--for', '3s', '--out', '.']);
+    const { code, out, err } = await tutti(folder, ['cluster', 'soak', '--for', '3s', '--out', '.']);
     expect(code, out + err).toBe(0);
     expect(out).toMatch(/[1-9] kills?, [1-9] pauses?, [1-9] cuts?/);
     const history = read(folder, 'history.jsonl');
@@ -36,7 +36,7 @@ describe('tutti soak', () => {
       const shown = shownTo('ann', read(folder, 'cluster/clients.jsonl'));
       return new Set(shown).size < shown.length && read(folder, 'soak.log').includes('pause of');
     };
-    const words = ['soak', '--mutant', 'applies-repeats', '--out', '.'];
+    const words = ['cluster', 'soak', '--mutant', 'applies-repeats', '--out', '.'];
     const { code, out, err } = await tutti(folder, words, { interruptAt, signal: 'SIGTERM' });
     expect(code, out + err).toBe(130);
     expect(out).toContain('✗ duplicated');

@@ -1,5 +1,4 @@
 import { availableParallelism } from 'node:os';
-import { InputError } from '../../api/inputs.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import { type Subject, wholeShard } from '../../explore/findings.ts';
 import { caughtFileName, summarize } from '../../explore/summary.ts';
@@ -10,6 +9,7 @@ import { share } from '../../scenario/units.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { defaultScenarios, defaultScenariosHelp, planScenarios } from '../inputs.ts';
 import {
+  conflictError,
   defaultFolder,
   defineCommand,
   folderOption,
@@ -17,8 +17,10 @@ import {
   maxWorkers,
   msOf,
   type OptionValues,
+  optionGroup,
   parseCount,
   parseMeasure,
+  requireMode,
   scenarioOptions,
   workersOption,
 } from '../options.ts';
@@ -34,23 +36,27 @@ import {
   writeReports,
 } from '../reporters.ts';
 import { endingSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
-  seeds: { short: 'n', value: 'count', help: 'number of seeds for each scenario (default: 100)' },
-  seed: { value: 'number', help: 'the first seed (default: 1)' },
-  for: { value: 'time', help: 'run as many seeds as fit in this time, and shrink what fails, for example --for 30s' },
-  workers: workersOption,
-  shard: { value: 'i/n', help: 'run only the i-th of n parts of the seeds (default: TUTTI_SHARD)' },
-  selfCheck: { value: 'share', help: 'share of the runs to repeat and compare (default: 2%)' },
-  stopOnFirst: { help: 'end with the first failure' },
-  untilCovered: { help: 'continue until every event listed under `sometimes` has happened' },
-  shrink: { isNegated: true, help: 'do not shrink failures' },
-  memory: { value: 'mb', help: 'heap of each worker thread (default: its share of 3/4 of the memory, at most 4096)' },
-  patience: { value: 'time', help: 'give up a seed if its worker is silent for so long (default: 2m)' },
+  ...optionGroup('Seeds:', {
+    seeds: { short: 'n', value: 'count', help: 'number of seeds for each scenario (default: 100)' },
+    seed: { value: 'number', help: 'the first seed (default: 1)' },
+    for: { value: 'time', help: 'run as many seeds as fit in this time, and shrink what fails, for example --for 30s' },
+    untilCovered: { help: 'continue until every event listed under `sometimes` has happened' },
+    stopOnFirst: { help: 'end with the first failure' },
+    shard: { value: 'i/n', help: 'run only the i-th of n parts of the seeds (default: TUTTI_SHARD)' },
+    selfCheck: { value: 'share', help: 'share of the runs to repeat and compare (default: 2%)' },
+    shrink: { isNegated: true, help: 'do not shrink failures' },
+  }),
   ...scenarioOptions,
-  reporter: reporterOption,
-  out: folderOption,
-  json: jsonOption,
+  ...optionGroup('Output:', { reporter: reporterOption, out: folderOption, json: jsonOption }),
+  ...optionGroup('Workers:', {
+    workers: workersOption,
+    memory: { value: 'mb', help: 'heap of each worker thread (default: its share of 3/4 of the memory, at most 4096)' },
+    patience: { value: 'time', help: 'give up a seed if its worker is silent for so long (default: 2m)' },
+  }),
+  ...exhaustiveOptions,
 } as const;
 
 export type ExploreRequest = OptionValues<typeof exploreOptions>;
@@ -81,9 +87,12 @@ export async function exploreScenarios(
   terminal: Terminal,
   environment: Environment = process.env,
 ): Promise<ExitCode> {
+  const given = files.length > 0 ? files : [defaultScenarios()];
+  if (request.exhaustive === true) return exploreExhaustively(given, request, terminal);
+  requireMode(request, 'exhaustive', ['deviations', 'keepGoing']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);
-  const plan = planScenarios(files.length > 0 ? files : [defaultScenarios()], request);
+  const plan = planScenarios(given, request);
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
   const { json = false, out = defaultFolder } = request;
   const shardWarning = shardOption === undefined ? missingShardVariable(environment) : undefined;
@@ -157,14 +166,11 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
   const { untilCovered = false, stopOnFirst = false, shrink = true } = request;
   const shardOption = readShardOption(request.shard, environment);
   const forMs = request.for === undefined ? undefined : msOf('--for', request.for);
-  const rejectPair = (one: string, other: string, advice: string) => {
-    throw InputError.of(one, `cannot go with ${other}`, advice);
-  };
-  if (forMs !== undefined && request.seeds !== undefined) rejectPair('--for', '--seeds', 'leave one of them out');
+  if (forMs !== undefined && request.seeds !== undefined) throw conflictError('--for', '--seeds');
   if (untilCovered && forMs !== undefined)
-    rejectPair('--until-covered', '--for', 'set the number of seeds in each round instead: --seeds 50');
+    throw conflictError('--until-covered', '--for', 'set the number of seeds in each round instead: --seeds 50');
   if (untilCovered && shardOption !== undefined) {
-    rejectPair('--until-covered', shardOption.from, 'a shard does not know what the others have covered');
+    throw conflictError('--until-covered', shardOption.from, 'a shard does not know what the others have covered');
   }
   return {
     tool,

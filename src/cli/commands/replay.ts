@@ -6,19 +6,44 @@ import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, parseRunName, runSyntax, withErrorsInFile } from '../inputs.ts';
-import { defineCommand, jsonOption, type OptionValues, protocolOption } from '../options.ts';
+import {
+  allowOnly,
+  conflictError,
+  defineCommand,
+  jsonOption,
+  type OptionValues,
+  optionGroup,
+  protocolOption,
+  requireMode,
+  setOption,
+} from '../options.ts';
 import { failureToDraw, pictureFiles, pictureOptions, requireOtherFiles, writePictures } from '../pictures.ts';
+import { processStepTerminal, stepThrough } from '../stepper.ts';
 import { type Terminal, tool } from '../terminal.ts';
+import { compareRuns } from './replay-against.ts';
 
 const replayOptions = {
-  until: { value: 'event|time', help: 'print every event up to this one, for example --until 436 or --until 1.5s' },
-  follow: { value: 'node|message', help: 'print every event of one node or message: c3, c1-7 or general#4' },
-  step: { help: 'step through the events, forwards and backwards' },
-  found: { help: 'repeat the failure as it was found, before it was shrunk' },
-  vitest: { help: 'print a vitest test that fails until the bug is fixed, and replay nothing' },
-  ...pictureOptions,
-  protocol: protocolOption,
-  json: jsonOption,
+  ...optionGroup('Run:', {
+    found: { help: 'repeat the failure as it was found, before it was shrunk' },
+    protocol: protocolOption,
+  }),
+  ...optionGroup('Events:', {
+    until: { value: 'event|time', help: 'print every event up to this one, for example --until 436 or --until 1.5s' },
+    follow: { value: 'node|message', help: 'print every event of one node or message: c3, c1-7 or general#4' },
+    step: { help: 'step through the events, forwards and backwards' },
+  }),
+  ...optionGroup('Comparison:', {
+    against: {
+      value: 'run',
+      help: 'find the first event at which this run differs; both runs may also be traces of run --trace',
+    },
+    set: { ...setOption, help: 'change the compared scenarios, for example --set network.loss=5% (repeatable)' },
+  }),
+  ...optionGroup('Output:', {
+    ...pictureOptions,
+    vitest: { help: 'print a vitest test that fails until the bug is fixed, and replay nothing' },
+    json: jsonOption,
+  }),
 } as const;
 
 export type ReplayRequest = OptionValues<typeof replayOptions>;
@@ -32,14 +57,21 @@ export const replayCommand = defineCommand({
   1   the file is a regression, and fails
   2   wrong options, or a file that cannot be replayed
   4   the run differs from the recorded one, or no longer fails
-  70  a bug in tutti`,
+  70  a bug in tutti
+With --against: 0 if the runs are the same, 1 if they differ.`,
   action: replayFailure,
 });
 
 export async function replayFailure(given: string, options: ReplayRequest, terminal: Terminal): Promise<ExitCode> {
+  if (options.against !== undefined) {
+    allowOnly(options, 'against', ['set', 'protocol', 'json']);
+    return compareRuns(given, options.against, options, terminal);
+  }
+  requireMode(options, 'against', ['set']);
+  if (options.vitest === true) allowOnly(options, 'vitest', ['found', 'protocol']);
   const { until, follow, found, protocol, step = false, json = false } = options;
   const keyboard = step ? processStepTerminal() : undefined;
-  if (step && json) throw InputError.of('--step', 'cannot go with --json', 'leave one of them out');
+  if (step && json) throw conflictError('--step', '--json');
   if (step && keyboard === undefined) {
     const advice = 'use --until or --follow, which print the events';
     throw InputError.of('--step', 'needs an interactive terminal', advice);
@@ -49,7 +81,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const { file, failure, prepared } = openedFailure;
   requireOtherFiles(pictureFiles(options), [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
   if (options.vitest === true) {
-    terminal.print(vitestSnippet(openedFailure, options).trimEnd());
+    terminal.print(vitestSnippet(openedFailure).trimEnd());
     return ExitCode.asExpected;
   }
   terminal.progress(`${file}  replaying`);
@@ -77,15 +109,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   return exitCode;
 }
 
-/** @throws InputError if other options are given that the snippet ignores. */
-function vitestSnippet({ failure, prepared }: PreparedFailure, options: ReplayRequest): string {
-  const { until, follow, step, json } = options;
-  const other = [...Object.entries({ until, follow, step, json }), ...pictureFiles(options)].find(
-    ([, value]) => value !== undefined,
-  )?.[0];
-  if (other !== undefined) {
-    throw InputError.of('--vitest', `cannot go with --${other}`, 'leave one of them out');
-  }
+function vitestSnippet({ failure, prepared }: PreparedFailure): string {
   const { protocolSpecifier } = prepared;
   return testSnippet(failure, {
     protocolFile: protocolSpecifier !== undefined && /[./\\]/.test(protocolSpecifier) ? protocolSpecifier : undefined,
@@ -149,173 +173,4 @@ function replayJson(
     moment,
     path: (listing?.steps ?? path).map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
   };
-}
-
-/** The events that `--step` shows. */
-export interface StepperLines {
-  /** The event number of each line, in ascending order. */
-  readonly events: readonly number[];
-  readonly lines: readonly string[];
-}
-
-export interface StepState {
-  /** The current line, from 0. */
-  readonly at: number;
-  /** The input so far: an event number to go to, or a text to search for. */
-  readonly typing: { readonly what: 'go' | 'search'; readonly text: string } | undefined;
-  /** The last text searched for. */
-  readonly searchText: string;
-  /** Feedback on the last key. */
-  readonly note: string;
-  readonly isOver: boolean;
-}
-
-export const initialState: StepState = { at: 0, typing: undefined, searchText: '', note: '', isOver: false };
-
-const helpLine = 'enter n j next · b k back · g N go to event · / search, then enter for the next · q quit';
-
-const forwardKeys = new Set(['\r', '\n', ' ', 'n', 'j', '\u001b[B', '\u001b[C']);
-const backwardKeys = new Set(['b', 'k', '\u001b[A', '\u001b[D']);
-const interruptKey = '\u0003';
-
-/** The next state. `key` is what a terminal sends for it: one character, or an escape sequence. */
-export function handleKey(state: StepState, key: string, walk: StepperLines): StepState {
-  const withoutNote = { ...state, note: '' };
-  if (key === interruptKey) return { ...withoutNote, isOver: true };
-  if (state.typing !== undefined) return handleTypedKey(withoutNote, state.typing, key, walk);
-  if (key === 'q') return { ...withoutNote, isOver: true };
-  if (forwardKeys.has(key)) return moveTo(withoutNote, state.at + 1, walk);
-  if (backwardKeys.has(key)) return moveTo(withoutNote, state.at - 1, walk);
-  if (key === 'g') return { ...withoutNote, typing: { what: 'go', text: '' } };
-  if (key === '/') return { ...withoutNote, typing: { what: 'search', text: '' } };
-  return { ...withoutNote, note: helpLine };
-}
-
-function moveTo(state: StepState, to: number, { lines }: StepperLines): StepState {
-  if (to < 0) return { ...state, note: 'first event' };
-  return to < lines.length ? { ...state, at: to } : { ...state, note: 'last event' };
-}
-
-function handleTypedKey(
-  state: StepState,
-  typing: NonNullable<StepState['typing']>,
-  key: string,
-  walk: StepperLines,
-): StepState {
-  const { what, text } = typing;
-  if (key === '\u001b') return { ...state, typing: undefined };
-  if (key === '\u007f' || key === '\b') return { ...state, typing: { what, text: text.slice(0, -1) } };
-  if (key === '\r' || key === '\n') {
-    const done = { ...state, typing: undefined };
-    return what === 'go' ? goToEvent(done, text, walk) : searchFrom(done, text === '' ? state.searchText : text, walk);
-  }
-  const isText = key >= ' ' && !key.startsWith('\u001b');
-  return isText ? { ...state, typing: { what, text: text + key } } : state;
-}
-
-/** Goes to the event, or to the next one that is listed. */
-function goToEvent(state: StepState, text: string, { events }: StepperLines): StepState {
-  const eventNumber = text.trim().replaceAll(',', '');
-  if (!/^\d+$/.test(eventNumber)) return { ...state, note: 'type the number of an event' };
-  const at = events.findIndex((event) => event >= Number(eventNumber));
-  return at < 0 ? { ...state, note: `the last event is ${events.at(-1)}` } : { ...state, at };
-}
-
-/** Goes to the next line with the text, and continues from the beginning at the end. */
-function searchFrom(state: StepState, searchText: string, { lines }: StepperLines): StepState {
-  const { at } = state;
-  const has = (line: string) => line.toLowerCase().includes(searchText.toLowerCase());
-  const next = lines.findIndex((line, place) => place > at && has(line));
-  const to = next < 0 ? lines.findIndex(has) : next;
-  return to < 0
-    ? { ...state, searchText, note: `"${searchText}" not found` }
-    : { ...state, searchText, at: to, note: next < 0 ? 'continued from the beginning' : '' };
-}
-
-/** The current line with its surroundings, and a status line. */
-export function renderScreen(state: StepState, { lines, events }: StepperLines, rows: number): readonly string[] {
-  const room = Math.max(1, rows - 1);
-  const first = Math.max(0, Math.min(state.at - Math.floor(room / 2), lines.length - room));
-  const shown = lines.slice(first, first + room).map((line, nth) => `${first + nth === state.at ? '>' : ' '} ${line}`);
-  const { typing } = state;
-  if (typing !== undefined) return [...shown, `${typing.what === 'go' ? 'event ' : '/'}${typing.text}`];
-  const place = lines.length === 0 ? 'no events' : `event ${events[state.at]}, ${state.at + 1} of ${lines.length}`;
-  return [...shown, `${place} · ${state.note === '' ? helpLine : state.note}`];
-}
-
-/** Splits terminal input into keys. */
-export function parseKeys(input: string): readonly string[] {
-  return input.match(keyPattern) ?? [];
-}
-
-/** Built from a string because the linter rejects control characters in patterns. */
-const keyPattern = new RegExp(`${String.fromCharCode(27)}(?:\\[[0-9;]*[A-Za-z~])?|[\\s\\S]`, 'gu');
-
-export interface StepTerminal {
-  readonly input: {
-    setRawMode(on: boolean): unknown;
-    resume(): unknown;
-    pause(): unknown;
-    on(event: 'data', listener: (sent: Buffer) => void): unknown;
-    on(event: 'end', listener: () => void): unknown;
-    removeAllListeners(event: 'data' | 'end'): unknown;
-  };
-  readonly output: {
-    readonly rows?: number;
-    readonly columns?: number;
-    write(text: string): unknown;
-    on(event: 'resize', listener: () => void): unknown;
-    off(event: 'resize', listener: () => void): unknown;
-  };
-}
-
-/** Undefined if the process has no interactive terminal. */
-function processStepTerminal(): StepTerminal | undefined {
-  const { stdin: input, stdout: output } = process;
-  return input.isTTY && output.isTTY ? { input, output } : undefined;
-}
-
-/** The alternate screen, without cursor and without wrapped lines. Leaving it shows the earlier output again. */
-const enterScreen = '\u001b[?1049h\u001b[?25l\u001b[?7l';
-const leaveScreen = '\u001b[?7h\u001b[?25h\u001b[?1049l';
-
-/** Returns when the user quits. Restores the terminal even if the process ends before. */
-export async function stepThrough({ input, output }: StepTerminal, walk: StepperLines): Promise<void> {
-  let state: StepState = initialState;
-  const show = () => output.write(`\u001b[H\u001b[J${renderScreen(state, walk, output.rows ?? 24).join('\r\n')}`);
-  const restore = () => {
-    input.setRawMode(false);
-    output.write(leaveScreen);
-  };
-  let finish = () => {};
-  const finished = new Promise<void>((resolve) => {
-    finish = resolve;
-  });
-  const signals = ['SIGINT', 'SIGTERM'] as const;
-  for (const signal of signals) process.on(signal, finish);
-  process.on('exit', restore);
-  input.setRawMode(true);
-  output.write(enterScreen);
-  output.on('resize', show);
-  try {
-    show();
-    input.on('end', finish);
-    input.on('data', (sent) => {
-      for (const key of parseKeys(sent.toString('utf8'))) {
-        if (!state.isOver) state = handleKey(state, key, walk);
-      }
-      if (state.isOver) finish();
-      else show();
-    });
-    input.resume();
-    await finished;
-  } finally {
-    input.removeAllListeners('data');
-    input.removeAllListeners('end');
-    input.pause();
-    output.off('resize', show);
-    process.off('exit', restore);
-    for (const signal of signals) process.off(signal, finish);
-    restore();
-  }
 }

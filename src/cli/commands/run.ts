@@ -49,6 +49,7 @@ import {
   defineCommand,
   jsonOption,
   type OptionValues,
+  optionGroup,
   parseCount,
   scenarioOptions,
 } from '../options.ts';
@@ -61,20 +62,26 @@ import {
   writePictures,
 } from '../pictures.ts';
 import { endingSignals, type Interrupts, type Terminal, tool, watchInterrupts } from '../terminal.ts';
-import { openTrace, type TraceFile } from './trace.ts';
+import { openTrace, type TraceFile } from '../trace-file.ts';
 
 const runOptions = {
-  seed: { short: 's', value: 'seed', help: "use this seed instead of the scenario's own" },
-  seeds: { short: 'n', value: 'count', help: 'run several seeds: 1, 2, 3 …, or from --seed on' },
+  ...optionGroup('Runs:', {
+    seed: { short: 's', value: 'seed', help: "use this seed instead of the scenario's own" },
+    seeds: { short: 'n', value: 'count', help: 'run several seeds: 1, 2, 3 …, or from --seed on' },
+    everySync: { help: 'make one run per disk sync, in which the node loses power just before the sync is reported' },
+    atSync: { value: 'node#n', help: 'make one of these runs: r1#17 is the 17th sync of r1' },
+    keepGoing: { short: 'k', help: 'continue after a violation, and report all of them' },
+  }),
   ...scenarioOptions,
-  everySync: { help: 'make one run per disk sync, in which the node loses power just before the sync is reported' },
-  atSync: { value: 'node#n', help: 'make one of these runs: r1#17 is the 17th sync of r1' },
-  trace: { value: 'file', help: 'write every event of the run to a file, as JSON lines' },
-  ...pictureOptions,
-  reporter: { short: 'r', value: 'name', help: 'html: write failures/report.html, with a picture of each failure' },
-  keepGoing: { short: 'k', help: 'continue after a violation, and report all of them' },
-  verbose: { short: 'v', help: 'print all details, also of scenarios that hold' },
-  json: jsonOption,
+  ...optionGroup('Output:', {
+    verbose: { short: 'v', help: 'print all details, also of scenarios that hold' },
+    json: jsonOption,
+    reporter: { short: 'r', value: 'name', help: 'html: write failures/report.html, with a picture of each failure' },
+  }),
+  ...optionGroup('Files of a single run:', {
+    trace: { value: 'file', help: 'write every event of the run to a file, as JSON lines' },
+    ...pictureOptions,
+  }),
 } as const;
 
 export type RunRequest = OptionValues<typeof runOptions>;

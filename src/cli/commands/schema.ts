@@ -20,7 +20,7 @@ export const schemaCommand = defineCommand({
   arguments: [{ syntax: '[format]', help: schemaNames.join(' | '), default: 'scenario' }],
   options: {},
   example: 'tutti schema > scenario.schema.json',
-  details: '`report` is what run, explore, exhaust and merge print with --json, `history` a line that judge reads.',
+  details: '`report` is what run, explore and merge print with --json, `history` a line that check reads.',
   action: (format, _options, terminal) => printSchema(format, terminal),
 });
 

@@ -74,7 +74,7 @@ export type Task =
       /** Of the original run. */
       readonly checkpoints: CompactCheckpoints | undefined;
     }
-  /** Extend one run of `exhaust`. */
+  /** Extend one run of `explore --exhaustive`. */
   | { readonly kind: 'expand'; readonly subject: number; readonly branch: Branch; readonly options: BranchOptions }
   | {
       readonly kind: 'shrink';

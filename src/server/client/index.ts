@@ -55,7 +55,7 @@ export interface ConnectOptions {
   readonly timeoutMs?: number;
   /** If the cluster runs another protocol than `rooms`. Its clients have no disk. */
   readonly protocol?: Protocol;
-  /** Hears all reports of the protocol, for example to write them down for `tutti judge`. */
+  /** Hears all reports of the protocol, for example to write them down for `tutti check`. */
   readonly observer?: Partial<Observer>;
 }
 

@@ -29,7 +29,7 @@ export class SoakCluster {
   readonly #words: readonly string[];
   readonly #log: (line: string) => void;
 
-  /** `words` are further options of `tutti serve`. */
+  /** `words` are further options of `tutti cluster serve`. */
   constructor(config: Config, words: readonly string[], log: (line: string) => void) {
     this.names = Object.keys(config.nodes);
     this.#config = config;

@@ -9,14 +9,14 @@ import { spawnTutti, until } from './cluster.ts';
 const nodes = ['s1r1', 's1r2', 's1r3', 'gw1', 'gw2'];
 
 async function startCluster(folder: string) {
-  const supervisor = spawnTutti(folder, ['serve', '--local', '--port', `${(await freePorts())[0]}`]);
-  await until(() => expect(supervisor.out(), supervisor.err()).toContain('npx tutti chat'));
+  const supervisor = spawnTutti(folder, ['cluster', 'serve', '--local', '--port', `${(await freePorts())[0]}`]);
+  await until(() => expect(supervisor.out(), supervisor.err()).toContain('npx tutti cluster chat'));
   const pidOf = (name: string) => Number.parseInt(supervisor.err().split(`${name} runs as process `).at(-1)!, 10);
   return { ...supervisor, pidOf };
 }
 
 async function startChat(folder: string, user: string) {
-  const chat = spawnTutti(folder, ['chat']);
+  const chat = spawnTutti(folder, ['cluster', 'chat']);
   await until(() => expect(chat.err()).toContain(`You are ${user} `));
   return { ...chat, user };
 }

@@ -67,7 +67,7 @@ it.skipIf(opensslPath === undefined)('all ports use TLS (skipped without openssl
   await cluster.start('s1r3', {}, { ...config, tls: { ...config.tls!, ca: undefined } });
   await cluster.logs('s1r3 cannot reach s1r1: self-signed certificate');
   const environment = { TUTTI_TOKEN: tokenOf('ann'), NODE_EXTRA_CA_CERTS: cert };
-  const chat = spawnTutti(cwd, ['chat', '--url', url], { environment });
+  const chat = spawnTutti(cwd, ['cluster', 'chat', '--url', url], { environment });
   chat.child.stdin.end('private\n');
   expect(await chat.ended).toMatchObject({ code: 0, out: 'general#1 ann: private\n' });
   const { address, websocket, admin } = cluster.node('gw1');

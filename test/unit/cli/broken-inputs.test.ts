@@ -34,11 +34,11 @@ const commands: Readonly<Record<string, (file: string, good: string) => readonly
   run: (file) => ['run', file],
   'run --protocol': (file, good) => ['run', good, '--protocol', file],
   explore: (file) => ['explore', file, '--seeds', '1', '--workers', '0'],
-  exhaust: (file) => ['exhaust', file],
+  'explore --exhaustive': (file) => ['explore', file, '--exhaustive'],
   replay: (file) => ['replay', file],
   shrink: (file) => ['shrink', file],
   explain: (file) => ['explain', file],
-  diff: (file, good) => ['diff', file, good],
+  'replay --against': (file, good) => ['replay', good, '--against', file],
   merge: (file) => ['merge', file],
   list: (file) => ['list', 'scenarios', file],
 };

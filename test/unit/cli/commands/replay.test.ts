@@ -51,9 +51,9 @@ describe('tutti replay', () => {
     expect(printed).toMatch(/^\/\/ persisted\/overwritten: (?:.|\n)*\}\);$/);
     expect(printed).toContain("simulate(scenario, { protocol: 'chat-server', mutant: 'ack-before-sync', schedule })");
     expect(await refused(failure, { vitest: true, json: true })).toBe(
-      '--vitest: cannot go with --json\n  leave one of them out',
+      '--json: cannot go with --vitest\n  leave one of them out',
     );
-    expect(await refused(failure, { vitest: true, until: '7' })).toContain('--vitest: cannot go with --until');
+    expect(await refused(failure, { vitest: true, until: '7' })).toContain('--until: cannot go with --vitest');
   });
 
   it('replays a shrunk failure as it was found under --found', async () => {

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { stepThrough } from '../../../../src/cli/commands/replay.ts';
+import { stepThrough } from '../../../../src/cli/stepper.ts';
 
 const walk = { events: [1, 2], lines: ['first', 'second'] };
 

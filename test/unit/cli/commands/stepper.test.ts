@@ -6,7 +6,7 @@ import {
   renderScreen,
   type StepperLines,
   type StepState,
-} from '../../../../src/cli/commands/replay.ts';
+} from '../../../../src/cli/stepper.ts';
 
 const walk: StepperLines = {
   events: [1, 1, 2, 4, 7],

@@ -3,13 +3,13 @@ import { findContradiction, guaranteeValues, type StatedGuarantees } from '../..
 import { readLines } from '../../files/read.ts';
 import { type CheckOptions, type CheckResult, checkHistory } from '../../history-files/check.ts';
 import { Recording } from '../../history-files/recording.ts';
-import { judgementText } from '../../report/index.ts';
+import { checkText } from '../../report/index.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { defineCommand, jsonOption, msOf, type OptionValues } from '../options.ts';
 import { type Terminal, tool } from '../terminal.ts';
 
-const judgeOptions = {
+const checkOptions = {
   delivery: { value: 'guarantee', help: 'exactly-once (default), at-least-once or at-most-once' },
   order: { value: 'guarantee', help: 'total (default), per-sender or none' },
   to: { value: 'receivers', help: 'members (default), connected (pub/sub) or one (a work queue)' },
@@ -20,35 +20,35 @@ const judgeOptions = {
   json: jsonOption,
 } as const;
 
-export const judgeCommand = defineCommand({
+export const checkCommand = defineCommand({
   arguments: [{ syntax: '<file...>', help: 'JSON lines (tutti schema history); several files are one history' }],
-  options: judgeOptions,
-  example: 'tutti judge chat.jsonl',
+  options: checkOptions,
+  example: 'tutti check chat.jsonl',
   details: `Exit codes:
   0   every guarantee was kept
   1   a guarantee was broken
   2   wrong options, or a file that cannot be read
   3   nothing was delivered
   70  a bug in tutti`,
-  action: judgeFiles,
+  action: checkAndPrint,
 });
 
 const exitCodes = { held: ExitCode.asExpected, violated: ExitCode.notAsExpected, vacuous: ExitCode.vacuous } as const;
 
 /** @throws InputError or FileError if a file is no history. */
-export function judgementOf(files: readonly string[], options: CheckOptions, terminal: Terminal): CheckResult {
+export function checkFiles(files: readonly string[], options: CheckOptions, terminal: Terminal): CheckResult {
   const recording = new Recording();
   for (const file of files) {
     terminal.progress(`reading ${file}`);
     recording.read(file, readLines(file));
     if (recording.errors.length > 0) throw new InputError(recording.errors);
   }
-  terminal.progress('judging');
+  terminal.progress('checking');
   return checkHistory(recording, options);
 }
 
 /** @throws InputError for an unknown value, or guarantees that contradict each other. */
-function parseOptions(options: OptionValues<typeof judgeOptions>): CheckOptions {
+function parseOptions(options: OptionValues<typeof checkOptions>): CheckOptions {
   const pick = <Word extends string>(key: keyof StatedGuarantees, words: readonly Word[]) =>
     options[key] === undefined ? undefined : pickOne(`--${key}`, options[key], words);
   const persisted = pick('persisted', ['true', 'false']);
@@ -68,14 +68,14 @@ function parseOptions(options: OptionValues<typeof judgeOptions>): CheckOptions 
   };
 }
 
-function judgeFiles(
+function checkAndPrint(
   files: readonly string[],
-  options: OptionValues<typeof judgeOptions>,
+  options: OptionValues<typeof checkOptions>,
   terminal: Terminal,
 ): ExitCode {
-  const judgement = judgementOf(files, parseOptions(options), terminal);
-  const exitCode = exitCodes[judgement.verdict];
-  if (options.json) terminal.print(JSON.stringify({ tool, exitCode, files, ...judgement }, undefined, 2));
-  else terminal.print(judgementText(judgement, files, terminal.colors));
+  const checked = checkFiles(files, parseOptions(options), terminal);
+  const exitCode = exitCodes[checked.verdict];
+  if (options.json) terminal.print(JSON.stringify({ tool, exitCode, files, ...checked }, undefined, 2));
+  else terminal.print(checkText(checked, files, terminal.colors));
   return exitCode;
 }

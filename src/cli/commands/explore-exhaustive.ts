@@ -1,3 +1,4 @@
+/** `explore --exhaustive`: tries every order of events, up to a number of deviations from the default order. */
 import { availableParallelism } from 'node:os';
 import { InputError } from '../../api/inputs.ts';
 import { ignoredSections } from '../../explore/exhaustive/deviations.ts';
@@ -6,19 +7,26 @@ import { failureFileName } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
 import { replay } from '../../failures/replay.ts';
 import { asScenarioError, type PreparedScenario } from '../../loader/prepare.ts';
-import { type CommandCall, pluralize, type SearchReport, searchJson, searchText } from '../../report/index.ts';
+import {
+  type CommandCall,
+  type ExhaustiveReport,
+  exhaustiveJson,
+  exhaustiveText,
+  pluralize,
+} from '../../report/index.ts';
 import { SetupError } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { errorJson } from '../errors.ts';
 import { ExitCode, mostSevere } from '../exit-codes.ts';
 import { planScenarios } from '../inputs.ts';
 import {
+  allowOnly,
   defaultFolder,
-  defineCommand,
   folderOption,
   jsonOption,
   maxWorkers,
   type OptionValues,
+  optionGroup,
   parseCount,
   scenarioOptions,
   workersOption,
@@ -26,49 +34,46 @@ import {
 import { OutputFolder } from '../output-folder.ts';
 import { endingSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
 
-const exhaustOptions = {
+export const exhaustiveOptions = optionGroup('Exhaustive search:', {
+  exhaustive: { help: 'instead of seeds, try every order of events in one tiny scenario' },
   deviations: {
     short: 'd',
     value: 'count',
     help: 'delayed or lost packets, crashes and power losses in one run, at most (default: 2)',
   },
-  workers: workersOption,
-  ...scenarioOptions,
   keepGoing: { short: 'k', help: 'continue after a failure, and collect one of each kind' },
+});
+
+/** All options that apply to `--exhaustive`. */
+const applicableOptions = {
+  ...exhaustiveOptions,
+  ...scenarioOptions,
+  workers: workersOption,
   out: folderOption,
   json: jsonOption,
 } as const;
 
-export type ExhaustRequest = OptionValues<typeof exhaustOptions>;
-
-export const exhaustCommand = defineCommand({
-  arguments: [{ syntax: '<file>', help: 'a scenario with a few nodes and a few broadcasts' }],
-  options: exhaustOptions,
-  example: 'tutti exhaust tiny.yaml --deviations 3',
-  details: `Exit codes:
-  0    as expected
-  1    not as expected, or a worker died
-  2    wrong options, scenario or protocol
-  3    nothing is delivered, so the result means nothing
-  70   a bug in tutti
-  130  interrupted`,
-  action: searchScenario,
-});
+export type ExhaustiveRequest = OptionValues<typeof applicableOptions>;
 
 const defaultDeviations = 2;
 
 /** A worker that is silent for longer is ended. */
 const heartbeatTimeoutMs = 120_000;
 
-export async function searchScenario(file: string, request: ExhaustRequest, terminal: Terminal): Promise<ExitCode> {
+export async function exploreExhaustively(
+  files: readonly string[],
+  request: ExhaustiveRequest,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  allowOnly(request, 'exhaustive', Object.keys(applicableOptions));
   const deviations =
     request.deviations === undefined ? defaultDeviations : parseCount('--deviations', request.deviations, 0, 9);
   const workers =
     request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
-  const { regressions, scenarios } = planScenarios([file], request);
+  const { regressions, scenarios } = planScenarios(files, request);
   const [scenario] = scenarios;
   if (scenario === undefined || scenarios.length + regressions.length > 1) {
-    throw InputError.of(file, 'exhaust searches one scenario at a time', 'give one scenario file');
+    throw InputError.of('--exhaustive', 'searches one scenario at a time', 'give one scenario file');
   }
   const { prepared } = scenario;
   const output = new OutputFolder(request.out ?? defaultFolder, (problem) => terminal.log(formatError(problem)));
@@ -92,14 +97,15 @@ export async function searchScenario(file: string, request: ExhaustRequest, term
     const wallMs = performance.now() - startedMs;
     const { scenario, protocol, mutant = null } = prepared;
     const ignored = ignoredSections(prepared);
-    const notes = ignored.length === 0 ? [] : [`exhaust ignores these parts of the scenario: ${ignored.join(', ')}`];
+    const notes =
+      ignored.length === 0 ? [] : [`--exhaustive ignores these parts of the scenario: ${ignored.join(', ')}`];
     const of = { scenario: scenario.name, protocol: protocol.name, mutant, notes };
     const searched = { ...of, result, deviations, workers, wallMs, found: saveFailures(result, protocol.name, output) };
     const exitCode = searchExitCode(searched, prepared, output);
     if (request.json) {
       const errors = output.problems.map(errorJson);
-      terminal.print(JSON.stringify(searchJson(searched, { tool, exitCode, errors }), undefined, 2));
-    } else terminal.print(searchText(searched, terminal.colors, searchCommand(file, request)));
+      terminal.print(JSON.stringify(exhaustiveJson(searched, { tool, exitCode, errors }), undefined, 2));
+    } else terminal.print(exhaustiveText(searched, terminal.colors, searchCommand(prepared.file, request)));
     return exitCode;
   } catch (error) {
     throw error instanceof SetupError ? new InputError([asScenarioError(error, prepared)]) : error;
@@ -109,7 +115,7 @@ export async function searchScenario(file: string, request: ExhaustRequest, term
 }
 
 /** Writes a file for each failure, and replays it for the report. */
-function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): SearchReport['found'] {
+function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): ExhaustiveReport['found'] {
   return found.map(({ failure, prepared }) => {
     const [, clause = ''] = failure.violation.signature.split('/');
     const name = failureFileName(failure, protocol, { seed: clause });
@@ -119,7 +125,7 @@ function saveFailures({ found }: SearchResult, protocol: string, output: OutputF
 }
 
 function searchExitCode(
-  { result, found }: SearchReport,
+  { result, found }: ExhaustiveReport,
   { scenario }: PreparedScenario,
   output: OutputFolder,
 ): ExitCode {
@@ -140,7 +146,7 @@ function describeProgress({ deviations, done, branches, runs, states }: SearchPr
 }
 
 /** Makes the same search again. */
-function searchCommand(file: string, request: ExhaustRequest): CommandCall {
+function searchCommand(file: string, request: ExhaustiveRequest): CommandCall {
   const { workers, out, json, ...options } = request;
-  return { command: 'exhaust', file, options };
+  return { command: 'explore', file, options };
 }

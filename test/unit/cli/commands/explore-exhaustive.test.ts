@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InputError } from '../../../../src/api/inputs.ts';
-import { type ExhaustRequest, searchScenario } from '../../../../src/cli/commands/exhaust.ts';
+import { type ExhaustiveRequest, exploreExhaustively } from '../../../../src/cli/commands/explore-exhaustive.ts';
 import { replayFailure } from '../../../../src/cli/commands/replay.ts';
 import { reportSchema } from '../../../../src/report/index.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
@@ -13,15 +13,15 @@ const sound =
 const forgetful = `${sound}mutant: ack-before-sync\n`;
 
 /** Searches in this thread, in a folder of its own with the file in it. */
-async function exhausted(text: string, request: ExhaustRequest = {}, watch?: (progress: string) => void) {
+async function exhausted(text: string, request: ExhaustiveRequest = {}, watch?: (progress: string) => void) {
   const folder = temporaryFolder({ 'a.yaml': text });
   const { terminal, printed, logged } = fakeTerminal(watch);
-  const given = { deviations: '1', workers: '0', out: join(folder, 'out'), ...request };
-  const code = await searchScenario(join(folder, 'a.yaml'), given, terminal);
+  const given = { exhaustive: true, deviations: '1', workers: '0', out: join(folder, 'out'), ...request };
+  const code = await exploreExhaustively([join(folder, 'a.yaml')], given, terminal);
   return { code, folder, printed, logged };
 }
 
-describe('tutti exhaust', () => {
+describe('tutti explore --exhaustive', () => {
   it('exits with 0 if every run holds, and says how many there were', async () => {
     const { code, folder, printed, logged } = await exhausted(sound);
     expect([code, logged, readdirSync(folder)]).toEqual([0, [], ['a.yaml']]);
@@ -69,7 +69,7 @@ describe('tutti exhaust', () => {
 
   it('lists the parts of the scenario that it ignores', async () => {
     const { printed } = await exhausted(`${sound}faults: [{ every: 1s, crash: replica }]\n`, { deviations: '0' });
-    expect(printed[0]).toContain('exhaust ignores these parts of the scenario: faults');
+    expect(printed[0]).toContain('--exhaustive ignores these parts of the scenario: faults');
   });
 
   it('exits with 130 at an interrupt, and reports the results so far', async () => {
@@ -83,7 +83,7 @@ describe('tutti exhaust', () => {
     expect(process.listenerCount('SIGINT')).toBe(0);
   });
 
-  it.each<[ExhaustRequest, string]>([
+  it.each<[ExhaustiveRequest, string]>([
     [{ deviations: 'two' }, 'expected a number from 0 to 9, found "two"'],
     [{ workers: '-1' }, 'expected a number from 0 to 256, found "-1"'],
     [{ protocol: 'rooms', set: ['topology.replicas=2'] }, 'expected 1, 3, 5 or 7 replicas, found 2'],

@@ -1,12 +1,12 @@
-/** The result of `tutti judge` as text. */
+/** The result of `tutti check` as text. */
 import type { CheckResult, HistoryViolation } from '../history-files/check.ts';
 import { countsLine, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';
 
 /** Prints each finding with the lines that show it. Without a final line end. */
-export function judgementText(judgement: CheckResult, files: readonly string[], colors: Colors): string {
-  const { verdict, nodes, messages, deliveries, violations, guarantees, counts, notChecked } = judgement;
+export function checkText(checked: CheckResult, files: readonly string[], colors: Colors): string {
+  const { verdict, nodes, messages, deliveries, violations, guarantees, counts, notChecked } = checked;
   const [mark, paint] = { held: ['✓', colors.good], violated: ['✗', colors.bad], vacuous: ['?', colors.warn] }[
     verdict
   ] as [string, (text: string) => string];

@@ -1,25 +1,25 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Protocol } from '../../contract/index.ts';
-import { registry } from '../../loader/registry.ts';
-import { shellQuoted } from '../../report/command.ts';
-import { InputError } from '../../scenario/errors.ts';
-import { didYouMean } from '../../scenario/wording.ts';
-import { type Config, clusterOf, readConfig, urlOf } from '../../server/config.ts';
-import { initFolder } from '../../server/data-folder.ts';
-import { HistoryFile } from '../../server/history.ts';
+import type { Protocol } from '../../../contract/index.ts';
+import { registry } from '../../../loader/registry.ts';
+import { shellQuoted } from '../../../report/command.ts';
+import { InputError } from '../../../scenario/errors.ts';
+import { didYouMean } from '../../../scenario/wording.ts';
+import { type Config, clusterOf, readConfig, urlOf } from '../../../server/config.ts';
+import { initFolder } from '../../../server/data-folder.ts';
+import { HistoryFile } from '../../../server/history.ts';
 import {
   ensureLocalCluster,
   localFolder,
   localPortCount,
   type ServerProcess,
   spawnServer,
-} from '../../server/local.ts';
-import { serve } from '../../server/server.ts';
-import { pickOne } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { defineCommand, type OptionValues, parseCount } from '../options.ts';
-import { endingSignals, type Terminal, watchInterrupts } from '../terminal.ts';
+} from '../../../server/local.ts';
+import { serve } from '../../../server/server.ts';
+import { pickOne } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
+import { defineCommand, type OptionValues, parseCount } from '../../options.ts';
+import { endingSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 
 const localOptions = {
   local: { help: 'run a whole small cluster on this machine, one process for each node' },
@@ -36,7 +36,7 @@ const serveOptions = {
   init: { help: 'create the data folder of a new node, and end' },
   bind: { value: 'host', help: 'listen on this host, not on those of the configuration' },
   insecure: { help: 'allow addresses beyond loopback without TLS' },
-  history: { value: 'file', help: 'append a line for tutti judge for each message that the node applies' },
+  history: { value: 'file', help: 'append a line for tutti check for each message that the node applies' },
   mutant: { value: 'name', help: 'run a variant with a known bug; only for data that you can lose' },
 } as const;
 
@@ -45,7 +45,7 @@ type ServeRequest = OptionValues<typeof serveOptions>;
 export const serveCommand = defineCommand({
   arguments: [{ syntax: '[config]', help: `the YAML file of the cluster; --local writes one to start from` }],
   options: serveOptions,
-  example: 'tutti serve --local',
+  example: 'tutti cluster serve --local',
   details: `Exit codes:
   0  stopped by Ctrl-C or SIGTERM
   2  wrong options or configuration, or folder, disk or port cannot be used`,
@@ -53,9 +53,9 @@ export const serveCommand = defineCommand({
     const isLocal = request.local === true;
     if (isLocal === (file !== undefined))
       throw InputError.of(
-        'tutti serve',
+        'tutti cluster serve',
         'expected either a configuration or --local',
-        'to try it out: tutti serve --local',
+        'to try it out: tutti cluster serve --local',
       );
     const misplaced = Object.keys(request).find((name) => name in localOptions !== isLocal);
     if (misplaced !== undefined)
@@ -115,7 +115,7 @@ async function serveNode(
 async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
   // The loader of protocol files brings the whole simulator with it.
   const protocol = /[./\\]/.test(name)
-    ? (await import('../../loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
+    ? (await import('../../../loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
     : registry.get(name);
   if (protocol === undefined)
     throw errorAt(
@@ -155,7 +155,7 @@ async function serveLocal(
     throw InputError.of(file, `${failures} of ${names.length} nodes cannot start`, 'the lines above say why');
   }
   terminal.print(
-    `\nThe cluster of ${file} runs. Ctrl-C stops it. In other terminals:\n  npx tutti chat${data === localFolder ? '' : ` --data ${shellQuoted(data)}`}\nKill any node: it starts again, and no message is lost.\n`,
+    `\nThe cluster of ${file} runs. Ctrl-C stops it. In other terminals:\n  npx tutti cluster chat${data === localFolder ? '' : ` --data ${shellQuoted(data)}`}\nKill any node: it starts again, and no message is lost.\n`,
   );
   const supervise = async ([name, server]: [string, ServerProcess]) => {
     for (let end = await server.ended; !signal.aborted; end = await server.ended) {

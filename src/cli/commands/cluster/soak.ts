@@ -1,20 +1,20 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { withFileErrors } from '../../files/file-error.ts';
-import { createFolder } from '../../files/write.ts';
-import type { CheckResult } from '../../history-files/check.ts';
-import { rooms } from '../../protocols/rooms/index.ts';
-import { shellQuoted } from '../../report/command.ts';
-import { type Colors, formatCount, pluralize } from '../../report/format.ts';
-import { judgementText } from '../../report/index.ts';
-import { section } from '../../report/sections.ts';
-import { InputError } from '../../scenario/errors.ts';
-import { maxSoakMinutes, minFaults, type SoakFigures, type SoakResult, soak } from '../../server/soak/soak.ts';
-import { pickOne } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { defaultFolder, defineCommand, msOf, mutantOption } from '../options.ts';
-import { endingSignals, watchInterrupts } from '../terminal.ts';
-import { judgementOf } from './judge.ts';
+import { withFileErrors } from '../../../files/file-error.ts';
+import { createFolder } from '../../../files/write.ts';
+import type { CheckResult } from '../../../history-files/check.ts';
+import { rooms } from '../../../protocols/rooms/index.ts';
+import { shellQuoted } from '../../../report/command.ts';
+import { type Colors, formatCount, pluralize } from '../../../report/format.ts';
+import { checkText } from '../../../report/index.ts';
+import { section } from '../../../report/sections.ts';
+import { InputError } from '../../../scenario/errors.ts';
+import { maxSoakMinutes, minFaults, type SoakFigures, type SoakResult, soak } from '../../../server/soak/soak.ts';
+import { pickOne } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
+import { defaultFolder, defineCommand, msOf, mutantOption } from '../../options.ts';
+import { endingSignals, watchInterrupts } from '../../terminal.ts';
+import { checkFiles } from '../check.ts';
 
 const exitCodes = {
   held: ExitCode.asExpected,
@@ -33,7 +33,7 @@ export const soakCommand = defineCommand({
     mutant: mutantOption,
     out: { short: 'o', value: 'folder', help: `each soak gets a new folder in this one (default: ${defaultFolder})` },
   },
-  example: 'tutti soak --for 60s',
+  example: 'tutti cluster soak --for 60s',
   details: `Exit codes:
   0    every guarantee was kept
   1    a guarantee was broken, a server ended by itself, or the cluster got stuck
@@ -53,9 +53,9 @@ export const soakCommand = defineCommand({
       terminal.progress(`starting a cluster in ${folder}`);
       const onProgress = (figures: SoakFigures) => terminal.progress(faultsText(figures));
       const result = await soak({ folder, forMs, mutant, signal: stop.signal, onProgress });
-      const judgement = judgementOf([result.history], { isUnfinished: !result.isFinished }, terminal);
-      const verdict = verdictOf(result, judgement, forMs);
-      terminal.print(soakText(verdict, result, judgement, forMs, terminal.colors));
+      const checked = checkFiles([result.history], { isUnfinished: !result.isFinished }, terminal);
+      const verdict = verdictOf(result, checked, forMs);
+      terminal.print(soakText(verdict, result, checked, forMs, terminal.colors));
       return exitCodes[interrupts.isInterrupted ? 'interrupted' : verdict];
     } finally {
       interrupts.stop();
@@ -75,7 +75,7 @@ function faultsText({ faults, faultsMs }: SoakFigures): string {
   return `${counts.join(', ')} in ${Math.round(faultsMs / 1_000)}s`;
 }
 
-function soakText(verdict: Verdict, result: SoakResult, judgement: CheckResult, forMs: number, colors: Colors): string {
+function soakText(verdict: Verdict, result: SoakResult, checked: CheckResult, forMs: number, colors: Colors): string {
   const { history, log, outcomes, elections, isFinished, problems } = result;
   const counts = Object.entries(outcomes).map(([outcome, count]) => `${formatCount(count)} ${outcome}`);
   const exercised = [
@@ -89,11 +89,11 @@ function soakText(verdict: Verdict, result: SoakResult, judgement: CheckResult, 
     interrupted: `${colors.warn('?  interrupted')}  the history breaks no guarantee so far`,
   };
   return [
-    headlines[verdict] ?? judgementText(judgement, [history], colors),
+    headlines[verdict] ?? checkText(checked, [history], colors),
     '',
     ...section('problems', problems, colors.bad),
     ...section('exercised', exercised, colors.strong),
     ...section('log', [log], colors.strong),
-    ...section('repeat', [`tutti judge ${shellQuoted(history)}${isFinished ? '' : ' --unfinished'}`], colors.strong),
+    ...section('repeat', [`tutti check ${shellQuoted(history)}${isFinished ? '' : ' --unfinished'}`], colors.strong),
   ].join('\n');
 }

@@ -3,18 +3,18 @@ import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { exists, readLines } from '../../files/read.ts';
-import { appendText, writeWhole } from '../../files/write.ts';
-import { InputError } from '../../scenario/errors.ts';
-import { type ChatClient, type ChatMessage, connect } from '../../server/client/index.ts';
-import { readConfig, urlOf } from '../../server/config.ts';
-import { withFolderErrors } from '../../server/data-folder.ts';
-import { configName, localFolder } from '../../server/local.ts';
-import { lockFolder } from '../../server/lock.ts';
-import { pickOne } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { defineCommand, type OptionValues } from '../options.ts';
-import { endingSignals, type Terminal, watchInterrupts } from '../terminal.ts';
+import { exists, readLines } from '../../../files/read.ts';
+import { appendText, writeWhole } from '../../../files/write.ts';
+import { InputError } from '../../../scenario/errors.ts';
+import { type ChatClient, type ChatMessage, connect } from '../../../server/client/index.ts';
+import { readConfig, urlOf } from '../../../server/config.ts';
+import { withFolderErrors } from '../../../server/data-folder.ts';
+import { configName, localFolder } from '../../../server/local.ts';
+import { lockFolder } from '../../../server/lock.ts';
+import { pickOne } from '../../errors.ts';
+import { ExitCode } from '../../exit-codes.ts';
+import { defineCommand, type OptionValues } from '../../options.ts';
+import { endingSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 
 const chatOptions = {
   user: { value: 'name', help: 'a user of the local cluster (default: the first who is not chatting)' },
@@ -31,7 +31,7 @@ type ChatRequest = OptionValues<typeof chatOptions>;
 export const chatCommand = defineCommand({
   arguments: [],
   options: chatOptions,
-  example: 'tutti chat --user ann',
+  example: 'tutti cluster chat --user ann',
   details: `Each line is a message. "/room NAME" changes the room. Ctrl-D ends the chat once all lines are sent, Ctrl-C at once.
 
 Exit codes:
@@ -64,16 +64,16 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     },
     onGap: (room, from, to) => screen.note(`${room} no longer keeps the messages ${from} to ${to}`),
     onStatus(status, reason = '') {
-      if (status === 'closed') stop.abort(InputError.of('tutti chat', reason));
+      if (status === 'closed') stop.abort(InputError.of('tutti cluster chat', reason));
       else if (status === 'offline') screen.note('offline; your messages wait');
       else if (wasOffline) screen.note('online again');
       wasOffline = status === 'offline';
     },
   }).catch(({ message }) => {
     throw InputError.of(
-      'tutti chat',
+      'tutti cluster chat',
       message,
-      request.url ? undefined : 'does the cluster run? tutti serve --local starts it',
+      request.url ? undefined : 'does the cluster run? tutti cluster serve --local starts it',
     );
   });
   stop.signal.addEventListener('abort', () => client.close());
@@ -245,13 +245,13 @@ async function claimUser(request: ChatRequest) {
     if ('release' in lock) return { url, token, file: join(folder, 'seen.jsonl'), release: lock.release };
     if (users.length === 1)
       throw InputError.of(
-        'tutti chat',
+        'tutti cluster chat',
         `this user is chatting in process ${lock.holderPid}`,
         'end that chat, or be another user',
       );
   }
   throw InputError.of(
-    'tutti chat',
+    'tutti cluster chat',
     `all ${users.length} users are chatting`,
     `add one to ${configName}, and start the cluster again`,
   );
@@ -273,7 +273,7 @@ function candidatesOf({ url, user, data = localFolder }: ChatRequest): {
   }
   const file = join(data, configName);
   if (!exists(file))
-    throw InputError.of(file, 'there is no local cluster', 'start one with tutti serve --local, or give --url');
+    throw InputError.of(file, 'there is no local cluster', 'start one with tutti cluster serve --local, or give --url');
   const config = readConfig(file);
   const names = user === undefined ? Object.keys(config.users) : [pickOne('--user', user, Object.keys(config.users))];
   return {

@@ -3,14 +3,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InputError } from '../../../../src/api/inputs.ts';
-import { compareRuns, type DiffRequest } from '../../../../src/cli/commands/diff.ts';
+import { type CompareRequest, compareRuns } from '../../../../src/cli/commands/replay-against.ts';
 import { runScenarios } from '../../../../src/cli/commands/run.ts';
 import { failureText } from '../../../../src/failures/file.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, twoPeople } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-async function diffed(a: string, b: string, options: DiffRequest = {}) {
+async function diffed(a: string, b: string, options: CompareRequest = {}) {
   const { terminal, printed } = fakeTerminal();
   const code = await compareRuns(a, b, options, terminal);
   return { code, printed: printed.join('\n') };
@@ -28,7 +28,7 @@ function failureFile(): string {
   return join(temporaryFolder({ 'failure.json': failureText(failure) }), 'failure.json');
 }
 
-describe('tutti diff', () => {
+describe('tutti replay --against', () => {
   it('exits with 0 for equal runs', async () => {
     const { code, printed } = await diffed(`${twoPeople}:1`, twoPeople);
     expect(code).toBe(0);

@@ -1,13 +1,13 @@
-import { InputError } from '../../api/inputs.ts';
-import type { TraceLines } from '../../failures/difference.ts';
-import { readCompleteLines } from '../../files/read.ts';
-import { openStream } from '../../files/write.ts';
-import { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from '../../report/index.ts';
-import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../../run/index.ts';
-import { errorAt } from '../../scenario/errors.ts';
-import type { ScenarioError } from '../../scenario/index.ts';
-import { fileProblem } from '../errors.ts';
-import { tool } from '../terminal.ts';
+import { InputError } from '../api/inputs.ts';
+import type { TraceLines } from '../failures/difference.ts';
+import { readCompleteLines } from '../files/read.ts';
+import { openStream } from '../files/write.ts';
+import { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
+import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
+import { errorAt } from '../scenario/errors.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import { fileProblem } from './errors.ts';
+import { tool } from './terminal.ts';
 
 /** Characters to collect before writing. */
 const maxPendingCharacters = 1 << 18;

@@ -1,4 +1,4 @@
-/** The result of `tutti exhaust`, as text and as JSON. */
+/** The result of `tutti explore --exhaustive`, as text and as JSON. */
 
 import type { SearchResult } from '../explore/exhaustive/index.ts';
 import type { Replay } from '../failures/replay.ts';
@@ -8,7 +8,7 @@ import { counterexampleJson, type ErrorJson, type Report, reportOf } from './jso
 import { counterexampleText } from './run-text.ts';
 import { section } from './sections.ts';
 
-export interface SearchReport {
+export interface ExhaustiveReport {
   readonly result: SearchResult;
   readonly scenario: string;
   readonly protocol: string;
@@ -22,7 +22,7 @@ export interface SearchReport {
 }
 
 /** `command` repeats the search. */
-export function searchText(searched: SearchReport, colors: Colors, command: CommandCall): string {
+export function exhaustiveText(searched: ExhaustiveReport, colors: Colors, command: CommandCall): string {
   const { result, scenario, found, notes, wallMs, workers } = searched;
   const { runs, states, hasMoreStates, lost } = result;
   const { runsPerS, eventsPerS } = searchTiming(searched);
@@ -49,8 +49,8 @@ export function searchText(searched: SearchReport, colors: Colors, command: Comm
 }
 
 /** In the shape of other reports. `runs` has the failing runs only. */
-export function searchJson(
-  searched: SearchReport,
+export function exhaustiveJson(
+  searched: ExhaustiveReport,
   outcome: { readonly tool: string; readonly exitCode: number; readonly errors: readonly ErrorJson[] },
 ): Report {
   const { result, scenario, protocol, mutant, deviations, found } = searched;
@@ -81,7 +81,7 @@ export function searchJson(
   };
 }
 
-function searchTiming({ result, wallMs, workers }: SearchReport): NonNullable<Report['measured']> {
+function searchTiming({ result, wallMs, workers }: ExhaustiveReport): NonNullable<Report['measured']> {
   const perS = (what: number) => Math.round((what * 1000) / Math.max(1, wallMs));
   return {
     wallMs: Math.round(wallMs),
@@ -91,7 +91,7 @@ function searchTiming({ result, wallMs, workers }: SearchReport): NonNullable<Re
   };
 }
 
-function describeBound({ result, deviations, found }: SearchReport): readonly string[] {
+function describeBound({ result, deviations, found }: ExhaustiveReport): readonly string[] {
   if (result.isEmpty && found.length === 0)
     return ['the result means nothing: without deviations, no message is delivered'];
   const bound = deviations === 0 ? 'no deviation' : `at most ${describeDeviations(deviations)}`;

@@ -1,3 +1,4 @@
+/** `replay --against`: finds the first event at which two runs differ. */
 import { InputError, withInputErrors } from '../../api/inputs.ts';
 import { type Difference, differenceOf, LineComparison } from '../../failures/difference.ts';
 import { replayOptionsOf } from '../../failures/replay.ts';
@@ -8,41 +9,30 @@ import { differenceText, traceLine } from '../../report/index.ts';
 import { execute } from '../../run/execution.ts';
 import { describeEvent, nodeNamesOf, type RunOptions } from '../../run/index.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { openFailure, parseRunName, planScenarios, runSyntax, withErrorsInFile } from '../inputs.ts';
-import { defineCommand, jsonOption, type OptionValues, protocolOption, setOption } from '../options.ts';
+import { openFailure, parseRunName, planScenarios, withErrorsInFile } from '../inputs.ts';
+import type { OptionValues, scenarioOptions } from '../options.ts';
 import { type Terminal, tool } from '../terminal.ts';
-import { readTrace, type TraceReader } from './trace.ts';
+import { readTrace, type TraceReader } from '../trace-file.ts';
 
-const diffOptions = { set: setOption, protocol: protocolOption, json: jsonOption } as const;
+type SideOptions = OptionValues<Omit<typeof scenarioOptions, 'mutant'>>;
 
-export type DiffRequest = OptionValues<typeof diffOptions>;
-
-type SideOptions = Omit<DiffRequest, 'json'>;
-
-export const diffCommand = defineCommand({
-  arguments: [
-    { syntax: '<a>', help: `a failure file, a trace that run --trace wrote, or ${runSyntax}` },
-    { syntax: '<b>', help: 'another one' },
-  ],
-  options: diffOptions,
-  example: 'tutti diff tutti.yaml:1 tutti.yaml:2',
-  details: `Exit codes:
-  0   the runs are the same
-  1   they differ
-  2   wrong options or files
-  70  a bug in tutti`,
-  action: compareRuns,
-});
+export type CompareRequest = SideOptions & { readonly json?: boolean };
 
 export async function compareRuns(
   one: string,
   other: string,
-  options: DiffRequest,
+  options: CompareRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { json = false, ...description } = options;
   const a = await openSide(one, description);
   const b = await openSide(other, description);
+  if (options.set !== undefined && a.kind !== 'run' && b.kind !== 'run') {
+    throw InputError.of('--set', 'changes scenarios, and neither run is given as a scenario');
+  }
+  if (options.protocol !== undefined && a.kind === 'trace' && b.kind === 'trace') {
+    throw InputError.of('--protocol', 'cannot change a trace');
+  }
   terminal.progress(`${one}  ${other}`);
   const difference = compareSides(a, b);
   requireCompleteTrace(a, difference?.first);
@@ -149,7 +139,7 @@ async function openSide(given: string, options: SideOptions): Promise<Side> {
   }
   // A pipe can be read only once, so its content cannot be tried as a failure file.
   if (kind === 'special') throw InputError.of(given, 'this pipe contains no trace', 'only traces can be piped');
-  const opened = openFailure(given);
+  const opened = openFailure(given, options.protocol);
   const { prepared, failure } = opened;
   const { base } = failure.schedule;
   const description = describeRun({ ...labelsOf(prepared), seed: base === 'defaults' ? undefined : base.seed });
