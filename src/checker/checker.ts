@@ -42,7 +42,7 @@ const maxPerClause = 16;
 /** The violations of a run, in order. A run that goes on after its first violation may have very many. */
 class ViolationLog {
   readonly #violations: Violation[] = [];
-  /** By clause, what its violations are about. */
+  /** By clause, the keys of its violations (see `subjectKey`). */
   readonly #subjects = new Map<string, Set<string>>();
   /** By clause, all messages that violate it. */
   readonly #messages = new Map<string, Set<MessageId>>();
@@ -79,21 +79,26 @@ export class PropertyChecker implements Observations, WorldEvents {
   /** Checks that are not possible because of missing observations: "persisted: …". */
   readonly notChecked: readonly string[];
   hasViolation = false;
-  /** The history by message id. Undefined for numbered rooms that are too large for it. */
+  /** The history by message id. Undefined if rooms have positions and too many clients. */
   readonly messages: RunHistory | undefined;
-  /** Whether cursors check deliveries, so that the message checker only has to name what they detect. */
+  /**
+   * Whether deliveries are checked against each client's cursor: its last position in the room. The message checker
+   * then only classifies the anomalies that the cursors detect.
+   */
   readonly usesCursors: boolean;
   readonly #hasPositions: boolean;
   readonly #options: PropertyCheckerOptions;
   readonly #violationLog = new ViolationLog();
   /** Set if the first violation is that a message is missing. */
   #missing: MissingMessage | undefined;
-  /** Ends the next description, if a deadline is the reason. */
+  /** The text of the expired deadline, appended to the next description. */
   #limit = '';
-  /** The same, kept for messages that cursors still missed at the deadline. */
+  /** The same text, kept for messages that were still missing at the deadline. */
   #expiredLimit = '';
   readonly #history: HistoryRecorder;
-  /** In the order in which they get events. The last one is the health of the cluster: the others see it before an event. */
+  /**
+   * In the order in which they get events. `ClusterHealth` is last, so that the others see its state before the event.
+   */
   readonly #properties: Property[];
   #broadcastListeners: readonly Property[] = [];
   #outcomeListeners: readonly Property[] = [];
@@ -140,7 +145,7 @@ export class PropertyChecker implements Observations, WorldEvents {
     this.#updateListeners();
   }
 
-  /** Whether the run has a finding that its rest cannot change. A message that is missing may still come. */
+  /** Whether the run has a finding that later events cannot change. A message that is missing may still come. */
   get isDecided(): boolean {
     return this.hasViolation && (this.#missing?.isDecided ?? true);
   }
@@ -176,13 +181,13 @@ export class PropertyChecker implements Observations, WorldEvents {
   /** Most properties ignore the most frequent events, so each of these events has a list of its own. */
   #updateListeners(): void {
     const listeners = (name: keyof Property) => this.#properties.filter((property) => property[name] !== undefined);
-    const hearsRoutine = (property: Property) => !(property instanceof CommonProperty);
+    const getsRoutineEvents = (property: Property) => !(property instanceof CommonProperty);
     this.#broadcastListeners = listeners('broadcast');
     this.#outcomeListeners = listeners('outcome');
     this.#deliveredListeners = listeners('delivered');
-    this.#routineDeliveredListeners = this.#deliveredListeners.filter(hearsRoutine);
+    this.#routineDeliveredListeners = this.#deliveredListeners.filter(getsRoutineEvents);
     this.#appliedListeners = listeners('applied');
-    this.#routineAppliedListeners = this.#appliedListeners.filter(hearsRoutine);
+    this.#routineAppliedListeners = this.#appliedListeners.filter(getsRoutineEvents);
   }
 
   /** In order. Only the first few of each clause. */
@@ -190,7 +195,7 @@ export class PropertyChecker implements Observations, WorldEvents {
     return this.#violationLog.violations;
   }
 
-  /** The first thing that is still due after heal, if any. */
+  /** Describes the first delivery or answer that is still pending after the faults are healed. */
   pending(): string | undefined {
     for (const property of this.#properties) {
       const due = property.pending?.();
@@ -199,7 +204,7 @@ export class PropertyChecker implements Observations, WorldEvents {
     return this.usesCursors ? undefined : this.messages?.owed();
   }
 
-  /** The result of a run that has ended. `isFinished`: everything owed has had its time. */
+  /** The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. */
   findings(isFinished: boolean): RunFindings {
     const root = rootViolation(this.violations);
     const isClean = this.usesCursors && root === undefined;
@@ -208,13 +213,13 @@ export class PropertyChecker implements Observations, WorldEvents {
       root && this.#violationLog.withAffected(this.#missing?.finding(verdict.violations, isFinished) ?? root);
     const all = [...(head ? [head] : []), ...verdict.violations.filter(({ kind }) => kind !== head?.kind)];
     const violated = all.flatMap(({ kind, affected }) => (kind && affected ? [[kind, affected.length]] : []));
-    // Clients of a numbered room rely on positions. After the first wrong one, further anomalies are only counted.
+    // With cursors, clients rely on positions. After the first wrong one, further anomalies are only counted.
     const violations = foldFindings(this.violations, this.usesCursors ? all.slice(0, 1) : all);
-    // Deliveries that a loss has prevented are no finding, and still count.
+    // Deliveries that are missing because of a loss are counted, but are no separate finding.
     const undelivered = all.some(({ kind }) => kind === 'lost') ? verdict.counts.violated['not-delivered'] : undefined;
     const folded =
       undelivered === undefined || (this.usesCursors && !isFinished) ? {} : { 'not-delivered': undelivered };
-    // Disk readers show persistence where retention keeps a read from it.
+    // If retention hides old messages from reads, disk readers still show persistence.
     const isReadFromDisks = verdict.persistence === 'untestable' && this.#history.durability.hasDisks;
     return {
       ...verdict,
@@ -230,7 +235,7 @@ export class PropertyChecker implements Observations, WorldEvents {
   #verdictById(isFinished: boolean): RunFindings | undefined {
     const { messages } = this;
     if (messages === undefined) return undefined;
-    messages.excuseUndue();
+    messages.excuseNotOwed();
     const { findings, ...verdict } = messages.checker.verdict(isFinished);
     const end = { event: this.#options.event(), atUs: this.#history.context.nowUs() };
     const violations = findings
@@ -264,7 +269,10 @@ export class PropertyChecker implements Observations, WorldEvents {
     };
   }
 
-  /** Time has run out: everything still due becomes a violation. `limit` ends the first sentence: which time, and what sets it. */
+  /**
+   * Turns everything still pending into a violation. `limit` names the deadline, and is appended to the first
+   * description.
+   */
   onDeadline(limit?: string): void {
     this.#limit = limit === undefined ? '' : `; ${limit}`;
     if (this.usesCursors) this.#expiredLimit = this.#limit;
@@ -272,7 +280,10 @@ export class PropertyChecker implements Observations, WorldEvents {
     this.#limit = '';
   }
 
-  /** Whether the room's next message is due to the client. Also true if the protocol does not report who joins. */
+  /**
+   * Whether the room's next message must be delivered to the client. Also true if the protocol does not report who
+   * joins.
+   */
   isNextMessageDue(room: RoomId, client: NodeId): boolean {
     return this.#history.isNextMessageDue(room, client);
   }

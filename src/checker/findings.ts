@@ -1,12 +1,13 @@
 /**
- * Turns the violations of a run into its findings: one for each fault, without follow-up errors. In a numbered room the
- * cursors only detect that deliveries are wrong. `missing-message.ts` then finds out what happened.
+ * Turns the violations of a run into its findings: one for each root cause, without follow-up errors. In a room with
+ * positions, the cursor of each client only detects that deliveries are wrong. `missing-message.ts` then finds out what
+ * happened.
  */
 import type { FindingKind, Violation } from '../contract/index.ts';
 import { messageClauses } from './messages/anomalies.ts';
 import type { MessageVerdict } from './messages/events.ts';
 
-/** Clauses about positions that clients deliver or read. Their kind holds until the message checker knows better. */
+/** Clauses about positions that clients deliver or read. The message checker may replace their kind later. */
 const cursorClauses: Readonly<Record<string, FindingKind>> = {
   'ordered/gap': 'not-delivered',
   'ordered/differs': 'out-of-order',
@@ -77,7 +78,7 @@ export function isSameMoment(a: Violation, b: Violation): boolean {
   return a.event === b.event && a.atUs === b.atUs;
 }
 
-/** The first violation about messages. If its event breaks several clauses, the one that says most. */
+/** The first violation about messages. If its event breaks several clauses, the most specific one. */
 export function rootViolation(violations: readonly Violation[]): Violation | undefined {
   const first = violations.find(isDependent);
   if (first?.property !== 'ordered') return first;
@@ -104,7 +105,7 @@ export function foldFindings(violations: readonly Violation[], findings: readonl
     return [{ ...head!, consequences: [...properties] }, ...rest];
   };
   if (violations[0] === dependent[0]) return [...withConsequences(findings), ...independent];
-  // Nobody expects progress after an exception, or from two leaders.
+  // A stall after an exception or with two leaders is a follow-up error.
   const isStalled = findings.every(({ kind }) => kind === 'stuck' || kind === 'late');
   return isStalled ? withConsequences(independent) : [...independent, ...withConsequences(findings)];
 }

@@ -1,3 +1,6 @@
+/**
+ * The checker: properties that watch the events of a run, and the message checker that runs and recorded logs share.
+ */
 import type { Guarantees, PropertyFactory } from '../contract/index.ts';
 import { allOrNothing } from './properties/all-or-nothing.ts';
 import { boundedLatency } from './properties/bounded-latency.ts';
@@ -15,7 +18,7 @@ export { type Blocker, ClusterStatus, type MissingItem } from './status.ts';
 
 export { allOrNothing, boundedLatency, contract, exactlyOnce, liveness, noStaleReads, oneLeader, ordered, persisted };
 
-/** The properties that every protocol must keep. */
+/** The properties that every protocol must satisfy. */
 export const commonProperties: readonly PropertyFactory[] = [
   ordered,
   exactlyOnce,

@@ -1,7 +1,7 @@
 /**
- * Cursors see that a message is missing, but not whether it is lost or comes later. This file follows the first missing
- * message of a run until that is known. The message checker has the last word. Rooms that are too large for the message
- * checker get their finding from the deliveries of the one client.
+ * A client's cursor (its last position in a room) shows that a message is missing, but not whether it is lost or late.
+ * This file follows the first missing message of a run until that is known. The findings of the message checker take
+ * precedence. Rooms that are too large for the message checker get their finding from the deliveries of the one client.
  */
 import { tokenOf } from '../bytes/index.ts';
 import type { FindingKind, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
@@ -11,7 +11,7 @@ export interface MissingMessageOptions {
   readonly history: HistoryRecorder;
   /** The findings of the message checker so far. */
   findingsById(): readonly Violation[];
-  /** The client has skipped a message that was due to it. */
+  /** The client has skipped a message that it must deliver. */
   onSkipped(client: NodeId, message: MessageId): void;
   event(): number;
 }
@@ -66,7 +66,7 @@ export class MissingMessage {
     };
   }
 
-  /** A later violation of any property. After a contract breach the run proves nothing. */
+  /** A later violation of any property. After a contract violation the run proves nothing. */
   violated(violation: Violation): void {
     if (violation.property === 'contract') this.#decided ??= this.#detected;
     else if (violation.clause === 'overwritten') this.#decided ??= this.#findAmong([violation], 'lost');

@@ -1,7 +1,7 @@
 /**
- * Who can serve whom right now: to which gateway a client is connected, who leads, which replicas
- * are healthy, whether some replicas are a quorum, and why a room makes no progress. Derived from
- * events of the simulator and from disks. Nothing here is checked.
+ * The current state of the cluster: the gateway of each client, the leaders, which replicas are healthy, whether some
+ * replicas are a quorum, and why a room makes no progress. Derived from events of the simulator and from disks. Nothing
+ * here is checked.
  */
 import type { DiskReader, MessageId, NodeId, NodeInfo, Outcome, RoomId, Slot } from '../contract/index.ts';
 import { holdsRooms } from '../contract/values.ts';
@@ -19,19 +19,19 @@ export type Blocker = { readonly sinceUs: number } & (
       readonly kind: 'down' | 'late' | 'cut-off';
       readonly nodes: readonly NodeId[];
     }
-  /** The last leader is gone, and nobody has followed. */
+  /** The last leader is gone, and no new one is elected. */
   | { readonly kind: 'leaderless'; readonly shard: number }
 );
 
 /**
- * Something that a room owes: the next position, to a client or to nobody yet; or the acceptance of
- * a message that was delivered or refused.
+ * The missing step of a stuck room: the next position, at one client or at all; or the acceptance of a message that was
+ * delivered or refused.
  */
 export type MissingItem =
   | { readonly client: NodeId | undefined; readonly position: number; readonly message?: MessageId | undefined }
   | { readonly token: MessageId; readonly outcome: Outcome | undefined };
 
-/** Looks at so many clients for the one that lacks the lowest position. */
+/** This many clients are searched for the lowest missing position. */
 const maxMissing = 64;
 
 export class ClusterStatus {
@@ -76,14 +76,14 @@ export class ClusterStatus {
   }
 
   /**
-   * Whether these replicas are a quorum of the shard: they have a majority of each set of voters at
-   * the end of each log, and include a fixed leader. If no disk says who votes, all replicas do.
+   * Whether these replicas are a quorum of the shard: they have a majority of each set of voters at the end of each
+   * log, and include a fixed leader. If no disk shows the voters, all replicas vote.
    */
   isQuorum(replicas: readonly NodeId[], shard: number): boolean {
     return this.#quorums.isQuorum(replicas, this.#voterSetsOfLogs(shard));
   }
 
-  /** The sets of voters at the end of the shard's newest log. All replicas if no disk says who votes. */
+  /** The sets of voters at the end of the shard's newest log. All replicas if no disk shows the voters. */
   voterSetsOf(shard: number): readonly (readonly NodeId[])[] {
     const [first, ...others] = this.#logsOf(shard);
     if (first === undefined) return [this.#replicasOf(shard)];
@@ -175,7 +175,7 @@ export class ClusterStatus {
     return this.#history.voters.of(this.#history.room(room));
   }
 
-  /** What the room owes, if anything. `awaited` are messages that it has not accepted yet. */
+  /** The room's missing step, if any. `awaited` are messages that it has not accepted yet. */
   missingItemIn(name: RoomId, awaited: readonly MessageId[]): MissingItem | undefined {
     const room = this.#history.room(name);
     const broadcasts = awaited.flatMap((token) => this.#history.broadcasts.find(token) ?? []);
@@ -183,10 +183,10 @@ export class ClusterStatus {
     // accepting it.
     const unaccepted = broadcasts.find(({ delivered, outcome }) => delivered || outcome === 'refused');
     if (unaccepted !== undefined) return { token: unaccepted.token, outcome: unaccepted.outcome };
-    const tokenAt = (position: number) => room.log[position]?.broadcast.token;
-    const { first } = room.members.missing(maxMissing, tokenAt, room.length);
+    const messageIdAt = (position: number) => room.log[position]?.broadcast.token;
+    const { first } = room.members.missing(maxMissing, messageIdAt, room.length);
     const [missing] = first.sort((a, b) => a.position - b.position);
-    if (missing !== undefined) return { ...missing, message: tokenAt(missing.position) };
+    if (missing !== undefined) return { ...missing, message: messageIdAt(missing.position) };
     if (awaited.length === 0) return undefined;
     return { client: undefined, position: room.length + 1 };
   }

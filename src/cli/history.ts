@@ -11,7 +11,7 @@ export function historyLines({ checker, scenario, phases, simulator, budget }: E
   if (checker.messages === undefined) {
     throw InputError.of('--history', 'this run has too many clients to keep each delivery', 'lower topology.clients');
   }
-  checker.messages.excuseUndue();
+  checker.messages.excuseNotOwed();
   // Faults beyond the protocol's budget may keep messages under way forever.
   const { findings } = checker.messages.checker.verdict(phases.isFinished);
   const isBlocked = findings.some((finding) => finding.at === undefined && budget.excuses(finding));

@@ -36,7 +36,7 @@ export interface CheckResult {
   readonly counts: MessageCounts;
   /** One for each kind of finding. */
   readonly violations: readonly HistoryViolation[];
-  /** Guarantees that the history cannot show, one sentence each. */
+  /** Guarantees that the history cannot show, each with the reason. */
   readonly notChecked: readonly string[];
 }
 

@@ -44,7 +44,7 @@ export function* eventsOf(recording: Recording, { isComplete, hasStart }: Covera
 function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<HistoryEvent> {
   for (const [number, message] of recording.messages.texts.entries()) {
     if (recording.sentAt(number) !== undefined || (isComplete && recording.broadcastOf(number) === undefined)) continue;
-    const room = recording.rooms.texts[recording.homeOf(number)]!;
+    const room = recording.rooms.texts[recording.roomOfMessage(number)]!;
     yield { type: 'sent', node: undefined, room, message, digest: 0, at: beforeLog };
   }
 }
@@ -119,6 +119,6 @@ function readAt(recording: Recording, at: number) {
     .map(({ message, isAltered }) => ({ message: recording.messages.texts[message]!, digest: Number(isAltered) }));
   let startedAt = at;
   if (recording.files.length > 1) startedAt = extent === 'final' ? recording.length : beforeLog;
-  else while (startedAt > 0 && recording.placeOf(startedAt - 1).line >= startLine) startedAt--;
+  else while (startedAt > 0 && recording.locationOf(startedAt - 1).line >= startLine) startedAt--;
   return { extent, items, startedAt, baseline: baseline?.map(String) };
 }

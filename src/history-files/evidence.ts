@@ -34,7 +34,7 @@ export function findEvidence(
 }
 
 export function evidenceLine(recording: Recording, event: number): EvidenceLine {
-  return { ...recording.placeOf(event), description: describeEvent(recording, event) };
+  return { ...recording.locationOf(event), description: describeEvent(recording, event) };
 }
 
 function describeEvent(recording: Recording, event: number): string {

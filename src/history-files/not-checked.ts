@@ -54,7 +54,10 @@ export function findNotChecked(
   return parts.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
 }
 
-/** `idle`: nodes without a delivery since their last join. `unlinked`: messages that begin a session and follow no other. */
+/**
+ * A session is one node's time in a room since its join. `idle`: nodes without a delivery since their last join.
+ * `unlinked`: messages that begin a session and follow no other.
+ */
 function surveySessions(recording: Recording) {
   const { nodes, messages } = recording;
   const firstDeliveries = new Map<number, number>();
@@ -77,7 +80,7 @@ function surveySessions(recording: Recording) {
   }
   // One message of each room is its first.
   const unlinked = [...starts].filter(
-    (message) => !isLinked[message] && !firstDeliveries.delete(recording.homeOf(message)),
+    (message) => !isLinked[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
   );
   const idle = [...hasDelivered].flatMap(([session, has]) => (has ? [] : nodes.texts[session % nodes.texts.length]!));
   return {

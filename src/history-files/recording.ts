@@ -22,14 +22,14 @@ const encoder = new TextEncoder();
 
 let encoded = new Uint8Array(1024);
 
-/** Uses one array for all texts: a new one for each would take a third of the time that a history takes. */
+/** Uses one array for all texts: a new one for each would cost a third of the time for checking a history. */
 function digestOf(text: string): number {
   const maxBytes = 3 * text.length;
   if (encoded.length < maxBytes) encoded = new Uint8Array(2 * maxBytes);
   return digest(encoded.subarray(0, encoder.encodeInto(text, encoded).written));
 }
 
-/** Reading ends after so many mistakes. */
+/** Reading ends after this many mistakes. */
 const maxErrors = 5;
 
 /** Common formats that are no JSON lines. The first line of a file shows them. */
@@ -51,7 +51,7 @@ const otherFormats: readonly { has(line: string): boolean; message: string; reme
 /** Stands for a field that a line does not have. */
 const none = -1;
 
-/** Numbers texts from 0. */
+/** Interns strings: numbers them from 0. */
 class Names {
   readonly texts: string[] = [];
   readonly #numbers = new Map<string, number>();
@@ -134,11 +134,11 @@ export class Recording {
   /** By message, the first event that has it accepted or delivered. */
   readonly #arrivals = integers();
   /** By message, the room in which it was broadcast, or else first delivered. */
-  readonly #homes = integers();
+  readonly #messageRooms = integers();
   /** By message, the body that was broadcast, or else the first one that was delivered. */
-  readonly #originals = doubles();
+  readonly #originalBodies = doubles();
 
-  /** A node that occurs in several files goes on in the next one. */
+  /** A node that occurs in several files continues in the next one. */
   read(file: string, lines: Iterable<string>): void {
     const recorded: RecordedFile = { name: file, start: this.length };
     this.files.push(recorded);
@@ -165,7 +165,7 @@ export class Recording {
       if (this.errors.length >= maxErrors) return;
     }
     if (cutOff !== undefined) recorded.cutOffLine = cutOff.line;
-    // An empty file does not make the order of another one less known.
+    // An empty file must not count: with several files, events have no common order.
     else if (recorded.start === this.length) this.files.pop();
   }
 
@@ -200,26 +200,26 @@ export class Recording {
     return this.detailsOf<'read'>(event).messages.map((item) => {
       const { message: id, body } = typeof item === 'object' ? item : { message: item, body: undefined };
       const message = this.messages.numberOf(id);
-      const original = this.#originals.get(message);
+      const original = this.#originalBodies.get(message);
       return { message, isAltered: body !== undefined && original !== none && digestOf(body) !== original };
     });
   }
 
   roomOf(event: number): number {
     const room = this.#rooms.get(event);
-    return room === none ? this.homeOf(this.messageOf(event)) : room;
+    return room === none ? this.roomOfMessage(this.messageOf(event)) : room;
   }
 
   /** The room in which the message was broadcast, or else first delivered. */
-  homeOf(message: number): number {
-    const home = this.#homes.get(message);
+  roomOfMessage(message: number): number {
+    const home = this.#messageRooms.get(message);
     return home === none ? this.rooms.numberOf(defaultRoom) : home;
   }
 
   /** Whether the message has another body here than where it was broadcast, or first delivered. */
   isAltered(event: number): boolean {
     const body = this.#bodies.get(event);
-    return body !== none && body !== this.#originals.get(this.messageOf(event));
+    return body !== none && body !== this.#originalBodies.get(this.messageOf(event));
   }
 
   /** The event that broadcasts the message. */
@@ -228,8 +228,8 @@ export class Recording {
   }
 
   /**
-   * The event that broadcasts the message, if the log shows when that was. It does not if the line comes late, behind
-   * a delivery, or if the message was sent before the log begins.
+   * The event that broadcasts the message, if the log shows when that was. It does not if the line comes after a
+   * delivery, or if the message was sent before the log begins.
    */
   sentAt(message: number): number | undefined {
     const event = this.broadcastOf(message);
@@ -242,7 +242,7 @@ export class Recording {
     return event < other && this.nodeOf(event) === this.nodeOf(other) && this.#fileOf(event) === this.#fileOf(other);
   }
 
-  placeOf(event: number): { readonly file: string; readonly line: number } {
+  locationOf(event: number): { readonly file: string; readonly line: number } {
     return { file: this.#fileOf(event).name, line: this.#lines.get(event) };
   }
 
@@ -266,11 +266,12 @@ export class Recording {
     const body = 'body' in parsed && parsed.body !== undefined ? digestOf(parsed.body) : none;
     if (body !== none) {
       this.hasBodies = true;
-      if (parsed.event === 'broadcast' || this.#originals.get(message) === none) this.#originals.set(message, body);
+      if (parsed.event === 'broadcast' || this.#originalBodies.get(message) === none)
+        this.#originalBodies.set(message, body);
     }
     const room = this.#roomOfLine(parsed);
-    if (parsed.event === 'broadcast' || (parsed.event === 'delivered' && this.#homes.get(message) === none)) {
-      this.#homes.set(message, room);
+    if (parsed.event === 'broadcast' || (parsed.event === 'delivered' && this.#messageRooms.get(message) === none)) {
+      this.#messageRooms.set(message, room);
     }
     const hasArrived = parsed.event === 'delivered' || parsed.event === 'accepted';
     if (hasArrived && this.#arrivals.get(message) === none) this.#arrivals.set(message, event);
@@ -294,11 +295,11 @@ export class Recording {
     if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(event, parsed);
     if (parsed.event !== 'read') return;
     for (const { message } of this.itemsOf(event))
-      this.#homes.set(message, this.#homes.find(message) ?? this.roomOf(event));
+      this.#messageRooms.set(message, this.#messageRooms.find(message) ?? this.roomOf(event));
   }
 
   #describeReuse(parsed: LineOf<'broadcast'>, earlier: number): LineMistake {
-    const { file, line } = this.placeOf(earlier);
+    const { file, line } = this.locationOf(earlier);
     const room = this.#roomOfLine(parsed);
     return {
       message: `message ${quoteValue(parsed.message)} is broadcast again, after line ${line} of ${file}`,

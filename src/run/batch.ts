@@ -10,8 +10,8 @@ import { describeNonDeterminism, type SelfCheck } from './self-check.ts';
 import { describeUnmet } from './verdict.ts';
 
 /**
- * Why a batch is not as expected. `vacuous`: too little happened. `diverged`: runs are not
- * deterministic, so they prove nothing.
+ * Why a batch is not as expected. `vacuous`: too little happened. `diverged`: runs are not deterministic, so they prove
+ * nothing.
  */
 export interface BatchProblem {
   readonly kind: 'verdict' | 'vacuous' | 'diverged';
@@ -84,7 +84,7 @@ export function isFailure(expect: Expectation, run: RunResult): boolean {
   return unexpectedFindings(expect, run).length > 0 || (run.verdict === 'stuck' && expect.kind === 'held');
 }
 
-/** One sentence for the whole batch: every seed that diverges says the same about the protocol. */
+/** One problem for the whole batch: all diverging seeds show the same bug of the protocol. */
 function divergenceProblems(selfChecks: readonly SelfCheck[]): BatchProblem[] {
   const diverging = selfChecks.filter(({ divergence }) => divergence !== undefined);
   const [first] = diverging;
@@ -119,7 +119,7 @@ function batchProblems(
     problems.push(...unexpectedVerdicts(expect, runs, unit));
     for (const expectation of unmet) problems.push({ kind: 'vacuous', description: expectation });
   }
-  // Every run must hold or be stuck if the scenario expects it, but one violation is enough. The own seed must show it.
+  // One violation in the batch is enough, but the scenario's own seed must also show it.
   const own = expect.kind === 'violated' ? runs.find(({ seed }) => seed === scenario.seed) : undefined;
   if (own !== undefined && problems.length === 0) {
     for (const { kind, description } of singleRunProblems(scenario, own)) {
@@ -129,7 +129,7 @@ function batchProblems(
   return problems;
 }
 
-/** Each seed must reach the expected verdict. Whether enough happened is asked of the whole batch. */
+/** Each seed must reach the expected verdict. Vacuity is decided for the whole batch. */
 function unexpectedVerdicts(expect: Expectation, runs: readonly RunResult[], unit: BatchUnit): BatchProblem[] {
   const seedsByVerdict = new Map<string, { readonly vacuous: boolean; readonly seeds: string[] }>();
   for (const run of runs) {
@@ -179,10 +179,7 @@ export function violatedPropertiesOf({ violations, undecidedClause }: RunResult)
   return undecidedClause === null ? violated : [...violated, undecidedClause.property];
 }
 
-/**
- * What the batch should have shown and did not. Runs that ended early with a violation count as if
- * they might have shown it.
- */
+/** The expectations that the batch did not meet. Runs that a violation ended early are left out. */
 function unmetByBatch(all: readonly RunResult[], unit: BatchUnit): string[] {
   const runs = all.filter(({ endedEarly }) => !endedEarly);
   const seedsByExpectation = new Map<string, { readonly expectation: UnmetExpectation; readonly seeds: string[] }>();
@@ -195,7 +192,7 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchUnit): string[] {
       seedsByExpectation.set(key, group);
     }
   }
-  const sentences: string[] = [];
+  const descriptions: string[] = [];
   for (const { expectation: lack, seeds } of seedsByExpectation.values()) {
     if (lack.kind !== 'at-least') {
       // A run without a restart does not make up for one in which persistence could not be tested.
@@ -203,20 +200,20 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchUnit): string[] {
         lack.kind === 'persistence'
           ? runs.every(({ persistence }) => persistence !== 'tested')
           : seeds.length === runs.length;
-      if (isUnmet) sentences.push(describeUnmet(lack));
+      if (isUnmet) descriptions.push(describeUnmet(lack));
       continue;
     }
     const reached = runs.length - seeds.length;
     // With one run per sync, the additional power loss may prevent something.
     const needed = unit === 'sync' ? 1 : Math.ceil((runs.length * lack.ofPpm) / 1_000_000);
     if (reached >= needed) continue;
-    sentences.push(
+    descriptions.push(
       runs.length === 1
         ? describeUnmet(lack)
         : `"${lack.name}" reached ${lack.wanted} with ${reached} of ${runs.length} ${unit}s, ${needed} required`,
     );
   }
-  return sentences;
+  return descriptions;
 }
 
 function batchVerdict(runs: readonly RunResult[], unmet: readonly string[]): Verdict {
@@ -230,7 +227,7 @@ function describeExpectation(expect: Expectation): string {
   return expect.kind === 'violated' ? `violated (${expect.names.join(', ')})` : expect.kind;
 }
 
-/** A stuck run that should not be stuck in this way was cut short by a limit. */
+/** If a run is stuck as expected and still fails, a limit cut it short. */
 function describeVerdict({ verdict, violations }: RunResult, expect: Expectation): string {
   const names = [...new Set(violations.map(nameOfFinding))];
   if (names.length > 0) return `violated (${names.join(', ')})`;

@@ -34,7 +34,7 @@ import { holdsRooms } from '../contract/values.ts';
 import { type LinkClass, linkClasses, perLinkKeys, type Scenario, triggerEventsOf } from '../scenario/index.ts';
 import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown, type Simulator } from '../simulator/index.ts';
-import { Budget } from './fault-budget.ts';
+import { FaultBudgetTracker } from './fault-budget.ts';
 import { callUserCode, diskReaderOf, type Layout, requireUserValue, SetupError, UserCodeError } from './layout.ts';
 
 /** Every protocol must report these. */
@@ -51,23 +51,23 @@ export interface CheckerOptions {
   readonly topology: Topology;
   readonly deadlines: Deadlines;
   readonly guarantees: Guarantees;
-  /** Whether the scenario states its latency limit. Cursors also check the default. */
+  /** Whether the scenario states its latency limit. Rooms that are checked by cursors also get the default limit. */
   readonly checksLatency: boolean;
   readonly clock: { nowUs(): number; event(): number };
 }
 
 export type Checker = Pick<PropertyChecker, keyof PropertyChecker>;
 
-/** The checker of a run, and what it relies on. */
+/** The checker of a run, and the objects that it reads. */
 export interface CheckerWithReaders {
   readonly checker: Checker;
   readonly status: ClusterStatus;
-  readonly budget: Budget;
+  readonly budget: FaultBudgetTracker;
   /** By node id. They must get each durable change of their disk. */
   readonly diskReaders: readonly (DiskReader | undefined)[];
 }
 
-/** Breaches of user code that exists before the checker does. The checker gets earlier breaches when it subscribes. */
+/** Buffers contract violations of user code until the checker exists. */
 class BreachReports {
   readonly #early: (readonly [NodeId, ContractBreach])[] = [];
   #checker: Checker | undefined;
@@ -83,7 +83,10 @@ class BreachReports {
   }
 }
 
-/** With more clients, numbered rooms keep only their cursors: a history by message id grows with each delivery. */
+/**
+ * With more clients, rooms with positions keep only a cursor per client: a history by message id grows with each
+ * delivery.
+ */
 const maxClientsByMessage = 500;
 
 /** Makes the checker of a run, with the common properties and the protocol's own. */
@@ -113,7 +116,7 @@ export function createChecker({
     nowUs: clock.nowUs,
   });
   const status = new ClusterStatus(history);
-  const budget = new Budget(protocol.faultBudget, layout.nodes, status);
+  const budget = new FaultBudgetTracker(protocol.faultBudget, layout.nodes, status);
   const ownProperties = (protocol.properties ?? []).map((factory) =>
     safePropertyFactory(factory, (breach) => breaches.report(0, breach)),
   );
@@ -135,11 +138,11 @@ export function createChecker({
 }
 
 /** Milliseconds of processor time for making a property. */
-const boundMs = 10_000;
+const timeLimitMs = 10_000;
 
 /**
- * Protects a run from a user's property. An error while the property is made is a setup error. A
- * later error is a contract breach, and the property gets no more events.
+ * Protects a run from a user's property. An error while the property is made is a setup error. A later error is a
+ * contract violation, and the property gets no more events.
  */
 function safePropertyFactory(factory: PropertyFactory, onBreach: (breach: ContractBreach) => void): PropertyFactory {
   const { name, summary, clauses, livenessClauses = [], notChecked } = factory;
@@ -163,7 +166,7 @@ function createProperty(factory: PropertyFactory, context: PropertyContext): Pro
 
 function callOrThrow<Answer>(name: string, call: () => Answer): Answer {
   try {
-    return requireUserValue(call, boundMs);
+    return requireUserValue(call, timeLimitMs);
   } catch (error) {
     throw error instanceof UserCodeError ? SetupError.of(`the property ${name} cannot be made`, error) : error;
   }
@@ -203,8 +206,8 @@ function safeProperty(name: string, property: Property, onBreach: (breach: Contr
 }
 
 /**
- * Protects a run from a user's disk reader. If the reader throws, that is a contract breach, and
- * the answer is that the disk holds nothing.
+ * Protects a run from a user's disk reader. If the reader throws, that is a contract violation, and the disk counts as
+ * empty.
  */
 export class SafeDiskReader implements DiskReader {
   readonly #reader: DiskReader;
@@ -275,9 +278,9 @@ export class SafeDiskReader implements DiskReader {
 }
 
 /**
- * Checks disk readers when a run is over. A reader that got every sync one by one must give the
- * same answers as a new reader that gets the whole disk at once, and must hold what it lists. A
- * reader that is wrong in the same way both times is found by the property *persisted*.
+ * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
+ * reader that gets the whole disk at once, and must hold every message that it lists. A reader that is wrong in the
+ * same way both times is found by the property *persisted*.
  */
 export interface DiskReaderCheckOptions {
   readonly protocol: SystemUnderTest;
@@ -288,14 +291,14 @@ export interface DiskReaderCheckOptions {
   /** Every message that was broadcast. */
   readonly messages: readonly { readonly room: RoomId; readonly token: MessageId }[];
   /** Milliseconds of processor time for each reader. */
-  readonly boundMs: number;
+  readonly timeLimitMs: number;
   onBreach(node: NodeId, breach: ContractBreach): void;
 }
 
 /** Reports the first difference of each wrong reader. Returns whether all are correct. */
 export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
   let areCorrect = true;
-  const { protocol, layout, simulator, diskReaders, messages, boundMs } = options;
+  const { protocol, layout, simulator, diskReaders, messages, timeLimitMs } = options;
   for (const [index, spec] of layout.nodes.entries()) {
     const id = index + 1;
     const incremental = diskReaders[id];
@@ -312,7 +315,7 @@ export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
         const rebuilt = new SafeDiskReader(made, report);
         for (const [file, bytes] of simulator.node(id).disk.durable()) rebuilt.changed(file, 0, bytes.length, bytes);
         return firstMismatch(incremental, rebuilt, messages);
-      }, boundMs);
+      }, timeLimitMs);
       for (const breach of breaches) report(breach);
       if (value !== undefined) report({ clause: 'misread', description: `has a disk reader that ${value}` });
     } catch (error) {
@@ -332,14 +335,14 @@ function firstMismatch(
   rebuilt: DiskReader,
   messages: DiskReaderCheckOptions['messages'],
 ): string | undefined {
-  const [head, wholeHead] = [incremental.head(), rebuilt.head()];
-  if (!isSameSlot(head, wholeHead)) return describeMismatch('its head', slotText(head), slotText(wholeHead));
+  const [head, rebuiltHead] = [incremental.head(), rebuilt.head()];
+  if (!isSameSlot(head, rebuiltHead)) return describeMismatch('its head', slotText(head), slotText(rebuiltHead));
 
   const held = new Map<RoomId, Set<MessageId>>();
-  const wholeContents = rebuilt.contents()[Symbol.iterator]();
+  const rebuiltContents = rebuilt.contents()[Symbol.iterator]();
   let nth = 0;
   for (const durable of incremental.contents()) {
-    const next: DurableMessage | undefined = wholeContents.next().value;
+    const next: DurableMessage | undefined = rebuiltContents.next().value;
     nth++;
     if (!isSameMessage(durable, next))
       return describeMismatch(`message ${nth}`, durableText(durable), durableText(next));
@@ -348,19 +351,19 @@ function firstMismatch(
     if (!incremental.holds(slot) || !rebuilt.holds(slot))
       return `lists ${token} at ${slotText(slot)}, but does not hold that slot`;
     const voters = incremental.votersAt(slot);
-    const wholeVoters = rebuilt.votersAt(slot);
-    if (!areSameSets(voters, wholeVoters)) {
-      return describeMismatch(`who votes at ${slotText(slot)}`, votersText(voters), votersText(wholeVoters));
+    const rebuiltVoters = rebuilt.votersAt(slot);
+    if (!areSameSets(voters, rebuiltVoters)) {
+      return describeMismatch(`who votes at ${slotText(slot)}`, votersText(voters), votersText(rebuiltVoters));
     }
   }
-  const extra: DurableMessage | undefined = wholeContents.next().value;
+  const extra: DurableMessage | undefined = rebuiltContents.next().value;
   if (extra !== undefined) return describeMismatch(`message ${nth + 1}`, durableText(undefined), durableText(extra));
 
   for (const { room, token } of messages) {
     const slot = incremental.slotOf(room, token);
-    const wholeSlot = rebuilt.slotOf(room, token);
-    if (!isSameSlot(slot, wholeSlot))
-      return describeMismatch(`the slot of ${token}`, slotText(slot), slotText(wholeSlot));
+    const rebuiltSlot = rebuilt.slotOf(room, token);
+    if (!isSameSlot(slot, rebuiltSlot))
+      return describeMismatch(`the slot of ${token}`, slotText(slot), slotText(rebuiltSlot));
     const isHeld = held.get(room)?.has(token) ?? false;
     if (isHeld !== (slot !== undefined)) {
       return isHeld
@@ -371,8 +374,8 @@ function firstMismatch(
   return undefined;
 }
 
-function describeMismatch(what: string, ofFed: string, ofWhole: string): string {
-  return `says that ${what} is ${ofFed} after each sync one by one, but ${ofWhole} after the whole disk at once`;
+function describeMismatch(what: string, ofIncremental: string, ofRebuilt: string): string {
+  return `says that ${what} is ${ofIncremental} after each sync one by one, but ${ofRebuilt} after the whole disk at once`;
 }
 
 function isSameMessage(a: DurableMessage, b: DurableMessage | undefined): boolean {
@@ -409,6 +412,7 @@ function votersText(sets: readonly (readonly NodeId[])[]): string {
 /** By node id. Empty if the layout broke the contract. */
 type Nodes = readonly ({ readonly spec: Pick<SimNodeSpec, 'role'> } | undefined)[];
 
+/** Warnings about parts of the scenario that have no effect with this protocol. */
 export function unusedNotes(scenario: Scenario, protocol: SystemUnderTest, nodes: Nodes): readonly string[] {
   return [
     ...unusedTopology(scenario, protocol),
@@ -429,7 +433,7 @@ function unusedTopology(
     .map((part) => `${name} ignores topology.${part} (${topology[part]})`);
 }
 
-/** Settings for a class of links of which this run has none. */
+/** Settings for a class of links that this run does not have. */
 function missingLinks({ network }: Scenario, { name }: SystemUnderTest, nodes: Nodes): readonly string[] {
   return linkClasses.flatMap((link) => {
     const keys = perLinkKeys(network, link);

@@ -1,4 +1,7 @@
-/** Finds out which replicas had a message on disk when it was lost. Needs the disk readers of the protocol. */
+/**
+ * Finds out which replicas had a message on disk when it was lost: its decisive moment. Needs the disk readers of the
+ * protocol.
+ */
 import type { DiskReader, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent, type NameOf } from './describe.ts';
@@ -23,15 +26,15 @@ interface DecisiveEvent {
 }
 
 /**
- * The decisive moment of a violation about a message. That is the last crash, power loss or wipe,
- * before the violation, of a replica that held the message or should have held it; if there is
- * none, the violating event. Shows where the message was just before, on disk and in memory.
+ * The decisive moment of a violation about a message. That is the last crash, power loss or wipe, before the violation,
+ * of a replica that held the message or should have held it; if there is none, the violating event. Shows where the
+ * message was just before, on disk and in memory.
  *
- * Memory is inferred from packets and reports since the last boot. What a process silently reads
- * from its disk is not seen.
+ * Memory is inferred from packets and reports since the last boot. Data that a process reads from its disk without a
+ * report is not seen.
  *
- * Executes the run once more. `entries` are its trace up to the violation. Null if the violation is
- * about no message, or no disk matters.
+ * Executes the run once more. `entries` are its trace up to the violation. Null if the violation is about no message,
+ * or no disk matters.
  */
 export function decisiveMomentOf(
   options: RunOptions,
@@ -71,8 +74,8 @@ export function decisiveMomentOf(
 }
 
 /**
- * The message that stands first at the violated position, because others must agree with it;
- * otherwise the message that the violation names.
+ * The first message reported at the violated position, because later reports must agree with it. Otherwise the message
+ * that the violation names.
  */
 function messageOfViolation(
   { room, position, token }: Violation,
@@ -81,13 +84,13 @@ function messageOfViolation(
   const reports = entries.filter(
     ({ what, name }) => what === 'observe' && (name === 'applied' || name === 'delivered'),
   );
-  // Protocol code may report anything, also no message.
+  // Protocol code may report anything, even a position without a message.
   const details = reports.map(({ detail }) => detail as readonly [RoomId, number, { readonly token: MessageId }?]);
   const first = details.find(([where, at]) => where === room && at === position);
   const known = first?.[2]?.token ?? token;
   if (known === undefined) return undefined;
-  const placed = first ?? details.find(([, , message]) => message?.token === known);
-  return { token: known, room: placed?.[0] ?? room, position: placed?.[1] };
+  const positioned = first ?? details.find(([, , message]) => message?.token === known);
+  return { token: known, room: positioned?.[0] ?? room, position: positioned?.[1] };
 }
 
 function decisiveEventOf(
@@ -106,8 +109,8 @@ function decisiveEventOf(
     if (!shards.has(node)) continue;
     if (eventKinds[what].endsProcess) {
       const first = latest?.losses[0];
-      const isOneOf = first?.atUs === atUs && first.what === what;
-      if (isOneOf) latest?.losses.push(entry);
+      const isSimultaneous = first?.atUs === atUs && first.what === what;
+      if (isSimultaneous) latest?.losses.push(entry);
       else if (concerned.has(shards.get(node))) latest = { losses: [entry], holders: new Set(holders) };
       holders.delete(node);
     } else if (what === 'boot') {
@@ -144,7 +147,7 @@ function replicasConcerned(
   return shards.size === 0 ? replicas : replicas.filter(({ spec }) => shards.has(spec.shard));
 }
 
-/** Nothing for a replica without a disk reader. */
+/** Empty for a replica without a disk reader. */
 function copyOn(
   { token, room }: MessageSubject,
   { name, state, retired, disk }: SimNode,

@@ -14,10 +14,10 @@ import {
 import { formatDuration, formatShare } from '../scenario/index.ts';
 import type { ClockChange, DiskEvent, TraceEntry } from '../simulator/index.ts';
 
-/** Names a node. Node 0 is the world. */
+/** Names a node. Node 0 stands for the environment. */
 export type NameOf = (node: NodeId) => string;
 
-/** One trace entry as a sentence, without its time. */
+/** Describes one trace entry, without its time. */
 export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
   const node = nameOf(entry.node);
   const other = nameOf(entry.other);
@@ -209,8 +209,8 @@ function isMessage(value: object): value is Message {
   return 'token' in value && 'bytes' in value && value.bytes instanceof Uint8Array;
 }
 
-function truncateText(text: string, most: number): string {
-  return text.length <= most ? text : `${text.slice(0, most - 1)}…`;
+function truncateText(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
 /** The longest list of names in a message. */
@@ -242,8 +242,8 @@ function describeMissing(room: RoomId, missingItem: MissingItem, nameOf: NameOf)
     return `${token} is delivered and has no ${outcome === undefined ? '' : 'known '}outcome`;
   }
   const { client, position, message } = missingItem;
-  const place = message === undefined ? `${room}#${position}` : `${message} (${room}#${position})`;
-  return client === undefined ? `nobody gets ${place}` : `${nameOf(client)} lacks ${place}`;
+  const missing = message === undefined ? `${room}#${position}` : `${message} (${room}#${position})`;
+  return client === undefined ? `nobody gets ${missing}` : `${nameOf(client)} lacks ${missing}`;
 }
 
 function describeBlocker(blocker: Blocker, nameOf: NameOf): string {

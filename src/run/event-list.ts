@@ -7,7 +7,7 @@ import type { PathStep } from './result.ts';
 import { isFault, sidesOf } from './timeline/fault-lines.ts';
 import { mentions } from './timeline/mentions.ts';
 
-/** Of a longer trace only the latest entries are kept. */
+/** A longer trace keeps only its latest entries. */
 const maxEntries = 2_000_000;
 
 /** `violating` is the number of the violating event. */
@@ -29,8 +29,8 @@ export interface EventFilter {
   /** The last event, or the last virtual time. */
   readonly until?: { readonly event: number } | { readonly atUs: number } | undefined;
   /**
-   * A node, a message's token, or a position: `general#4`. A message is found by its token in
-   * operations, packets and reports, but not in compressed or encrypted bytes.
+   * A node, a message id, or a position: `general#4`. A message is found by its id in operations, packets and reports,
+   * but not in compressed or encrypted bytes.
    */
   readonly follow?: string | undefined;
 }
@@ -76,16 +76,16 @@ function followFilter(followed: string, nodes: readonly string[], entries: reado
   if (node > 0) return (entry: TraceEntry) => concernsNode(entry, node);
   const [, room, position] = /^(.+)#(\d+)$/.exec(followed) ?? [];
   if (room === undefined) return ({ detail }: TraceEntry) => mentions(detail, followed);
-  const stands = ({ what, detail }: TraceEntry) => {
+  const isAtPosition = ({ what, detail }: TraceEntry) => {
     const [where, at] = what === 'observe' ? (detail as readonly unknown[]) : [];
     return where === room && at === Number(position);
   };
-  const tokens = new Set(entries.flatMap((entry) => (stands(entry) ? tokensIn(entry) : [])));
-  return (entry: TraceEntry) => stands(entry) || [...tokens].some((token) => mentions(entry.detail, token));
+  const ids = new Set(entries.flatMap((entry) => (isAtPosition(entry) ? messageIdsIn(entry) : [])));
+  return (entry: TraceEntry) => isAtPosition(entry) || [...ids].some((token) => mentions(entry.detail, token));
 }
 
-/** The tokens of the messages in a report. */
-function tokensIn({ detail }: TraceEntry): readonly string[] {
+/** The ids of the messages in a report. */
+function messageIdsIn({ detail }: TraceEntry): readonly string[] {
   return (detail as readonly unknown[]).flatMap((value) =>
     typeof value === 'object' && value !== null && 'token' in value ? [String(value.token)] : [],
   );

@@ -1,6 +1,6 @@
 /**
- * One execution of a run, from scenario and schedule to its end. This file builds the simulator and
- * everything around it, in one direction. The verdict is made elsewhere, in `run.ts`.
+ * One execution of a run, from scenario and schedule to its end. This file builds the simulator and everything around
+ * it, in one direction. `run.ts` decides the verdict.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -28,7 +28,7 @@ import {
   observationsOf,
 } from './checker.ts';
 import { diskOf, networkOf, topologyOf } from './config.ts';
-import type { Budget } from './fault-budget.ts';
+import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { FinalReadPlan } from './final-read.ts';
 import {
   checkCommands,
@@ -66,11 +66,11 @@ export interface RunOptions extends ProtocolUnderTest {
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
   /**
-   * Called now and then while the run executes. If the run violates, it is called again from the
-   * start while the causes are searched.
+   * Called periodically during the run. After a violation it starts over, because the run is repeated to find the
+   * causes.
    */
   readonly onProgress?: ((at: Progress) => void) | undefined;
-  /** Called with the result before its causes are known. To find them takes up to twice as long again. */
+  /** Called with the result before its causes are known. Finding them takes up to twice as long again. */
   readonly onResult?: ((result: RunResult) => void) | undefined;
   /** If the run has several findings, the one of this kind comes first. Files and timelines are about the first one. */
   readonly leadingKind?: FindingKind | undefined;
@@ -82,7 +82,7 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly onCheckpoints?: ((checkpoints: Checkpoints) => void) | undefined;
   /** Milliseconds of processor time for protocol code that sets up a run. Default: the limit for handlers. */
   readonly setupMs?: number | undefined;
-  /** Contract breaches by the protocol's module while it was loaded. */
+  /** Contract violations by the protocol's module while it was loaded. */
   readonly breaches?: readonly ContractBreach[];
   /** Makes the checker. Default: all common properties, and the protocol's own. */
   readonly createChecker?: (options: CheckerOptions) => CheckerWithReaders;
@@ -99,7 +99,7 @@ export interface Execution {
   readonly nemesis: Nemesis;
   readonly statistics: Statistics;
   readonly reconnectTimes: ReconnectTimes;
-  readonly budget: Budget;
+  readonly budget: FaultBudgetTracker;
   readonly protocol: SystemUnderTest;
   readonly scenario: Scenario;
   /** All planned operations, whether or not the run got to them. */
@@ -107,7 +107,7 @@ export interface Execution {
   readonly chaosEndUs: number;
 }
 
-/** What to record of an execution. None of it changes what happens. */
+/** Options for recording an execution. They do not change its events. */
 export interface ExecutionOptions {
   readonly tracer?: Tracer | undefined;
   /** The checkpoints that the digest keeps. */
@@ -116,7 +116,7 @@ export interface ExecutionOptions {
   readonly recordDecisions?: boolean;
   /** Called before the first event. */
   readonly onStart?: ((execution: Pick<Execution, 'simulator' | 'diskReaders'>) => void) | undefined;
-  /** Keeps what `StateHasher` needs. */
+  /** Keeps the input history of each process, for `StateHasher`. */
   readonly histories?: boolean;
   /** Evaluates the protocol's code again for every process, unless there are too many. */
   readonly isolateProcesses?: boolean;
@@ -125,7 +125,7 @@ export interface ExecutionOptions {
 /** Each process with its own code needs a layout of all nodes. */
 const maxIsolatedNodes = 64;
 
-/** The time of a run, for the parts that exist before its simulator. Stands at 0 until the simulator exists. */
+/** The time of a run, for the parts that exist before its simulator. Reads 0 until the simulator exists. */
 class RunClock {
   #simulator: Simulator | undefined;
   readonly nowUs = (): number => this.#simulator?.nowUs ?? 0;
@@ -150,8 +150,8 @@ class Tracers implements Tracer {
 }
 
 /**
- * Executes a run, from its start until something ends it. The execution begins again if the machine was too busy or
- * asleep. A tracer then gets the rest of the trace: what it has would be the same.
+ * Executes a run, from its start until something ends it. Starts over if the host machine was overloaded or suspended.
+ * The tracer then gets only the entries that it has not seen yet.
  */
 export function execute(options: RunOptions, executionOptions: ExecutionOptions): Execution {
   const { tracer } = executionOptions;
@@ -169,7 +169,7 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
 
 function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, repeatsRead?: FinalReadPlan): Execution {
   const { scenario: given, schedule } = options;
-  // A run that should fail goes on after its first violation, unless that takes long: the other violations matter too.
+  // A run that is expected to fail continues after its first violation to find the others, unless it is large.
   const expectsViolation = options.mutant !== undefined || given.expect.kind === 'violated';
   const keepGoing = options.keepGoing ?? (expectsViolation && given.large !== true);
   const clock = new RunClock();
@@ -215,7 +215,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     heal: scenario.heal,
     guarantees: scenario.guarantees,
     repeatsRead,
-    canReadBack: observationsOf(protocol).has('readReturned'),
+    reportsReads: observationsOf(protocol).has('readReturned'),
   });
 
   tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.originUs === undefined) });
@@ -226,8 +226,8 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'endless-event') finishChecks({ plan, checking, simulator, phases });
   if (checker.messages !== undefined && phases.isFinished && repeatsRead === undefined) {
-    recordPersistence({ scenario, simulator, phases, messages: checker.messages }, (calm) => {
-      const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: calm };
+    recordPersistence({ scenario, simulator, phases, messages: checker.messages }, (faultFree) => {
+      const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: faultFree };
       return executeOnce(baseline, {}, phases.finalReadPlan).checker.messages;
     });
   }
@@ -261,7 +261,7 @@ function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): Checke
   });
 }
 
-/** All that is decided before the first event. */
+/** Everything that is decided before the first event. */
 interface RunPlan {
   readonly protocol: SystemUnderTest;
   readonly scenario: Scenario;
@@ -323,7 +323,7 @@ function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): Run
   };
 }
 
-/** The chaos ends after the last operation, and after the last act with a fixed time has been undone. */
+/** The chaos ends after the last operation, and after the last fault with a fixed time has ended. */
 function chaosEndOf(operations: readonly TimedOperation[], faults: readonly FaultRule[], layout: Layout): number {
   let endUs = operations.at(-1)?.atUs ?? 0;
   for (const rule of faults) {
@@ -358,7 +358,7 @@ function checkFaultCounts(faults: readonly FaultRule[], endUs: number): void {
   }
 }
 
-/** @throws SetupError when a disk reader does not end with, or breaks a rule over, the initial files of a disk. */
+/** @throws SetupError if a disk reader hangs, throws or violates the contract on the initial files. */
 function createSimulator(
   options: RunOptions,
   { checkpoints, histories, isolateProcesses = false }: ExecutionOptions,
@@ -378,7 +378,7 @@ function createSimulator(
   const create = () =>
     new Simulator({
       layout: isIsolated ? instantiatePerProcess(layout.nodes, options, plan.topology) : layout.nodes,
-      initialFiles: layout.formatted,
+      initialFiles: layout.initialFiles,
       codec: protocol.codec,
       positions: protocol.positions,
       observes: observationsOf(protocol),
@@ -416,7 +416,7 @@ function createNemesis(
   parts: {
     readonly plan: RunPlan;
     readonly status: ClusterStatus;
-    readonly budget: Budget;
+    readonly budget: FaultBudgetTracker;
     readonly simulator: Simulator;
     readonly requests: Requests;
     readonly needsEventNames: boolean;
@@ -444,7 +444,7 @@ function createNemesis(
   });
 }
 
-/** The checks that need the whole run. Properties that read disks are not asked if a disk reader is wrong. */
+/** The checks that need the whole run. Properties that read disks are skipped if a disk reader is wrong. */
 function finishChecks(parts: {
   readonly plan: RunPlan;
   readonly checking: CheckerWithReaders;
@@ -463,7 +463,7 @@ function finishChecks(parts: {
     simulator,
     diskReaders,
     messages,
-    boundMs: scenario.limits.handlerMs,
+    timeLimitMs: scenario.limits.handlerMs,
     onBreach: (node, breach) => checker.contractBroken(node, breach),
   });
   if (areCorrect) checker.ended();

@@ -1,16 +1,15 @@
 /**
- * Decides in which shards the faults of a run exceed the fault budget of its protocol, and which
- * findings that excuses. The answer goes by who votes now, so a change of voters can change it.
+ * Tracks the fault budget: how much disk damage a protocol claims to survive. Decides which shards exceed it, and which
+ * findings that excuses. The answer depends on the current voters, so a reconfiguration can change it.
  *
- * A shard may hold bad copies on as many voters as the protocol declares. Two replicas with
- * different bad entries count as two, and a repair is not noticed. A shard may also lose as many
- * replicas to wiped disks as declared. If that is `minority`, the remaining voters must be a
- * majority, and every majority must include one without damage: then each committed entry has a
- * good copy.
+ * A shard may have damaged disks (bad copies) on as many voters as the protocol declares. Two replicas with different
+ * bad entries count as two, and repairs are not noticed. A shard may also lose the declared number of replicas to wiped
+ * disks. If that is `minority`, the remaining voters must be a majority, and every majority must include an undamaged
+ * voter: then each committed entry has a good copy.
  *
- * Some faults exceed every budget: a lying sync, a misdirected write, a file rolled back, and rot
- * in the latest sync. All of these lose the data synced last, and look like a torn write. So does
- * the loss of a fixed leader.
+ * Some faults exceed every budget: a lying sync, a misdirected write, a file rolled back, and bit rot in the latest
+ * sync. They lose the data synced last, and look like a torn write. The loss of a fixed leader also exceeds every
+ * budget.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -29,7 +28,7 @@ const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
 
 type BudgetStatus = Pick<ClusterStatus, 'decidingVoterSets' | 'shardsOf'>;
 
-export class Budget implements Property {
+export class FaultBudgetTracker implements Property {
   readonly #badCopies: number;
   readonly #lostNodes: number | 'minority';
   readonly #redundantFiles: readonly string[];
@@ -39,7 +38,7 @@ export class Budget implements Property {
   readonly #lostReplicas = new Set<NodeId>();
   /** By node. A file stays in here even if it is written again. */
   readonly #badRedundantFiles = new Map<NodeId, Set<string>>();
-  /** Nodes with damage that exceeds the budget whoever votes. */
+  /** Nodes with damage that exceeds the budget for any set of voters. */
   readonly #exceedingNodes = new Set<NodeId>();
   readonly #exceededBy = new Set<string>();
   /** By shard, the latest fault that counts against its voters. */
@@ -60,7 +59,7 @@ export class Budget implements Property {
     return [...new Set([...this.#exceededBy, ...now])];
   }
 
-  /** Whether it is exceeded anywhere now. */
+  /** Whether any shard or node exceeds the budget now. */
   get isExceeded(): boolean {
     return this.#exceedingNodes.size > 0 || [...this.#latestFaults.keys()].some((shard) => !this.#votersSurvive(shard));
   }
@@ -78,12 +77,11 @@ export class Budget implements Property {
     return shards.some((shard) => this.#inShard(exceeding, shard).length > 0 || !this.#votersSurvive(shard));
   }
 
-  /** `file` is the damaged one. */
   recordDamage(node: NodeId, fault: DiskDamage, file = ''): void {
     const shard = this.#shardOf(node);
     // Only replicas hold copies that others rely on.
     if (shard === undefined && fault === 'wipe') return;
-    if (shard === undefined || this.#exceedsWhoeverVotes(node, shard, fault, file)) {
+    if (shard === undefined || this.#exceedsForAnyVoters(node, shard, fault, file)) {
       this.#exceedingNodes.add(node);
       this.#exceededBy.add(fault);
     }
@@ -97,8 +95,8 @@ export class Budget implements Property {
   }
 
   /**
-   * A replica that the voters can spare counts as lost, because an operator may make them depend on it later.
-   * A scenario that retires more is stuck.
+   * A retired replica counts as lost if the voters have a majority without it, because a reconfiguration may need it
+   * later. A scenario that retires more replicas is stuck.
    */
   retired(node: NodeId): void {
     const shard = this.#shardOf(node);
@@ -109,7 +107,9 @@ export class Budget implements Property {
     this.#latestFaults.set(shard, 'retire');
   }
 
-  /** Whether one more bad copy, in this file of this node, is within the budget. Spares count: they may vote later. */
+  /**
+   * Whether one more bad copy, in this file of this node, is within the budget. Non-voters count: they may vote later.
+   */
   allowsBadCopy(node: NodeId, file = ''): boolean {
     const shard = this.#shardOf(node);
     if (shard === undefined || this.#isLastGoodFile(node, file)) return false;
@@ -121,7 +121,7 @@ export class Budget implements Property {
     return this.#badReplicas.has(node);
   }
 
-  #exceedsWhoeverVotes(node: NodeId, shard: number, fault: DiskDamage, file: string): boolean {
+  #exceedsForAnyVoters(node: NodeId, shard: number, fault: DiskDamage, file: string): boolean {
     if (fault !== 'wipe') return alwaysExceeding.has(fault) || this.#isLastGoodFile(node, file);
     if (this.#nodes[node - 1]?.isFixedLeader === true) return true;
     return this.#lostNodes !== 'minority' && this.#inShard(this.#lostReplicas, shard).length >= this.#lostNodes;

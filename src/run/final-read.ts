@@ -1,6 +1,6 @@
 /**
- * Reads every room once after heal, from its oldest message. A member reads if it can. Otherwise a spare client boots,
- * and the history that it is sent counts as the read.
+ * Tests persistence: reads every room once after the faults are healed, from its oldest message. A member reads if it
+ * can. Otherwise a spare client (one that has never run) boots, and the history that it receives counts as the read.
  */
 import type { Message, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
 import { nextPage, readBacks } from '../workload/index.ts';
@@ -14,7 +14,7 @@ const pageSize = 100;
 /** Final reads are numbered from here, above all reads of a workload. */
 const firstReadNumber = 1_000_000_000;
 
-/** A spare client has all the history that it will get once nothing has come for this long. */
+/** The replay to a spare client counts as complete after this much silence. */
 const replayQuietUs = 30_000_000;
 
 export interface FinalReadPlan {
@@ -33,7 +33,7 @@ export class FinalRead implements Property {
   /** Defined once the read has started. */
   plan: FinalReadPlan | undefined;
   readonly #context: PostHealContext;
-  /** Without cursors, no property waits for the reads of the workload, so they are here too. */
+  /** Includes the reads of the workload: without cursors, no property waits for them. */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
   #nextRead = firstReadNumber;
   #replay: Replay | undefined;

@@ -20,8 +20,8 @@ import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown, runUserCode, type UserCodeResult } from '../simulator/index.ts';
 
 /**
- * A scenario and a protocol do not fit each other, or a protocol cannot be run. `path` leads into
- * the scenario file. `where` is a place in the protocol's code; it is also appended to the message.
+ * A scenario and a protocol do not fit each other, or a protocol cannot be run. `path` is a key path in the scenario
+ * file. `where` is a source location in the protocol's code; it is also appended to the message.
  */
 export class SetupError extends Error {
   override readonly name = 'SetupError';
@@ -34,7 +34,7 @@ export class SetupError extends Error {
     this.where = where;
   }
 
-  /** `what` says what the code was called for. */
+  /** `what` describes the step that failed. */
   static of(what: string, { message, where }: UserCodeError): SetupError {
     return new SetupError(`${what}: ${message}`, [], where);
   }
@@ -43,20 +43,20 @@ export class SetupError extends Error {
 /** The nodes of a protocol for one topology, checked. */
 export interface Layout {
   readonly nodes: readonly SimNodeSpec[];
-  /** By node, where the protocol has any. */
-  readonly formatted: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
+  /** By node: the initial files and the disk reader, if the protocol has them. */
+  readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
   /** In order of client numbers. */
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
-  /** Contract breaches by the protocol's module and by `layout`. */
+  /** Contract violations by the protocol's module and by `layout`. */
   readonly breaches: readonly ContractBreach[];
 }
 
-const emptyLayout = { nodes: [], formatted: [], readers: [] };
+const emptyLayout = { nodes: [], initialFiles: [], readers: [] };
 
 /**
- * If the protocol broke its contract, the layout has no nodes. `atLoad` are breaches by its module,
+ * If the protocol broke its contract, the layout has no nodes. `atLoad` are contract violations by its module,
  * `boundMs` is the limit of processor time.
  *
  * @throws SetupError when the protocol rejects the topology, or the layout is invalid.
@@ -131,7 +131,7 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
   throw new SetupError(`there is no node "${name}"; nodes are ${listed}`, path);
 }
 
-type RawLayout = Pick<Layout, 'nodes' | 'formatted' | 'readers' | 'breaches'>;
+type RawLayout = Pick<Layout, 'nodes' | 'initialFiles' | 'readers' | 'breaches'>;
 
 /** Calls the protocol for its nodes, their initial files and their disk readers. */
 function callLayout(protocol: SystemUnderTest, topology: Topology, boundMs: number): RawLayout {
@@ -140,8 +140,8 @@ function callLayout(protocol: SystemUnderTest, topology: Topology, boundMs: numb
       const nodes = protocol.layout(topology);
       if (!Array.isArray(nodes)) throw new SetupError(`lays out ${String(nodes)}, not a list of nodes`);
       for (const node of nodes) checkNode(node);
-      const formatted = nodes.map((node) => node.initialFiles?.());
-      return { nodes, formatted, readers: nodes.map((node) => diskReaderOf(protocol, node)) };
+      const initialFiles = nodes.map((node) => node.initialFiles?.());
+      return { nodes, initialFiles, readers: nodes.map((node) => diskReaderOf(protocol, node)) };
     }, boundMs);
     return { ...(value ?? emptyLayout), breaches };
   } catch (error) {
@@ -171,10 +171,10 @@ function checkNode(node: SimNodeSpec): void {
   if (typeof node.boot !== 'function') throw new SetupError(`gives ${node.name} no boot function`);
 }
 
-/** User code failed. The message is a sentence about it. */
+/** User code failed. The message describes how. */
 export class UserCodeError extends Error {
   override readonly name = 'UserCodeError';
-  /** A place in the user's code, if known. The message ends with it. */
+  /** A source location in the user's code, if known. The message ends with it. */
   readonly where: string | undefined;
   /** The thrown value, if any. */
   override readonly cause: unknown;
@@ -201,7 +201,7 @@ export function callUserCode<Value>(
   throw new UserCodeError(`it throws ${describeThrown(thrown)}`, callSite(thrown), thrown);
 }
 
-/** Like `callUserCode`, but a contract breach is an error too. */
+/** Like `callUserCode`, but a contract violation is an error too. */
 export function requireUserValue<Value>(code: () => Value, boundMs: number): Value {
   const { value, breaches } = callUserCode(code, boundMs);
   const [breach] = breaches;
@@ -242,18 +242,18 @@ export function nodesByRegionOf(
   for (const { name: region, members } of regions) {
     for (const [index, member] of members.entries()) {
       if (member.kind !== 'all') continue;
-      for (const [place, { role }] of layout.nodes.entries()) {
+      for (const [nodeIndex, { role }] of layout.nodes.entries()) {
         const isMember =
           member.role === 'node' || (member.role === 'server' ? role !== 'client' : role === member.role);
-        if (isMember && !namedNodes.has(place + 1))
-          assign(place + 1, region, ['network', 'regions', region, 'nodes', index]);
+        if (isMember && !namedNodes.has(nodeIndex + 1))
+          assign(nodeIndex + 1, region, ['network', 'regions', region, 'nodes', index]);
       }
     }
   }
   return nodesByRegion;
 }
 
-/** The schedule does not fit the scenario or the protocol. `at` leads into the schedule. */
+/** The schedule does not fit the scenario or the protocol. `at` is a key path in the schedule. */
 export class ScheduleError extends SetupError {
   readonly at: readonly (string | number)[];
 

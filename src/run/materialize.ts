@@ -16,7 +16,7 @@ export function materialize(options: RunOptions): Schedule {
   return materializeExecution(execute(options, { recordDecisions: true }));
 }
 
-/** The same for an execution that was recorded, up to its end. */
+/** Like `materialize`, for an execution that has recorded its decisions. */
 export function materializeExecution({ simulator, nemesis, operations, chaosEndUs }: Execution): Schedule {
   const { recorded = [], determined = [] } = simulator.decisions;
   // A decision for a pattern is listed once for each match.

@@ -1,7 +1,7 @@
 /**
  * Gives the message checker the evidence of persistence at the end of a run: the final reads, and messages on disks.
- * Programs do not state how much history they keep. Their read owes as much as it returns in a baseline: the same
- * operations at the same times, without faults.
+ * Programs do not state how much history they keep. Their final read must return as much as it does in a baseline run:
+ * the same operations at the same times, without faults.
  */
 import type { RunHistory } from '../checker/index.ts';
 import type { MessageId, Operation, RoomId } from '../contract/index.ts';
@@ -41,7 +41,7 @@ function baselineOf(run: EndedRun, runBaseline: RunBaseline): RunHistory | undef
   return history;
 }
 
-/** The messages of the room's final read; undefined if it has all. */
+/** The messages that the room's final read returned; undefined if it returned every committed message. */
 function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonly MessageId[] | undefined {
   const read = finalReads.get(room);
   const returned = new Set(read?.items.map(({ message }) => message));
@@ -49,7 +49,9 @@ function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonl
   return isComplete ? undefined : [...returned];
 }
 
-/** Sends the messages that reached the system, probes included: their number decides what a bounded history keeps. */
+/**
+ * Sends the messages that reached the system, probes included: their number decides which ones a bounded history keeps.
+ */
 function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
   const { originUs = 0 } = phases;
   const arrived = new Set(

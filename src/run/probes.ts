@@ -1,4 +1,7 @@
-/** Probes are broadcasts after heal that show whether a room works. Under atomic broadcast one for each member is enough. */
+/**
+ * Probes are messages that are broadcast after the faults are healed, to show that a room works again. Under atomic
+ * broadcast, one probe per member is enough.
+ */
 import type { ClusterStatus } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, Property, RoomId } from '../contract/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
@@ -6,7 +9,7 @@ import type { Simulator } from '../simulator/index.ts';
 import { type PostHealOptions, probes, repeatedProbe } from '../workload/index.ts';
 import type { Checker } from './checker.ts';
 import { describeStuckReason } from './describe.ts';
-import type { Budget } from './fault-budget.ts';
+import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { Requests } from './requests.ts';
 import type { Symptom } from './stuck.ts';
 
@@ -18,8 +21,8 @@ export interface PostHealContext {
   readonly simulator: Simulator;
   readonly checker: Checker;
   readonly status: ClusterStatus;
-  /** Nothing is due that damage beyond it explains. */
-  readonly budget: Budget;
+  /** Damage beyond the fault budget excuses missing answers. */
+  readonly budget: FaultBudgetTracker;
   readonly heal: Scenario['heal'];
   readonly guarantees: Guarantees;
   readonly requests: Requests;
@@ -29,7 +32,7 @@ export interface PostHealContext {
 export interface Probes extends Property {
   readonly isPending: boolean;
   start(): void;
-  /** `stalledUs`: for how long nothing due has come. */
+  /** `stalledUs`: the time since the last progress. */
   repeat(stalledUs: number): void;
   /** Ends the probing. Returns a symptom if the run is stuck. */
   giveUp(): Symptom | undefined;
@@ -65,8 +68,8 @@ export class SingleProbes implements Probes {
   }
 
   /**
-   * A system with a backlog may refuse a probe. The client tries again when nothing else is due, and a
-   * last time when nothing has come for half of the time limit.
+   * A system with a backlog may refuse a probe. The client tries again when nothing else is pending, and a last time
+   * after a stall of half of the time limit.
    */
   repeat(stalledUs: number): void {
     if (this.#refused.size === 0) return;
@@ -116,7 +119,7 @@ export class SingleProbes implements Probes {
   }
 }
 
-/** The time limit, and for a numbered room the state of its replicas. */
+/** Describes the time limit and, for a room with positions, the state of its replicas. */
 export function describeStall(context: PostHealContext, room: RoomId, awaited: readonly MessageId[] = []): string {
   const { simulator, checker, status, heal } = context;
   const within = `within ${formatDuration(heal.withinUs)} after heal`;

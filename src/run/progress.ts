@@ -1,6 +1,6 @@
 /**
- * When something that is due last came, after heal. A slow system is not stuck while it makes
- * progress. Repetitions do not count, so a system that is busy without result is stuck.
+ * Tracks the time of the last progress after the faults are healed: a new delivery, an answer, or a replica that
+ * catches up. A slow system is not stuck while it makes progress. Repetitions do not count, so a livelock is stuck.
  */
 import type { ClusterStatus } from '../checker/index.ts';
 import type { Message, MessageId, NodeId, Property, RoomId, Slot } from '../contract/index.ts';
@@ -17,8 +17,8 @@ export class ProgressWatch implements Property {
   readonly #crashed = new Set<NodeId>();
   /** The largest size of a replica's disk, by replica and end of its log. */
   readonly #sizesBytes = new Map<string, number>();
-  /** By shard, the end of the newest log at the latest report. Later entries are due to nobody. */
-  #dueSlots: ReadonlyMap<number, Slot> = new Map();
+  /** By shard, the end of the newest log at the latest report. Catching up to later entries is no progress. */
+  #targetSlots: ReadonlyMap<number, Slot> = new Map();
   #hasNewReport = true;
   #latestUs = 0;
 
@@ -35,12 +35,12 @@ export class ProgressWatch implements Property {
     // Repeated probes are copied to disks too.
     const isNew = this.#hasNewReport || (this.#checker.usesCursors && this.#status.copiedUs > this.#latestUs);
     this.#hasNewReport = false;
-    if (isNew) this.#dueSlots = this.#status.newestSlots();
+    if (isNew) this.#targetSlots = this.#status.newestSlots();
     if (isNew || this.#isAnyCatchingUp()) this.#latestUs = this.#simulator.nowUs;
     return this.#latestUs;
   }
 
-  /** Under cursors a repeated delivery is a violation, so each one is new until then. */
+  /** With cursors a repeated delivery is a violation, so every delivery before the first violation is new. */
   delivered(node: NodeId, _room: RoomId, _position: number, message: Message): void {
     if (this.#checker.usesCursors && !this.#checker.hasViolation) this.#hasNewReport ||= !this.#crashed.has(node);
     else this.#countOnce(`got ${node} ${this.#identify(message.token)}`);
@@ -94,7 +94,7 @@ export class ProgressWatch implements Property {
   /** Parts of a snapshot, and entries without messages, lead to no report. Only the disk shows them. */
   #isAnyCatchingUp(): boolean {
     let isAny = false;
-    for (const { id, head } of this.#status.logsBehind(this.#dueSlots)) {
+    for (const { id, head } of this.#status.logsBehind(this.#targetSlots)) {
       const key = `${id} ${head?.epoch} ${head?.index}`;
       const { sizeBytes } = this.#simulator.node(id).disk;
       if (sizeBytes <= (this.#sizesBytes.get(key) ?? 0)) continue;

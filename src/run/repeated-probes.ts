@@ -1,6 +1,6 @@
 /**
- * Probes for systems that may lose them, or never confirm them. They repeat with a backoff until each sender has got one
- * through, and each receiver has got one from another client.
+ * Probes (test messages after the faults are healed) for systems that may lose or never confirm a message. They repeat
+ * with a backoff until each sender has got one through, and each receiver has got one from another client.
  */
 import {
   type Message,
@@ -24,12 +24,12 @@ interface Member {
   readonly node: NodeId;
   readonly room: RoomId;
   isSender?: boolean;
-  /** It has delivered or subscribed at some time. */
+  /** The client has delivered or subscribed at some time. */
   isReceiver?: boolean;
   isUnsubscribed?: boolean;
   /** Nothing has shown yet that its request to join took effect. */
   isJoining?: boolean;
-  hasGotThrough?: boolean;
+  isProbeAccepted?: boolean;
   hasGotOwnProbe?: boolean;
   hasGotOtherProbe?: boolean;
 }
@@ -39,8 +39,8 @@ interface RoomState {
   readonly room: RoomId;
   readonly members: readonly Member[];
   readonly senders: readonly Member[];
-  readonly mute: readonly Member[];
-  readonly deaf: readonly Member[];
+  readonly cannotSend: readonly Member[];
+  readonly cannotReceive: readonly Member[];
 }
 
 export class RepeatedProbes implements Probes {
@@ -80,20 +80,24 @@ export class RepeatedProbes implements Probes {
     if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > heal.withinUs * 3) return;
     const round = ++this.#round;
     this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(heal.withinUs / 8));
-    for (const { senders, mute, deaf } of this.#unprovenRooms()) {
-      for (const [index, sender] of (deaf.length > 0 ? senders : mute).entries()) {
+    for (const { senders, cannotSend, cannotReceive } of this.#unprovenRooms()) {
+      for (const [index, sender] of (cannotReceive.length > 0 ? senders : cannotSend).entries()) {
         simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#send(sender, round));
       }
     }
   }
 
-  /** A client that is stuck might still get its last messages, so they are no violation. */
+  /** A stuck client might still get its last messages, so their absence is no violation. */
   giveUp(): Symptom | undefined {
     const { messages } = this.#context.checker;
     const rooms = this.#unprovenRooms();
     this.#rooms.clear();
     for (const state of rooms) {
-      const stuck = isDead(state) ? state.members : messages?.hasFaults ? [...state.mute, ...state.deaf] : [];
+      const stuck = acceptsNothing(state)
+        ? state.members
+        : messages?.hasFaults
+          ? [...state.cannotSend, ...state.cannotReceive]
+          : [];
       for (const { node, room } of new Set(stuck)) messages?.add({ type: 'leaving', node, room });
     }
     return rooms[0] && this.#symptomOf(rooms[0]);
@@ -110,7 +114,7 @@ export class RepeatedProbes implements Probes {
 
   outcome(_node: NodeId, _room: RoomId, token: MessageId, outcome: Outcome): void {
     const probe = this.#sent.get(token);
-    if (probe !== undefined && outcome === 'accepted') probe.sender.hasGotThrough = true;
+    if (probe !== undefined && outcome === 'accepted') probe.sender.isProbeAccepted = true;
   }
 
   delivered(node: NodeId, room: RoomId, _position: number, { token }: Message): void {
@@ -122,7 +126,7 @@ export class RepeatedProbes implements Probes {
     member[isOwn ? 'hasGotOwnProbe' : 'hasGotOtherProbe'] = true;
     const mayEchoLate = guarantees.order !== 'total' && guarantees.to !== 'one' && this.#rooms.get(room)?.length !== 1;
     const isLocalEcho = isOwn && (probe.atUs === simulator.nowUs || mayEchoLate);
-    probe.sender.hasGotThrough ||= !isLocalEcho;
+    probe.sender.isProbeAccepted ||= !isLocalEcho;
   }
 
   subscribed(node: NodeId, room: RoomId): void {
@@ -153,42 +157,45 @@ export class RepeatedProbes implements Probes {
         ({ node }) => checker.isNextMessageDue(room, node) && !budget.excuses({ nodes: [node], room }),
       );
       const senders = members.filter(({ isSender }) => isSender).slice(0, maxProbersPerRoom);
-      const mute = senders.filter(({ hasGotThrough }) => !hasGotThrough);
-      const deaf = senders.length === 0 ? [] : this.#deafAmong(members, senders);
-      return mute.length + deaf.length === 0 ? [] : [{ room, members, senders, mute, deaf }];
+      const cannotSend = senders.filter(({ isProbeAccepted }) => !isProbeAccepted);
+      const cannotReceive = senders.length === 0 ? [] : this.#findCannotReceive(members, senders);
+      return cannotSend.length + cannotReceive.length === 0
+        ? []
+        : [{ room, members, senders, cannotSend, cannotReceive }];
     });
   }
 
-  #deafAmong(members: readonly Member[], senders: readonly Member[]): readonly Member[] {
+  #findCannotReceive(members: readonly Member[], senders: readonly Member[]): readonly Member[] {
     const { to } = this.#context.guarantees;
     if (to === 'one') return members.some((each) => each.hasGotOwnProbe || each.hasGotOtherProbe) ? [] : members;
     const sendersOnlyPublish = to === 'connected' && !senders.some(({ isReceiver }) => isReceiver);
     return members.filter((member) => {
       if (member.isSender && sendersOnlyPublish) return false;
       if (to === 'connected' && member.isUnsubscribed) return true;
-      const canHearOthers = senders.some((sender) => sender !== member && sender.hasGotThrough);
-      return !member.hasGotOtherProbe && (canHearOthers || !member.hasGotOwnProbe);
+      const hasWorkingPeer = senders.some((sender) => sender !== member && sender.isProbeAccepted);
+      return !member.hasGotOtherProbe && (hasWorkingPeer || !member.hasGotOwnProbe);
     });
   }
 
   #symptomOf(state: RoomState): Symptom {
-    const { room, mute, deaf } = state;
+    const { room, cannotSend, cannotReceive } = state;
     const symptom = (cause: StuckCause, members: readonly Member[], text: string): Symptom => {
       const nodes = members.map(({ node }) => node);
       const names = nodes.slice(0, 3).map((node) => this.#context.simulator.node(node).name);
       const others = nodes.length > names.length ? ` and ${nodes.length - names.length} more` : '';
       return { cause, nodes, reason: `${names.join(', ')}${others} ${text} ${describeStall(this.#context, room)}` };
     };
-    if (isDead(state)) return symptom('probe-unaccepted', mute, `got no message confirmed or delivered in ${room}`);
-    const unsubscribed = deaf.filter(({ isUnsubscribed }) => isUnsubscribed);
+    if (acceptsNothing(state))
+      return symptom('probe-unaccepted', cannotSend, `got no message confirmed or delivered in ${room}`);
+    const unsubscribed = cannotReceive.filter(({ isUnsubscribed }) => isUnsubscribed);
     if (unsubscribed.length > 0) return symptom('not-resubscribed', unsubscribed, `did not subscribe to ${room} again`);
-    if (deaf.length > 0) return symptom('cannot-receive', deaf, `received no new message of ${room}`);
-    return symptom('cannot-send', mute, `could not send to ${room}`);
+    if (cannotReceive.length > 0) return symptom('cannot-receive', cannotReceive, `received no new message of ${room}`);
+    return symptom('cannot-send', cannotSend, `could not send to ${room}`);
   }
 }
 
-function isDead({ senders, mute }: RoomState): boolean {
-  return mute.length === senders.length;
+function acceptsNothing({ senders, cannotSend }: RoomState): boolean {
+  return cannotSend.length === senders.length;
 }
 
 /** The id of a message, without the round if it is a repeated probe. */

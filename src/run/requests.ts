@@ -1,4 +1,4 @@
-/** Gives operations to nodes, and remembers them. */
+/** Passes operations of the workload to nodes, and records them. */
 import { makeMessage, type NodeId, type Operation, type RoomId } from '../contract/index.ts';
 import type { TimedOperation } from '../random/index.ts';
 import type { WorkloadPlan } from '../scenario/index.ts';
@@ -6,7 +6,7 @@ import type { Simulator } from '../simulator/index.ts';
 import { messageBody } from '../workload/index.ts';
 
 export class Requests {
-  /** With the operations whose node did not run. */
+  /** Includes operations whose node was not running. */
   readonly all: TimedOperation[] = [];
   /** The operations that reached a running node, in order. */
   readonly performed: TimedOperation[] = [];

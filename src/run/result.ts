@@ -8,10 +8,13 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
 /**
  * Something that the scenario requires and this seed did not show.
  *
- * `fault`: a rule of the fault plan that never happened. `random-fault`: the same for a fault of another
- * section, such as `network.loss`. `trigger`: the event that a `hold` waits for. `refused`: too many messages were refused. `at-least`: a count that each
- * seed must reach, or a share of seeds if `ofPpm` is below 1,000,000. All but `at-least` count over
- * the whole batch.
+ * - `fault`: a rule of the fault plan never happened.
+ * - `random-fault`: a fault of another section never happened, such as `network.loss`.
+ * - `trigger`: the event that a `hold` waits for never happened.
+ * - `refused`: too many messages were refused.
+ * - `at-least`: a count that each seed must reach, or a share of seeds if `ofPpm` is below 1,000,000.
+ *
+ * All kinds except `at-least` count over the whole batch.
  */
 export interface UnmetExpectation {
   readonly kind:
@@ -39,7 +42,7 @@ export interface PathStep {
   readonly detail?: string;
 }
 
-/** Where a message was on one replica. */
+/** The state of a message on one replica. */
 export interface ReplicaCopy {
   readonly node: string;
   /** Whether the synced bytes contain the message. */
@@ -57,7 +60,7 @@ export interface DecisiveMoment {
   readonly atUs: number;
   readonly event: number;
   readonly token: string;
-  /** The faults in sentences, and the nodes they hit. Both are empty if the moment is the violating event. */
+  /** Descriptions of the faults, and the nodes they hit. Both are empty if the moment is the violating event. */
   readonly faults: readonly string[];
   readonly affectedNodes: readonly string[];
   /** The replicas of the shard, as they were just before. */
@@ -116,15 +119,15 @@ export interface RunResult {
   readonly mutant: string | null;
   readonly seed: string;
   readonly verdict: Verdict;
-  /** The run was judged by these. */
+  /** The guarantees that were checked. */
   readonly guarantees: Guarantees;
   readonly counts: MessageCounts;
   readonly persistence: Persistence;
   /** Why the run is stuck or vacuous; null otherwise. */
   readonly reason: string | null;
-  /** Null unless the run is stuck, and if a limit ended it. */
+  /** Null if the run is not stuck, or a limit ended it. */
   readonly stuck: Stuck | null;
-  /** Likely mistakes in the set-up, also of a run that holds. */
+  /** Likely mistakes in the set-up, even if the run holds. */
   readonly warnings: readonly string[];
   /** The clause that a stuck run leaves undecided. Counts as a violation by its property. */
   readonly undecidedClause: { readonly property: string; readonly clause: string } | null;
@@ -144,12 +147,12 @@ export interface RunResult {
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
-  /** The protocol's `sometimes` that did not happen. */
+  /** The protocol's `sometimes` assertions that were never reached. */
   readonly neverReached: readonly string[];
   readonly unmet: readonly UnmetExpectation[];
   /** Whether a violation ended the run early, so that unmet expectations might still have been met. */
   readonly endedEarly: boolean;
-  /** Faults that exceeded the protocol's fault budget. After the first of them nothing was due. */
+  /** Faults that exceeded the protocol's fault budget. They excuse late and missing messages. */
   readonly beyondBudget: readonly string[];
   /** Virtual time from the request for a message to each of its deliveries; zeros without deliveries. */
   readonly latencyUs: Percentiles;

@@ -1,6 +1,6 @@
 /**
- * Drives a run through its phases: chaos, heal, read-back, rest. Also decides which replicas heal
- * leaves out, and whether the run is stuck.
+ * Drives a run through its phases: chaos, heal, final read, quiescence. Also decides which replicas are not healed, and
+ * whether the run is stuck.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -10,7 +10,7 @@ import { type TimedOperation, uniformBelow } from '../random/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Simulator, SystemUnderTest } from '../simulator/index.ts';
 import type { PostHealOptions } from '../workload/index.ts';
-import type { Budget } from './fault-budget.ts';
+import type { FaultBudgetTracker } from './fault-budget.ts';
 import { FinalRead, type FinalReadPlan } from './final-read.ts';
 import { type PostHealContext, type Probes, probeGapUs, SingleProbes } from './probes.ts';
 import { ProgressWatch } from './progress.ts';
@@ -20,11 +20,11 @@ import type { Requests } from './requests.ts';
 import { awaitStartup, waitingNodes } from './startup.ts';
 import { StuckDiagnosis, type StuckReason, type Symptom } from './stuck.ts';
 
-/** How often the run checks whether everything due has arrived. */
+/** How often the run checks whether all pending deliveries and answers have arrived. */
 const pollIntervalUs = 50_000;
 const quiescencePollIntervalUs = 10_000;
 
-/** A skipped message has this long to come late, if `heal.within` is longer. */
+/** The wait for a skipped message ends after this time, even if `heal.within` is longer. */
 const settledUs = 30_000_000;
 
 /** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
@@ -35,29 +35,27 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
   readonly operations: readonly TimedOperation[];
   readonly probing: Omit<PostHealOptions, 'performed' | 'isNextMessageDue'>;
   readonly chaosEndUs: number;
-  /** For a baseline: repeats this final read of another run, and sends no probes. */
+  /** For a fault-free baseline run: repeats the final read of the original run, and sends no probes. */
   readonly repeatsRead?: FinalReadPlan | undefined;
   /** Whether the protocol reports reads. */
-  readonly canReadBack: boolean;
+  readonly reportsReads: boolean;
   readonly protocol: Pick<SystemUnderTest, 'heartbeats' | 'neverQuiescent'>;
 }
 
 /**
- * The phases of a run.
- *
- * 1. Chaos: operations and faults. It begins when all nodes have started.
- * 2. Heal: everything broken is mended, except retired nodes. In core mode only a quorum of each
- * shard is healed. When the last packet in flight has landed, clients send probes. Everything due
- * must then arrive. Time runs out when nothing due has come for `heal.within`.
- * 3. Read-back: every room is read once, from its oldest message.
- * 4. Rest: if nothing is broken, disks must stop growing and packets must fall to heartbeats.
+ * 1. Chaos: operations and faults. Begins when all nodes have started.
+ * 2. Heal: all faults end, except on retired nodes. In core mode only a quorum of each shard is healed. When the last
+ * packet in flight has arrived, clients send probe messages. Every pending delivery and answer must then arrive. The
+ * phase times out after `heal.within` without progress.
+ * 3. Final read: every room is read once, from its oldest message.
+ * 4. Quiescence: if nothing is broken, disks must stop growing, and only heartbeats may be sent.
  */
 export class RunPhases {
   /** Defined once the run is stuck. */
   stuck: StuckReason | undefined;
   /** The start of the workload. Times of scenarios and schedules count from it. Undefined while programs start up. */
   originUs: number | undefined;
-  /** Whether everything owed has come, or has had its time. */
+  /** Whether all pending deliveries and answers have arrived or timed out. */
   isFinished = false;
   readonly #options: RunPhasesOptions;
   readonly #progress: ProgressWatch;
@@ -163,8 +161,8 @@ export class RunPhases {
     for (const client of probing.clients) this.#requests.perform(client, { kind: 'connect' });
     checker.healed();
     checker.addObserver(this.#progress);
-    const landedUs = Math.max(simulator.nowUs, simulator.lastArrivalUs);
-    simulator.schedule(landedUs, () => this.#afterStartup(() => this.#sendProbes()));
+    const lastArrivalUs = Math.max(simulator.nowUs, simulator.lastArrivalUs);
+    simulator.schedule(lastArrivalUs, () => this.#afterStartup(() => this.#sendProbes()));
   }
 
   /**
@@ -181,8 +179,8 @@ export class RunPhases {
   }
 
   /**
-   * A replica outside the core may lead for good while a part of the core never hears it. No protocol with a stable
-   * leader repairs that, so the replica crashes. The voters may change after heal, so each poll asks again.
+   * A replica outside the core may stay leader while it cannot reach a part of the core. No protocol with a stable
+   * leader repairs that, so the replica is crashed. The voters may change after heal, so each poll checks again.
    */
   #crashPartlyCutOff(): void {
     const { simulator, status } = this.#options;
@@ -244,7 +242,7 @@ export class RunPhases {
     this.#diagnosis.onProgress();
   }
 
-  /** For how long nothing due has come. */
+  /** The time since the last progress. */
   #stalledUs(): number {
     const { simulator } = this.#options;
     this.#advanceTo(this.#progress.poll());
@@ -260,8 +258,8 @@ export class RunPhases {
   }
 
   /**
-   * The deadline has passed. The run is stuck if probes or reads do not get through. Otherwise, whatever is
-   * still due is a violation. Neither is reported if damage beyond the fault budget explains it.
+   * The deadline has passed. The run is stuck if probes or reads do not get through. Otherwise, everything still
+   * pending is a violation. Neither is reported if damage beyond the fault budget explains it.
    */
   #onDeadline(): void {
     const [ofProbes, ofReads] = [this.#probes.giveUp(), this.#finalRead.giveUp()];
@@ -284,7 +282,7 @@ export class RunPhases {
 
   #nextPhase(stuckNodes: readonly NodeId[] = []): void {
     this.isFinished = true;
-    if (this.finalReadPlan !== undefined || !this.#options.canReadBack) this.#awaitQuiescence();
+    if (this.finalReadPlan !== undefined || !this.#options.reportsReads) this.#awaitQuiescence();
     else this.#startFinalRead(this.#finalRead.chooseReaders(stuckNodes));
   }
 
@@ -327,7 +325,7 @@ export class RunPhases {
     });
   }
 
-  /** A command that is still under way may make something due again, or exceed the budget. */
+  /** A command that is still under way may cause new pending deliveries, or exceed the budget. */
   #isQuiescenceDecided(watch: QuiescenceWatch): boolean {
     const { checker, budget, heal } = this.#options;
     const activity = watch.poll();
@@ -350,11 +348,10 @@ export class RunPhases {
   }
 }
 
-/** What `excludedFromCore` needs to know. */
 export interface CoreOptions {
   readonly simulator: Pick<Simulator, 'nodes' | 'decisions' | 'disks'>;
   readonly status: Pick<ClusterStatus, 'isHealthy' | 'isQuorum'>;
-  readonly budget: Pick<Budget, 'holdsBadCopy'>;
+  readonly budget: Pick<FaultBudgetTracker, 'holdsBadCopy'>;
 }
 
 /**
@@ -382,27 +379,27 @@ function isHealthy(id: NodeId, { simulator, status }: Pick<CoreOptions, 'simulat
 
 function excludedFromShard(shard: number, options: CoreOptions): readonly NodeId[] {
   const { simulator, status, budget } = options;
-  const everyone = simulator.nodes.flatMap((node) =>
+  const replicas = simulator.nodes.flatMap((node) =>
     node?.spec.role === 'replica' && (node.spec.shard ?? 1) === shard ? [node] : [],
   );
-  const remaining = everyone.filter(({ retired }) => !retired).map(({ id }) => id);
+  const remaining = replicas.filter(({ retired }) => !retired).map(({ id }) => id);
   let core = remaining.filter((id) => !budget.holdsBadCopy(id));
   if (!status.isQuorum(core, shard)) return [];
   const unhealthy = remaining.filter((id) => !isHealthy(id, options));
   const healthy = remaining.filter((id) => !unhealthy.includes(id)).reverse();
   for (let nth = 1; ; nth++) {
     const without = (id: NodeId) => core.filter((each) => each !== id);
-    const isSpare = (id: NodeId) => core.includes(id) && status.isQuorum(without(id), shard);
-    const defaultId = [...unhealthy, ...healthy].find(isSpare);
+    const isDispensable = (id: NodeId) => core.includes(id) && status.isQuorum(without(id), shard);
+    const defaultId = [...unhealthy, ...healthy].find(isDispensable);
     if (defaultId === undefined) return remaining.filter((id) => !core.includes(id));
     const decisionId = `heal core of ${shard} without${nth === 1 ? '' : ` ${nth}`}`;
     const drawnId = simulator.decisions.decideNode(
       decisionId,
-      (word) => everyone[uniformBelow(word, everyone.length)]?.id ?? 0,
+      (word) => replicas[uniformBelow(word, replicas.length)]?.id ?? 0,
     );
-    const from = everyone.findIndex(({ id }) => id === drawnId);
-    const candidates = [...everyone.slice(from), ...everyone.slice(0, from)].map(({ id }) => id);
-    const chosen = from < 0 ? defaultId : candidates.find(isSpare);
+    const from = replicas.findIndex(({ id }) => id === drawnId);
+    const candidates = [...replicas.slice(from), ...replicas.slice(0, from)].map(({ id }) => id);
+    const chosen = from < 0 ? defaultId : candidates.find(isDispensable);
     core = core.filter((id) => id !== chosen);
   }
 }

@@ -124,7 +124,7 @@ function quantilesOf(lengths: Histogram): Percentiles {
 /** The limit for a handler that is already known not to end. */
 const shortTimeLimitMs = 1_000;
 
-/** Large clusters keep their time for setup. */
+/** Setup keeps its time limit, because large clusters need it. */
 function withShortHandlerLimit(options: RunOptions): RunOptions {
   const { limits } = options.scenario;
   const { setupMs = limits.handlerMs } = options;
@@ -133,14 +133,14 @@ function withShortHandlerLimit(options: RunOptions): RunOptions {
 }
 
 /**
- * After this many events the causes of a violation are not searched: to keep the whole trace takes
- * longer than the run itself.
+ * After this many events the causes of a violation are not searched: keeping the whole trace takes longer than the run
+ * itself.
  */
 const maxExplainedEvents = 250_000;
 
 /**
- * The timeline of a failure, and its decisive moment. Executes the run again, unless `traceOf` is given. Empty for a run that did not fail, or after
- * too many events.
+ * The timeline of a failure, and the state of the replicas when its message was lost. Executes the run again, unless
+ * `traceOf` is given. Empty for a run that did not fail, or after too many events.
  */
 export function causesOf(
   options: RunOptions,
@@ -172,7 +172,7 @@ export function causesOf(
 function traceUntilEndless(violation: Violation, options: RunOptions) {
   const traced = traceUntil(violation, withShortHandlerLimit(options));
   if (traced.entries.at(-1)?.event !== violation.event) return traceUntil(violation, options);
-  // The breach of this trace names the short limit, and the user knows only the configured one.
+  // The contract violation in this trace names the short limit, and the user knows only the configured one.
   const detail = { clause: violation.clause, description: violation.description };
   const entries = traced.entries.map((entry) => (entry.what === 'breach' ? { ...entry, detail } : entry));
   return { ...traced, entries };

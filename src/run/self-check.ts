@@ -20,20 +20,17 @@ export interface SelfCheck {
 
 /** How two executions of one schedule differ. */
 export interface NonDeterminism {
-  /**
-   * `shared`: processes share state, or keep it over a restart. `unrepeatable`: even the same code
-   * does not do the same twice.
-   */
+  /** `shared`: processes share state, or keep it over a restart. `unrepeatable`: even identical executions differ. */
   readonly cause: 'shared' | 'unrepeatable';
   /** Undefined if the difference did not show again. */
   readonly firstDifference: FirstDifference | undefined;
-  /** Only for a difference that did not show again: the events among which it was. */
+  /** Only for a difference that did not show again: the range of events that contained it. */
   readonly window?: EventWindow;
 }
 
 export interface FirstDifference {
   readonly event: number;
-  /** What happened in each of the executions; null if it had already ended. */
+  /** The event in each execution; null if that execution had already ended. */
   readonly first: DescribedEvent | null;
   readonly second: DescribedEvent | null;
 }
@@ -88,18 +85,18 @@ function findFirstDifference(options: RunOptions, isShared: boolean): FirstDiffe
   const { event } = view;
   const first = view.first.get(event) ?? [];
   const second = view.second.get(event) ?? [];
-  const most = Math.max(first.length, second.length);
+  const maxLength = Math.max(first.length, second.length);
   let nth = 0;
-  while (nth < most && first[nth]?.text === second[nth]?.text && first[nth]?.atUs === second[nth]?.atUs) nth++;
+  while (nth < maxLength && first[nth]?.text === second[nth]?.text && first[nth]?.atUs === second[nth]?.atUs) nth++;
   // If all descriptions are equal, show the event itself.
-  const place = nth === most ? 0 : nth;
-  return { event, first: eventAt(place, first), second: eventAt(place, second) };
+  const index = nth === maxLength ? 0 : nth;
+  return { event, first: eventAt(index, first), second: eventAt(index, second) };
 }
 
-/** The entry at this place of an event, or the event itself if it has fewer. */
-function eventAt(place: number, events: readonly DescribedEvent[]): DescribedEvent | null {
+/** The entry of an event at this index, or its first entry if it has fewer. */
+function eventAt(index: number, events: readonly DescribedEvent[]): DescribedEvent | null {
   const [event] = events;
-  return events[place] ?? (event === undefined ? null : { ...event, text: `${event.text}, and nothing more` });
+  return events[index] ?? (event === undefined ? null : { ...event, text: `${event.text}, and nothing more` });
 }
 
 /** Executes a run with these options. */

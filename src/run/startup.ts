@@ -1,4 +1,4 @@
-/** Waits for the programs that start `after` others: before the workload, and again after heal. */
+/** Waits for the programs that start `after` others: before the workload, and again after the faults are healed. */
 import { formatDuration } from '../scenario/index.ts';
 import type { SimNode, Simulator } from '../simulator/index.ts';
 import type { StuckDiagnosis, Symptom } from './stuck.ts';

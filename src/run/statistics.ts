@@ -3,7 +3,7 @@ import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId }
 import { isProbe } from '../workload/index.ts';
 import { Histogram } from './result.ts';
 
-/** Counts what a run did, for its report. Probes are left out. */
+/** Counts messages, outcomes and latencies. The probe messages at the end of a run are left out. */
 export class Statistics implements Property {
   broadcasts = 0;
   deliveries = 0;
@@ -58,10 +58,9 @@ interface Absence {
 }
 
 /**
- * Measures how long clients take to come back. An absence starts when a client's gateway crashes or
- * the client reports `disconnected`. It ends when the client has delivered, in some room,
- * everything that was there when it reconnected. Clients that missed nothing, or crash meanwhile,
- * are not counted.
+ * Measures how long clients take to reconnect and catch up. An absence starts when a client's gateway crashes or the
+ * client reports `disconnected`. It ends when the client has delivered, in some room, everything that was there when it
+ * reconnected. Clients that missed nothing, or crash meanwhile, are not counted.
  */
 export class ReconnectTimes implements Property {
   readonly durationsUs = new Histogram();
@@ -79,8 +78,8 @@ export class ReconnectTimes implements Property {
 
   connected(client: NodeId, gateway: NodeId): void {
     this.#gateways.set(client, gateway);
-    const away = this.#absences.get(client);
-    if (away !== undefined) away.reconnectedUs = this.#nowUs();
+    const absence = this.#absences.get(client);
+    if (absence !== undefined) absence.reconnectedUs = this.#nowUs();
   }
 
   disconnected(client: NodeId): void {
@@ -107,15 +106,15 @@ export class ReconnectTimes implements Property {
 
   delivered(client: NodeId, room: RoomId, position: number, _message: Message): void {
     if (this.#absences.size === 0) return;
-    const away = this.#absences.get(client);
-    if (away === undefined) return;
+    const absence = this.#absences.get(client);
+    if (absence === undefined) return;
     const gateway = this.#gateways.get(client);
-    if (gateway !== undefined && !this.#crashed.has(gateway)) away.reconnectedUs ??= this.#nowUs();
+    if (gateway !== undefined && !this.#crashed.has(gateway)) absence.reconnectedUs ??= this.#nowUs();
     const next = this.#appliedUs.get(room)?.[position + 1] ?? Number.POSITIVE_INFINITY;
-    if (away.reconnectedUs === undefined || next <= away.reconnectedUs) return;
+    if (absence.reconnectedUs === undefined || next <= absence.reconnectedUs) return;
     this.#absences.delete(client);
     this.count++;
-    this.durationsUs.add(this.#nowUs() - away.sinceUs);
+    this.durationsUs.add(this.#nowUs() - absence.sinceUs);
   }
 
   #startAbsence(client: NodeId): void {

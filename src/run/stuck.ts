@@ -1,4 +1,7 @@
-/** Names the cause of a stuck run. Probes and reads show a symptom; the status of programs often shows the reason. */
+/**
+ * Names the cause of a stuck run. An unanswered probe message or read is the symptom; the status of programs often
+ * shows the reason.
+ */
 import type { NodeId } from '../contract/index.ts';
 import type { ProgramStatus, Simulator } from '../simulator/index.ts';
 import type { Stuck, StuckCause } from './result.ts';
@@ -119,10 +122,10 @@ export function warningsOf(simulator: Simulator): readonly string[] {
 }
 
 function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
-  const sentences = programs.flatMap(({ status: { name, unknownHosts } }) =>
+  const descriptions = programs.flatMap(({ status: { name, unknownHosts } }) =>
     Array.from(unknownHosts, (host) => `${name} looks up the host "${host}", but no program has this name`),
   );
-  return [...new Set(sentences)];
+  return [...new Set(descriptions)];
 }
 
 function programNodesOf({ nodes }: Simulator): readonly ProgramNode[] {

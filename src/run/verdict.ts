@@ -9,7 +9,7 @@ interface VerdictInput {
   readonly violations: readonly Violation[];
   /** Which limit ended the run, if one did. */
   readonly limit?: string | undefined;
-  /** Why something due never came, if so. */
+  /** The reason why the run is stuck, if it is. */
   readonly stuck: string | undefined;
   readonly undecidedClause?: RunResult['undecidedClause'];
   readonly unmet: readonly UnmetExpectation[];
@@ -35,7 +35,7 @@ function verdictOf({ violations, limit, stuck }: VerdictInput, unmet: readonly U
   return unmet.length > 0 ? 'vacuous' : 'held';
 }
 
-/** A run that a limit cut short is never as expected, because what was due might still have come. */
+/** A run that a limit cut short is never as expected, because pending messages might still have arrived. */
 function isExpected(verdict: Verdict, run: VerdictInput): boolean {
   const { expect, limit } = run;
   if (verdict === 'stuck' && limit !== undefined) return false;
@@ -46,7 +46,7 @@ const allSeedsPpm = 1_000_000;
 /** One seed of a batch is enough. */
 const anySeedPpm = 0;
 
-/** What the scenario's expectations are compared with. */
+/** The counts of a run that are compared with the scenario's expectations. */
 export interface RunCounts {
   readonly deliveries: number;
   readonly broadcasts: number;
@@ -62,7 +62,7 @@ interface ConfiguredFault {
   readonly kind: 'fault' | 'random-fault';
   readonly name: string;
   readonly found: number;
-  /** Whether chance decides if it happens at all in one run. */
+  /** Whether the fault is random, so that a single run may not have it. */
   readonly isRandom: boolean;
 }
 
@@ -103,7 +103,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   return unmet;
 }
 
-/** Without those that `atLeast: 0` allows to be missing. */
+/** Leaves out faults with `atLeast: 0`. */
 function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): readonly ConfiguredFault[] {
   const configured: ConfiguredFault[] = [];
   for (const [rule, name] of nemesis.labels.entries()) {
@@ -129,18 +129,18 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
  * How often a random fault happened, directly or through its consequences. Without a buffer every
  * queued packet is dropped instead.
  */
-function occurrencesOf(chance: string, faults: RunCounts['faults']): number {
+function occurrencesOf(randomFault: string, faults: RunCounts['faults']): number {
   return catalogue
-    .filter(({ name, causes }) => name === chance || causes?.includes(chance))
+    .filter(({ name, causes }) => name === randomFault || causes?.includes(randomFault))
     .reduce((sum, { name }) => sum + (faults.get(name) ?? 0), 0);
 }
 
-/** Those that make a single run vacuous. Expectations for a share of the seeds do not. */
+/** The expectations that make a single run vacuous. Those for a share of the seeds do not. */
 export function unmetByOneRun(unmet: readonly UnmetExpectation[]): readonly UnmetExpectation[] {
   return unmet.filter(({ ofPpm }) => ofPpm === allSeedsPpm);
 }
 
-/** Says how to allow what is missing, if the scenario can. */
+/** Describes an unmet expectation, and how the scenario can waive it. */
 export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): string {
   switch (kind) {
     case 'deliveries':

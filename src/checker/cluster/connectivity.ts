@@ -1,7 +1,7 @@
 /**
- * Which nodes run in time, which links work, and since when. Derived from events of the simulator,
- * not from reports of the protocol. Times are virtual microseconds, and `Infinity` if the condition
- * does not hold now. Single lost packets do not matter: deadlines allow for retries.
+ * Tracks which nodes run at normal speed, which links work, and since when. Derived from events of the simulator, not
+ * from reports of the protocol. Times are virtual microseconds, and `Infinity` if the condition does not hold now.
+ * Single lost packets do not matter: deadlines allow for retries.
  */
 import type { LinkOutage, NodeId, NodeInfo } from '../../contract/index.ts';
 import { holdsRooms } from '../../contract/values.ts';
@@ -59,7 +59,7 @@ export class Connectivity {
     this.#update(node, nowUs);
   }
 
-  /** One of the reasons is gone. */
+  /** Ends one degradation of the node. */
   recover(node: NodeId, nowUs: number): void {
     if (this.#degradations[node]! > 0) this.#degradations[node]!--;
     this.#update(node, nowUs);
@@ -88,7 +88,7 @@ export class Connectivity {
     return this.#runningSinceUs[node] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The opposite; 0 if it never failed. */
+  /** Since when the node is down, paused or degraded; 0 if it never failed. */
   failingSinceUs(node: NodeId): number {
     return this.#failingSinceUs[node] ?? 0;
   }
@@ -154,14 +154,14 @@ function blocks({ from, to }: LinkOutage, a: NodeId, b: NodeId): boolean {
   return from.has(a) && to.has(b);
 }
 
-/**
- * Since when a node can reach a quorum of a room's voters, whose members also reach each other,
- * including a fixed leader. Only computed for deliveries that seem late, so it may take a few
- * microseconds. If it is unknown who votes, the node must reach all possible voters.
- */
 /** With more voters than this, the node must reach all of them: there are too many quorums to try. */
 const maxVoters = 9;
 
+/**
+ * Finds since when a node can reach a quorum of a room's voters, whose members also reach each other, including a fixed
+ * leader. Only computed for deliveries that seem late, so it may take a few microseconds. If the voters are unknown,
+ * the node must reach all possible voters.
+ */
 export class Quorums {
   readonly #replicas: readonly NodeInfo[];
   readonly #connectivity: Connectivity;
@@ -180,7 +180,7 @@ export class Quorums {
     if (voters.length > maxVoters) return this.#allReachableSinceUs(from, voters);
     let sinceUs = Number.POSITIVE_INFINITY;
     for (let mask = 1; mask < 1 << voters.length; mask++) {
-      const quorum = voters.filter((_, place) => (mask & (1 << place)) !== 0);
+      const quorum = voters.filter((_, index) => (mask & (1 << index)) !== 0);
       if (this.isQuorum(quorum, sets)) sinceUs = Math.min(sinceUs, this.#allReachableSinceUs(from, quorum));
     }
     return sinceUs;

@@ -1,7 +1,6 @@
 /**
- * Leaders, sessions and connectivity, as far as they decide what is due in time. Gets each event
- * after the properties. So when a session, a link or a process ends, properties still see the state
- * before.
+ * Tracks leaders, sessions and connectivity, which decide when deadlines apply. Gets each event after the properties.
+ * So when a session, a link or a process ends, properties still see the state before.
  */
 import type { LinkOutage, NodeId, NodeInfo, Operation, Property, PropertyContext } from '../../contract/index.ts';
 import { Connectivity } from './connectivity.ts';
@@ -13,7 +12,7 @@ interface Leadership {
   endedUs: number | undefined;
 }
 
-/** Who leads each shard, as reported, and since when nobody does. */
+/** The reported leader of each shard, and since when a shard has none. */
 class Leaders {
   readonly #byShard = new Map<number, Leadership>();
 
@@ -132,7 +131,7 @@ class Sessions {
     if (!this.isConnected(client)) this.#startWaiting(client, nowUs);
   }
 
-  /** Its user disconnects, or its process ends. */
+  /** The user disconnects the client, or its process ends. */
   stopWanting(client: NodeId): void {
     this.#wantedSinceUs[client] = Number.POSITIVE_INFINITY;
     this.#waiting.delete(client);

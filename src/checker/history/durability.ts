@@ -1,12 +1,11 @@
 /**
- * Decides from disks whether a message is *durable*. A message is durable once its slot, or a later
- * slot of the same log, is on the disks of a quorum. The quorum is one of the voters at that later
+ * Decides from disks whether a message is *durable*. A message is durable once its slot (log, epoch and index), or a
+ * later slot of the same log, is on the disks of a quorum. The voters are those of the configuration at that later
  * slot.
  *
- * Each sync raises one question: up to which slot does a quorum now agree? Only the ends of the
- * logs are compared. Slots in between only matter while ends diverge, and are checked when a
- * message is used that does not seem durable. A message stays durable, whatever happens to the
- * disks later.
+ * Each sync updates the highest slot that a quorum agrees on. Only the ends of the logs are compared. Slots in between
+ * only matter while ends diverge, and are checked only when a node uses a message that does not seem durable. A message
+ * stays durable, whatever happens to the disks later.
  */
 import type { DiskReader, NodeId, NodeInfo, RoomId, Slot } from '../../contract/index.ts';
 import { holdsRooms } from '../../contract/values.ts';
@@ -38,7 +37,7 @@ export class QuorumDurability {
   /** By room, the name of its log. */
   readonly #logOfRoom = new Map<RoomId, string>();
 
-  /** Only disks of replicas count. A client's disk is its own memory. */
+  /** Only disks of replicas count. A client's disk only stores its own state. */
   constructor(nodes: readonly (NodeInfo | undefined)[], broadcasts: Broadcasts, nowUs: () => number) {
     this.#nowUs = nowUs;
     this.#broadcasts = broadcasts;
@@ -67,15 +66,15 @@ export class QuorumDurability {
   }
 
   /**
-   * The first `applied` of a message shows in which log the room lives. A message that is only
-   * durable proves nothing: it may stand behind the end of a room that has moved to another log.
+   * The first `applied` of a message shows in which log the room lives. A message that is only durable proves nothing:
+   * its entry may follow the end of a room that has moved to another log.
    */
   onFirstApplied(node: NodeId, room: RoomId): void {
     const head = this.#logs.get(node)?.head;
     if (head !== undefined) this.#logOfRoom.set(room, head.log);
   }
 
-  /** Also true if nothing can be decided. */
+  /** Also true if no disk is readable. */
   isDurable(broadcast: BroadcastRecord): boolean {
     if (broadcast.durable || !this.hasDisks) return true;
     for (const { reader, durableUpTo } of this.#logs.values()) {
@@ -100,7 +99,7 @@ export class QuorumDurability {
     return newest?.reader.votersAt(newest.head);
   }
 
-  /** The newest one of the shard. Later damage of disks does not change it. */
+  /** The newest agreement of the shard. Later disk damage does not change it. */
   agreementOf(shard: number): Agreement | undefined {
     return this.#agreements.get(shard);
   }
@@ -164,15 +163,15 @@ function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
   return a?.index === b?.index && a?.epoch === b?.epoch && a?.log === b?.log;
 }
 
-/** The head of the later epoch comes after the other; within an epoch, the longer log. */
+/** Whether `a` is more up to date than `b`: a later epoch, or the same epoch and a higher index (Raft, 5.4.1). */
 export function isAfter(a: Slot, b: Slot): boolean {
   return a.epoch > b.epoch || (a.epoch === b.epoch && a.index > b.index);
 }
 
 /**
- * Who votes on a room. Disks say it if they can be read. Otherwise it is every replica of the
- * room's shard: the shard of the replica that has applied most of the room. Before the first
- * `applied` it is every replica, because any of them might hold the room.
+ * The voters of a room, read from disks if possible. Otherwise all replicas of the room's shard vote: the shard of the
+ * replica that has applied most of the room. Before the first `applied` all replicas count, because any of them might
+ * hold the room.
  */
 export class Voters {
   readonly #replicas: readonly NodeInfo[];
@@ -188,7 +187,7 @@ export class Voters {
     return [...new Set(this.setsOf(room).flat())];
   }
 
-  /** A decision needs a majority of each set. If it is unknown who votes, each replica is a set of its own. */
+  /** A decision needs a majority of each set. If the voters are unknown, each replica is a set of its own. */
   setsOf(room: RoomRecord): readonly (readonly NodeId[])[] {
     const known = this.#durability.voterSetsOf(room);
     if (known !== undefined) return known;

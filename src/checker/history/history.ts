@@ -1,8 +1,7 @@
 /**
- * The history of a run, recorded once and read by all properties: the agreed order L(r) of each
- * room, the broadcasts and their outcomes, the members, and the progress of every node. Gets each
- * event before the properties do, and keeps its analysis of the latest `applied` or `delivered` for
- * them. Nothing is checked here.
+ * The history of a run, recorded once and read by all properties: the log of each room (the agreed order of its
+ * messages), the broadcasts and their outcomes, the members, and the progress of every node. Gets each event before the
+ * properties do, and keeps its analysis of the latest `applied` or `delivered` for them. Nothing is checked here.
  */
 
 import { digest, tokenOf } from '../../bytes/index.ts';
@@ -38,18 +37,18 @@ export interface MembershipRequest {
 
 /** The joins and leaves that users requested, and the arguments of operators' commands. */
 class Requests {
-  readonly #byToken = new Map<MessageId, MembershipRequest>();
+  readonly #byId = new Map<MessageId, MembershipRequest>();
   readonly #commandArguments = new Set<string>();
 
   add(kind: 'join' | 'leave', client: NodeId, room: RoomId, token: MessageId): MembershipRequest {
-    const request = { kind, room, client, order: this.#byToken.size + 1, position: undefined };
-    this.#byToken.set(token, request);
+    const request = { kind, room, client, order: this.#byId.size + 1, position: undefined };
+    this.#byId.set(token, request);
     return request;
   }
 
-  /** The request with this token, if it matches the report. */
+  /** The request with this id, if it matches the report. */
   find(kind: 'join' | 'leave', client: NodeId, room: RoomId, token: MessageId): MembershipRequest | undefined {
-    const request = this.#byToken.get(token);
+    const request = this.#byId.get(token);
     const isSame = request?.kind === kind && request.client === client && request.room === room;
     return isSame ? request : undefined;
   }
@@ -80,7 +79,7 @@ export class HistoryRecorder implements History, Property {
    * first for its message.
    */
   isRoutine = false;
-  /** When the client of the latest delivery had last got further in that room. Not kept for routine deliveries. */
+  /** The time of the client's previous progress in the room of the latest delivery. Not kept for routine deliveries. */
   previousAdvanceUs = 0;
   /** Whether the latest `resumed` came after a delivery of the same incarnation. Such a report is ignored. */
   resumedLate = false;
@@ -148,8 +147,8 @@ export class HistoryRecorder implements History, Property {
     const nowUs = this.context.nowUs();
     this.isRoutine = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
     if (!this.isRoutine) this.previousAdvanceUs = room.advanceTimes.get(client);
-    // The time only matters to later positions that are due already.
-    if (position < room.length || room.unplaced.size > 0) room.advanceTimes.set(client, nowUs);
+    // The time only matters to later positions that already have a message.
+    if (position < room.length || room.unpositioned.size > 0) room.advanceTimes.set(client, nowUs);
   }
 
   applied(node: NodeId, name: RoomId, position: number, message: Message): void {
@@ -163,7 +162,7 @@ export class HistoryRecorder implements History, Property {
       match,
       digest: contents,
     } = compareWithLog({ room, position, message }, this.broadcasts, 'always');
-    if (match === 'fixed') this.#setDueTime(room, position);
+    if (match === 'assigned') this.#setDueTime(room, position);
     const expected = room.apply(node, position, match);
     const isFirst = !broadcast.applied;
     broadcast.applied = true;
@@ -268,7 +267,7 @@ export class HistoryRecorder implements History, Property {
     this.#incarnations.stop(node);
   }
 
-  /** From now on nothing is due to the node. */
+  /** The node never boots again, so no more deliveries are owed to it. */
   retired(node: NodeId): void {
     this.#incarnations.retire(node);
     for (const room of this.#rooms.values()) room.members.requestLeave(node, Number.POSITIVE_INFINITY);
@@ -340,16 +339,16 @@ export class HistoryRecorder implements History, Property {
 
   /** Handles a delivery that is not simply the client's next one. */
   #compareDelivery(client: NodeId, room: RoomRecord, position: number, message: Message): MessageReport {
-    const fixWhen = this.#appliedIsReported ? 'never' : 'when new';
-    const compared = compareWithLog({ room, position, message }, this.broadcasts, fixWhen);
+    const assignWhen = this.#appliedIsReported ? 'never' : 'when new';
+    const compared = compareWithLog({ room, position, message }, this.broadcasts, assignWhen);
     const { broadcast, match } = compared;
-    if (match === 'fixed') this.#setDueTime(room, position);
+    if (match === 'assigned') this.#setDueTime(room, position);
     const isFirst = !broadcast.delivered;
     broadcast.delivered = true;
-    const inPlace = match === 'same' || match === 'fixed';
-    if (inPlace) room.markDelivered(position);
+    const matchesLog = match === 'same' || match === 'assigned';
+    if (matchesLog) room.markDelivered(position);
     const { step, isRepeat, expected } = isPosition(position)
-      ? room.members.deliver(client, position, broadcast.token, broadcast.positionIn(room), inPlace)
+      ? room.members.deliver(client, position, broadcast.token, broadcast.positionIn(room), matchesLog)
       : { step: 'ahead' as const, isRepeat: false, expected: room.members.maxCursor(client) + 1 };
     return { room, broadcast, digest: compared.digest, match, isFirst, step, isRepeat, expected };
   }

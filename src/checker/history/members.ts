@@ -1,8 +1,8 @@
 /**
- * The members of one room, and how far each has got. Rooms may have 100,000 members that deliver
- * every message. So a client with a single membership interval and deliveries in order is just a
- * record of four integers, and its next delivery touches nothing else. All other clients have a
- * `MembershipHistory` and no record.
+ * The members of one room, and the cursor of each: its highest delivered position. A position is *due* to a member that
+ * must deliver it. Rooms may have 100,000 members that deliver every message. So a client with a single membership
+ * interval and deliveries in order is just a record of four integers, and its next delivery touches nothing else. All
+ * other clients have a `MembershipHistory` and no record.
  */
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import {
@@ -43,7 +43,7 @@ const clientsPerPage = 256;
  */
 class ClientTable {
   readonly #pages: (Int32Array | undefined)[] = [];
-  /** Where intervals begin, if not at 0. */
+  /** The start positions of intervals, if not 0. */
   readonly #starts = new Map<NodeId, number>();
 
   /** The page of this client, for the hot path; undefined if it has none. */
@@ -113,7 +113,7 @@ export class RoomMembers {
   readonly #records = new ClientTable();
   readonly #histories = new Map<NodeId, MembershipHistory>();
   readonly #durableClients = new Set<NodeId>();
-  /** Where the latest join or leave of a client took effect. */
+  /** The position at which the latest join or leave of a client took effect. */
   readonly #changedAt = new Map<NodeId, number>();
   /** The cursor at the start of a client's incarnation, if it is not the start of the interval. */
   readonly #startCursors = new Map<NodeId, number>();
@@ -124,7 +124,7 @@ export class RoomMembers {
   /** How many records are due, and how many of those have reached `highestDelivered`. */
   #dueCount = 0;
   #caughtUpCount = 0;
-  /** Clients that joined behind a message that nobody has delivered yet. */
+  /** Clients that joined after a message that nobody has delivered yet. */
   #joinedAhead: NodeId[] = [];
 
   /** A member since before the first message. */
@@ -166,17 +166,17 @@ export class RoomMembers {
   }
 
   /**
-   * Any delivery. `place` is the position of the message in L(r), or 0. `inPlace` says whether it
-   * equals `position`.
+   * Records any delivery. `logPosition` is the position of the message in the room's log, or 0. `matchesLog` says
+   * whether it equals `position`.
    */
-  deliver(client: NodeId, position: number, token: MessageId, place: number, inPlace: boolean): DeliveryOrder {
+  deliver(client: NodeId, position: number, token: MessageId, logPosition: number, matchesLog: boolean): DeliveryOrder {
     this.raiseHighest(position);
-    if (inPlace && this.deliverNext(client, position)) return { step: 'next', isRepeat: false, expected: position };
+    if (matchesLog && this.deliverNext(client, position)) return { step: 'next', isRepeat: false, expected: position };
     const membership = this.#trackFully(client);
     this.#activeClients.add(client);
     const expected = membership.expected(position);
-    const isRepeat = membership.hasDelivered(token, place);
-    return { step: membership.deliver(position, token, inPlace), isRepeat, expected };
+    const isRepeat = membership.hasDelivered(token, logPosition);
+    return { step: membership.deliver(position, token, matchesLog), isRepeat, expected };
   }
 
   /** A join takes effect. `order` is that of its request. */
@@ -195,7 +195,7 @@ export class RoomMembers {
     else if (until === noEnd) this.#records.set(client, ClientField.until, position);
   }
 
-  /** The room is deleted behind this position. All members leave there, and nothing is due any more. */
+  /** The room is deleted after this position. All members leave there, and nothing is due any more. */
   close(position: number): void {
     for (const client of new Set([...this.#records.clients(), ...this.#histories.keys()])) {
       this.requestLeave(client, Number.POSITIVE_INFINITY);
@@ -250,7 +250,7 @@ export class RoomMembers {
     return this.#histories.get(client)?.intervals.at(-1)?.maxCursor ?? this.#records.record(client).maxCursor;
   }
 
-  /** Whether the client delivered anything behind the end of its membership. */
+  /** Whether the client delivered anything after the end of its membership. */
   deliveredAfterLeave(client: NodeId): boolean {
     return this.#histories.get(client)?.deliveredAfterLeave ?? false;
   }
@@ -314,10 +314,10 @@ export class RoomMembers {
   firstMissing(
     client: NodeId,
     upTo: number,
-    tokenAt: (position: number) => MessageId | undefined | null,
+    messageIdAt: (position: number) => MessageId | undefined | null,
   ): number | undefined {
     const membership = this.#histories.get(client);
-    if (membership !== undefined) return membership.firstMissing(upTo, tokenAt);
+    if (membership !== undefined) return membership.firstMissing(upTo, messageIdAt);
     const { maxCursor, due } = this.#records.record(client);
     return due && maxCursor < upTo ? maxCursor + 1 : undefined;
   }
@@ -328,7 +328,7 @@ export class RoomMembers {
    */
   missing(
     limit: number,
-    tokenAt: (position: number) => MessageId | undefined | null,
+    messageIdAt: (position: number) => MessageId | undefined | null,
     upTo = this.highestDelivered,
   ): { first: MissingPosition[]; count: number } {
     const first: MissingPosition[] = [];
@@ -340,7 +340,7 @@ export class RoomMembers {
       if (due && maxCursor < upTo) first.push({ client, position: maxCursor + 1 });
     }
     for (const [client, membership] of this.#histories) {
-      const position = membership.firstMissing(upTo, tokenAt);
+      const position = membership.firstMissing(upTo, messageIdAt);
       if (position === undefined) continue;
       count++;
       if (first.length < limit) first.push({ client, position });
@@ -348,7 +348,7 @@ export class RoomMembers {
     return { first, count };
   }
 
-  /** How many due records have reached this position, which nobody has delivered: they joined behind it. */
+  /** How many due records have reached this position, which nobody has delivered: they joined after it. */
   #countAhead(position: number): number {
     let count = 0;
     for (const client of this.#joinedAhead) {

@@ -71,9 +71,8 @@ export class RangeSet {
 export const noEnd = 0x7fff_ffff;
 
 /**
- * How a delivery follows on earlier ones of the client. `next`: the next position. `ahead`:
- * positions were skipped. `behind`: a skipped position. `again`: a delivered position. `non-member`:
- * the client is no member there.
+ * How a delivery relates to the client's earlier ones. `next`: the next position. `ahead`: positions were skipped.
+ * `behind`: a skipped position. `again`: a delivered position. `non-member`: the client is no member at this position.
  */
 export type DeliveryStep = 'next' | 'ahead' | 'behind' | 'again' | 'non-member';
 
@@ -86,7 +85,7 @@ export interface DeliveryOrder {
   readonly expected: number;
 }
 
-/** What a durable client delivered in earlier incarnations: everything up to `upTo`, except `holes`. */
+/** The deliveries that a client has stored on disk in earlier incarnations: everything up to `upTo`, except `holes`. */
 export interface StoredDeliveries {
   readonly upTo: number;
   readonly holes: readonly number[];
@@ -96,7 +95,7 @@ export interface StoredDeliveries {
 export class MembershipInterval {
   readonly start: number;
   until = noEnd;
-  /** Whether deliveries in this interval are due. False once the client has requested to leave. */
+  /** Whether the client must deliver the positions of this interval. False once the client has requested to leave. */
   due: boolean;
   /** The highest position delivered in this incarnation; at first `start`. */
   cursor: number;
@@ -124,10 +123,10 @@ export class MembershipInterval {
   }
 
   /**
-   * A delivery at `position`. `inPlace` is false if another message belongs there. `truncated` are
+   * A delivery at `position`. `matchesLog` is false if another message belongs there. `truncated` are
    * positions lost to retention.
    */
-  deliver(position: number, inPlace: boolean, truncated: RangeSet): DeliveryStep {
+  deliver(position: number, matchesLog: boolean, truncated: RangeSet): DeliveryStep {
     if (this.wasDelivered(position)) return 'again';
     const { cursor, maxCursor } = this;
     const wasEverDelivered = position <= maxCursor && !this.missing.has(position);
@@ -136,7 +135,7 @@ export class MembershipInterval {
     this.advanceTo(position);
     this.skipped.remove(position, position);
     this.missing.remove(position, position);
-    if (!inPlace) {
+    if (!matchesLog) {
       this.skipped.add(position, position);
       if (!wasEverDelivered) this.missing.add(position, position);
     }
@@ -172,11 +171,11 @@ export class MembershipHistory {
   readonly #truncated = new RangeSet();
   readonly #everTruncated = new RangeSet();
 
-  /** Whether this incarnation delivered the message. `place` is its position in L(r), or 0. */
-  hasDelivered(token: MessageId, place: number): boolean {
+  /** Whether this incarnation delivered the message. `logPosition` is its position in the room's log, or 0. */
+  hasDelivered(token: MessageId, logPosition: number): boolean {
     const incarnation = this.#deliveredElsewhere.get(token);
     if (incarnation !== undefined && (this.#isDurable || incarnation === this.#incarnation)) return true;
-    return this.intervals.some((interval) => interval.wasDelivered(place));
+    return this.intervals.some((interval) => interval.wasDelivered(logPosition));
   }
 
   /** The position that should have come next instead of `position`. */
@@ -184,15 +183,15 @@ export class MembershipHistory {
     return this.#truncated.nextOutside((this.#intervalAt(position)?.cursor ?? 0) + 1);
   }
 
-  deliver(position: number, token: MessageId, inPlace: boolean): DeliveryStep {
+  deliver(position: number, token: MessageId, matchesLog: boolean): DeliveryStep {
     let interval = this.#intervalAt(position);
     if (interval === undefined && this.isJoinUnreported) {
       interval = new MembershipInterval(position - 1, false);
       this.intervals.push(interval);
     }
-    if (interval === undefined || !inPlace) this.#deliveredElsewhere.set(token, this.#incarnation);
-    if (!inPlace) this.#wrongPositions.add(position);
-    return interval === undefined ? 'non-member' : interval.deliver(position, inPlace, this.#truncated);
+    if (interval === undefined || !matchesLog) this.#deliveredElsewhere.set(token, this.#incarnation);
+    if (!matchesLog) this.#wrongPositions.add(position);
+    return interval === undefined ? 'non-member' : interval.deliver(position, matchesLog, this.#truncated);
   }
 
   /** A join ends an open interval: the client is a member on both sides. */
@@ -257,12 +256,12 @@ export class MembershipHistory {
 
   /**
    * The first position up to `highest` that is due, was never delivered, and is not lost to
-   * retention. `tokenAt` returns the message at a position: null if the position does not matter,
+   * retention. `messageIdAt` returns the message at a position: null if the position does not matter,
    * undefined if it is empty. A message delivered at a wrong position is not missing.
    */
-  firstMissing(highest: number, tokenAt: (position: number) => MessageId | undefined | null): number | undefined {
+  firstMissing(highest: number, messageIdAt: (position: number) => MessageId | undefined | null): number | undefined {
     const isExcused = (position: number) => {
-      const token = tokenAt(position);
+      const token = messageIdAt(position);
       if (token === null) return true;
       return token === undefined ? this.#wrongPositions.has(position) : this.#deliveredElsewhere.has(token);
     };
@@ -278,7 +277,9 @@ export class MembershipHistory {
     return undefined;
   }
 
-  /** The same for a single position with a message, except that deliveries at wrong positions do not count. */
+  /**
+   * Like `firstMissing` for a single position with a message, except that deliveries at wrong positions do not count.
+   */
   isMissing(position: number): boolean {
     const interval = this.#intervalAt(position);
     if (interval?.due !== true || this.#everTruncated.has(position)) return false;
@@ -293,7 +294,7 @@ export class MembershipHistory {
     return this.#intervalAt(position) !== undefined;
   }
 
-  /** Whether anything was delivered behind the end of an interval. */
+  /** Whether anything was delivered after the end of an interval. */
   get deliveredAfterLeave(): boolean {
     return this.intervals.some(({ maxCursor, until, start }) => maxCursor > Math.max(until, start));
   }

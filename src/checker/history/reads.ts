@@ -1,4 +1,4 @@
-/** The reads of a run, and what was known when each began. */
+/** The reads of a run, each with the state of its room when it began. */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { BroadcastRecord, RoomRecord } from './room.ts';
 
@@ -10,19 +10,21 @@ export interface ReadRecord {
   readonly client: NodeId;
   /** The requested position. */
   readonly from: number;
-  /** Whether it was requested after everything had settled. */
-  readonly isReadBack: boolean;
+  /** Whether this is the final read, which comes after all faults are healed. */
+  readonly isFinalRead: boolean;
   readonly start: ReadStart;
 }
 
-/** What was known when the read began. It begins with its request, or with `readStarted` if that is reported. */
+/**
+ * The state of the room when the read began. A read begins with its request, or with `readStarted` if that is reported.
+ */
 interface ReadStart {
-  /** The length of L(r). */
+  /** The length of the room's log. */
   readonly length: number;
   /** The highest position that was accepted, delivered or read. */
   readonly highWaterMark: number;
   /** Accepted messages without a position. */
-  readonly unplaced: readonly BroadcastRecord[];
+  readonly unpositioned: readonly BroadcastRecord[];
 }
 
 /** By read number. */
@@ -30,8 +32,8 @@ export class Reads {
   readonly #records = new Map<number, ReadRecord>();
 
   /** Without a report of `readStarted`, the read begins here. */
-  addRequest({ read, from }: ReadOperation, client: NodeId, room: RoomRecord, isReadBack: boolean): void {
-    this.#records.set(read, { room, client, from, isReadBack, start: readStartNow(room) });
+  addRequest({ read, from }: ReadOperation, client: NodeId, room: RoomRecord, isFinalRead: boolean): void {
+    this.#records.set(read, { room, client, from, isFinalRead, start: readStartNow(room) });
   }
 
   start(read: number, client: NodeId): void {
@@ -56,6 +58,6 @@ function readStartNow(room: RoomRecord): ReadStart {
   return {
     length: room.length,
     highWaterMark: Math.max(room.highWaterMark, room.highestRead),
-    unplaced: [...room.unplaced],
+    unpositioned: [...room.unpositioned],
   };
 }

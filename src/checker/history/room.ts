@@ -1,6 +1,6 @@
 /**
- * One room as the checker knows it: the agreed order of its messages, the progress of its replicas,
- * and the state of each broadcast.
+ * One room as the checker knows it: its log (the agreed order of its messages), the progress of its replicas, and the
+ * state of each broadcast.
  */
 
 import { digest, tokenOf } from '../../bytes/index.ts';
@@ -39,11 +39,10 @@ class ClientTimes {
   }
 }
 
-/** All that is known about one room. */
 export class RoomRecord {
   readonly name: RoomId;
   readonly members = new RoomMembers();
-  /** The agreed order of messages, L(r), from index 1. */
+  /** The agreed order of messages, from index 1. */
   readonly log: (LogEntry | undefined)[] = [undefined];
   /** The highest position with a message. */
   length = 0;
@@ -51,17 +50,17 @@ export class RoomRecord {
   highWaterMark = 0;
   /** The highest position that a read returned or reported. */
   highestRead = 0;
-  /** The room is deleted behind this position; undefined if it is not deleted. */
+  /** The room is deleted after this position; undefined if it is not deleted. */
   end: number | undefined;
   /** Whether the room exists from the start. Others exist once a node reports something in them. */
   isOriginal = false;
   acceptedCount = 0;
   /** When one of its messages last became durable in another log than before: the progress of a move. */
   copiedUs = 0;
-  /** When each client last got further in this room. */
+  /** The time of each client's last progress in this room. */
   readonly advanceTimes = new ClientTimes();
-  /** Accepted messages without a position in L(r). */
-  readonly unplaced = new Set<BroadcastRecord>();
+  /** Accepted messages without a position in the log yet. */
+  readonly unpositioned = new Set<BroadcastRecord>();
   readonly #replicas = new Map<NodeId, ReplicaProgress>();
 
   constructor(name: RoomId) {
@@ -107,19 +106,19 @@ export class RoomRecord {
   }
 
   /** Gives a message its position. */
-  fix(position: number, message: Message, broadcast: BroadcastRecord, contents: number): LogEntry {
+  assignPosition(position: number, message: Message, broadcast: BroadcastRecord, contents: number): LogEntry {
     const entry = new LogEntry(message, broadcast, contents);
     this.log[position] = entry;
     if (position > this.length) this.length = position;
     broadcast.location ??= { room: this, position };
-    if (this.unplaced.delete(broadcast)) this.#raiseHighWaterMark(position);
+    if (this.unpositioned.delete(broadcast)) this.#raiseHighWaterMark(position);
     return entry;
   }
 
   accept(broadcast: BroadcastRecord): void {
     broadcast.acceptanceOrder = ++this.acceptedCount;
     const position = broadcast.positionIn(this);
-    if (position === 0) this.unplaced.add(broadcast);
+    if (position === 0) this.unpositioned.add(broadcast);
     else this.#raiseHighWaterMark(position);
   }
 
@@ -150,7 +149,7 @@ export class RoomRecord {
 /** About one array per replica and gateway. */
 const maxEqualArrays = 8;
 
-/** A message at its position in L(r). */
+/** A message at its position in the room's log. */
 export class LogEntry {
   readonly message: Message;
   readonly broadcast: BroadcastRecord;
@@ -178,7 +177,7 @@ export class LogEntry {
     return this.#equalArrays.every((bytes) => digest(bytes) === this.digest);
   }
 
-  /** Whether the bytes are the same, including the token. */
+  /** Whether the bytes are the same, including the message id. */
   matches({ bytes }: Message): boolean {
     const equalArrays = this.#equalArrays;
     for (let i = 0; i < equalArrays.length; i++) if (equalArrays[i] === bytes) return true;
@@ -190,11 +189,11 @@ export class LogEntry {
 }
 
 /**
- * How a reported message compares with L(r). `fixed`: the report decided the position. `same` and
- * `differs`: the position already had this message, or another. `unplaced`: the position is open,
- * and this report cannot decide it.
+ * How a reported message compares with the room's log. `assigned`: the report decided the position. `same` and
+ * `differs`: the position already had this message, or another. `unplaced`: the position is open, and this report
+ * cannot decide it.
  */
-type Match = 'fixed' | 'same' | 'differs' | 'unplaced';
+type Match = 'assigned' | 'same' | 'differs' | 'unplaced';
 
 export interface LogComparison {
   readonly room: RoomRecord;
@@ -211,15 +210,14 @@ export interface MessageReport extends LogComparison, DeliveryOrder {
 }
 
 /**
- * Compares a reported message with the room's agreed order. If the position is still open, this
- * report decides it: `applied` always may, `delivered` only if the protocol reports no `applied`.
- * In that case a message already seen at another position counts as misplaced, not as a duplicate.
- * A deleted room has no positions behind its end.
+ * Compares a reported message with the room's agreed order. If the position is still open, this report decides it:
+ * `applied` always may, `delivered` only if the protocol reports no `applied`. In that case a message already seen at
+ * another position counts as misplaced, not as a duplicate. A deleted room has no positions after its end.
  */
 export function compareWithLog(
   report: { readonly room: RoomRecord; readonly position: number; readonly message: Message },
   broadcasts: Broadcasts,
-  fixWhen: 'always' | 'when new' | 'never',
+  assignWhen: 'always' | 'when new' | 'never',
 ): LogComparison {
   const { room, position, message } = report;
   const entry = room.log[position];
@@ -227,17 +225,16 @@ export function compareWithLog(
   const broadcast = broadcasts.of(tokenOf(message.bytes));
   const contents = digest(message.bytes);
   const { end = Number.POSITIVE_INFINITY } = room;
-  let match: Match = 'fixed';
+  let match: Match = 'assigned';
   if (entry !== undefined) match = 'differs';
-  else if (fixWhen === 'never' || !isPosition(position) || position > end) match = 'unplaced';
-  else if (fixWhen === 'when new' && broadcast.positionIn(room) > 0) match = 'differs';
-  else room.fix(position, message, broadcast, contents);
+  else if (assignWhen === 'never' || !isPosition(position) || position > end) match = 'unplaced';
+  else if (assignWhen === 'when new' && broadcast.positionIn(room) > 0) match = 'differs';
+  else room.assignPosition(position, message, broadcast, contents);
   return { room, broadcast, digest: contents, match };
 }
 
 /**
- * The state of one message, by its token. Messages that nobody requested have a record too, so that
- * they can be detected.
+ * The state of one message, by its id. Messages that nobody requested have a record too, so that they can be detected.
  */
 export class BroadcastRecord {
   readonly token: MessageId;
@@ -290,7 +287,7 @@ export interface BroadcastRequest {
   readonly atUs: number;
 }
 
-/** What was known when a broadcast began. */
+/** The state of the room when a broadcast began. */
 export interface BroadcastStart {
   /** In order over the whole run. */
   readonly order: number;
@@ -301,7 +298,7 @@ export interface BroadcastStart {
   readonly acceptedCount: number;
 }
 
-/** All messages of a run, by token. */
+/** All messages of a run, by id. */
 export class Broadcasts {
   /** The outcome known before the latest report of one. */
   previousOutcome: Outcome | undefined;

@@ -47,9 +47,10 @@ export type HistoryFact =
   /** A server's disk has the message at the end. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**
-   * A read of a room's history, oldest first. It owes messages that were confirmed or delivered before `startedAt`.
-   * `page`: those between its first and last item. `newest`: also all later ones. `final`: the read after healing, which
-   * owes all. If the same read returns only a part in a run without faults, `baseline` is that part.
+   * A read of a room's history, oldest first. It must return messages that were confirmed or delivered before
+   * `startedAt`. `page`: those between its first and last item. `newest`: also all later ones. `final`: the read after
+   * healing, which must return all. If the same read returns only a part in a run without faults, `baseline` is that
+   * part.
    */
   | {
       readonly type: 'read';

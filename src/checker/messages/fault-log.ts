@@ -1,6 +1,6 @@
 /**
  * The faults of a history, and whether one can explain that a message is missing or late. A fault has effects after its
- * end: clients reconnect with a backoff. So it counts until a later message has passed the same way.
+ * end: clients reconnect with a backoff. So it counts until a later message has been delivered along the same path.
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { FaultScope, Moment } from './events.ts';
@@ -59,14 +59,14 @@ export class FaultLog {
         return endAt > receiverWorkedAt;
       }
       senderWorkedAt ??= lastPassedAt(message, receiver, ({ previousOfSender }) => previousOfSender);
-      // Messages may take different ways through the servers, so one that passed proves less.
+      // Messages may take different paths through the servers, so one that passed proves less.
       return endAt > senderWorkedAt || (scope !== 'client' && sentUs - endUs < this.#options.latencyLimitUs);
     });
     return cause !== undefined;
   }
 }
 
-/** The sending of the latest message that the receiver got before `message` was sent; -1 without one. */
+/** The `sentAt` of the latest message that the receiver got before `message` was sent; -1 without one. */
 function lastPassedAt(
   message: MessageRecord,
   { deliveries, node, mayEcho }: Receiver,

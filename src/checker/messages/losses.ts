@@ -12,7 +12,7 @@ import { type MessageCheckerOptions, type MessageRecord, never, type Receiver, t
 import { findHiddenGap } from './segments.ts';
 
 /**
- * A room can have as many gaps as clients times messages. After so many, only gaps that can change the verdict are
+ * A room can have as many gaps as clients times messages. After this many, only gaps that can change the verdict are
  * visited, and the counts of messages are lower bounds.
  */
 const maxCountedGaps = 1_000_000;
@@ -69,12 +69,12 @@ export class LossCheck {
         const skippedAt =
           this.#options.guarantees.order === 'none' ? undefined : overtaker && receiver.deliveries.get(overtaker);
         const isDue = skippedAt !== undefined || (isFinished && receiver.state === 'member');
-        if (isDue) this.#judge([{ message, receiver, overtaker, skippedAt }], anomalies);
+        if (isDue) this.#checkMissing([{ message, receiver, overtaker, skippedAt }], anomalies);
       }
     }
   }
 
-  /** The loss of any other message is surely tolerated. Undefined stands for all messages. */
+  /** The messages whose loss may be a violation; undefined means all. */
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, knowsFaults } = this.#options;
     if (isLossy(guarantees) && subscriptions.length > 0) {
@@ -88,15 +88,15 @@ export class LossCheck {
     for (const message of consumers.length === 0 ? [] : messages) {
       // A message from before the history may have been consumed then.
       if (message.firstReceiver !== undefined || message.sentAt < 0) continue;
-      this.#judge(
+      this.#checkMissing(
         consumers.map((receiver) => ({ message, receiver })),
         anomalies,
       );
     }
   }
 
-  /** `gaps` are the ways that one message may have taken. An excuse on any of them counts. */
-  #judge(gaps: readonly Gap[], anomalies: Anomalies): void {
+  /** `gaps` are the paths that one message may have taken. A fault on any of them can excuse the loss. */
+  #checkMissing(gaps: readonly Gap[], anomalies: Anomalies): void {
     const gap = gaps[0]!;
     const { message, receiver, overtaker, skippedAt } = gap;
     if (message.outcome === 'refused' || this.isExcused(message, receiver.node)) return;
@@ -165,7 +165,10 @@ export class LossCheck {
     });
   }
 
-  /** A sender must learn the fate of a message. A delivery is enough if faults happened, or no client reports outcomes. */
+  /**
+   * A sender must learn the outcome of a message. A delivery is enough if faults happened, or no client reports
+   * outcomes.
+   */
   #checkOutcomes(room: Room, anomalies: Anomalies): void {
     const { guarantees, nameOfMessage, nameOfNode } = this.#options;
     if (isLossy(guarantees)) return;

@@ -1,7 +1,8 @@
 /**
- * Judges what clients sent and got, by message id, against the guarantees that a system claims. It serves protocols,
- * programs and recorded logs. Duplicates, altered messages and contradictions in order are found at their event. A
- * missing message is named by the verdict, when it is known never to come, and dated at the delivery that skipped it.
+ * Checks the messages that clients sent and got, by id, against the guarantees that a system claims. It serves
+ * protocols, programs and recorded logs. Duplicates, altered messages and contradictions in order are found at their
+ * event. A missing message is reported only in the verdict, when it can no longer arrive, with the time of the delivery
+ * that skipped it.
  */
 import { isLossy, isProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -15,8 +16,8 @@ import { type MessageCheckerOptions, MessageRecord, never, Receiver, Room, Seque
 
 type EventOf<Type extends HistoryEvent['type']> = HistoryEvent & { readonly type: Type };
 
-/** A client that shows a message at an event. */
-interface Sighting extends Moment {
+/** The event at which a client delivers or reads a message. */
+interface Receipt extends Moment {
   readonly node: NodeId;
   readonly room: RoomId;
 }
@@ -95,7 +96,7 @@ export class MessageChecker {
     return owed.findings()[0]?.description;
   }
 
-  /** `isFinished`: everything owed has had its time. Changes nothing, so more events may follow. */
+  /** `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow. */
   verdict(isFinished: boolean): MessageVerdict {
     const anomalies = new Anomalies(this.#anomalies);
     for (const room of this.#rooms.values()) this.#losses.check(room, isFinished, anomalies);
@@ -115,7 +116,7 @@ export class MessageChecker {
     };
   }
 
-  /** After a crash has taken delivered messages, clients are ahead of the history, and miss the messages that follow. */
+  /** After a crash has lost delivered messages, clients are ahead of the history, and miss the messages that follow. */
   #followsLoss({ kind, affected }: MessageFinding, findings: readonly MessageFinding[]): boolean {
     if (kind !== 'not-delivered') return false;
     const recordsOf = (ids: readonly MessageId[] = []) => ids.map((id) => this.#messages.get(id)!);
@@ -212,14 +213,14 @@ export class MessageChecker {
   }
 
   /** Without a total order, a sender may show its own message at any time before the system has it. */
-  #isLocalEcho({ sender, sentUs, room }: MessageRecord, { node, atUs }: Sighting): boolean {
+  #isLocalEcho({ sender, sentUs, room }: MessageRecord, { node, atUs }: Receipt): boolean {
     const { order, to } = this.#options.guarantees;
     if (node !== sender || to === 'one') return false;
     return (atUs !== undefined && atUs === sentUs) || (order !== 'total' && room.receiverOf.size > 1);
   }
 
   /** The message came through the system. */
-  #arrived(message: MessageRecord, receiver: Receiver, event: Sighting): void {
+  #arrived(message: MessageRecord, receiver: Receiver, event: Receipt): void {
     const { node, at, atUs } = event;
     const { id, sentUs = never, sentAt } = message;
     const { checksLatency, latencyLimitUs, knowsFaults } = this.#options;
@@ -255,21 +256,21 @@ export class MessageChecker {
   }
 
   /** Returns the message, unless nobody sent it in this room. */
-  #checkIntegrity({ message: id, digest }: MessageCopy, sighting: Sighting): MessageRecord | undefined {
+  #checkIntegrity({ message: id, digest }: MessageCopy, receipt: Receipt): MessageRecord | undefined {
     const message = this.#messages.get(id);
-    if (message?.room.name !== sighting.room) {
+    if (message?.room.name !== receipt.room) {
       const origin = message === undefined ? 'nobody sent it' : `it was sent in ${message.room.name}`;
       this.#report(
         'never-broadcast',
         id,
-        sighting,
-        (name, who) => `${who} got ${name} in ${sighting.room}, but ${origin}`,
+        receipt,
+        (name, who) => `${who} got ${name} in ${receipt.room}, but ${origin}`,
       );
       return undefined;
     }
     message.digest ??= digest;
     if (digest !== undefined && digest !== message.digest) {
-      this.#report('bytes-changed', id, sighting, (name, who) => `${who} got ${name} with other content than was sent`);
+      this.#report('bytes-changed', id, receipt, (name, who) => `${who} got ${name} with other content than was sent`);
     }
     return message;
   }
@@ -362,23 +363,23 @@ export class MessageChecker {
     room.receiverOf.set(node, receiver);
   }
 
-  #reportDuplicate({ id }: MessageRecord, sighting: Sighting, first = sighting.node): void {
+  #reportDuplicate({ id }: MessageRecord, receipt: Receipt, first = receipt.node): void {
     const { guarantees, nameOfNode } = this.#options;
     if (guarantees.delivery === 'at-least-once') this.#anomalies.tolerate('duplicated', id);
-    else if (first === sighting.node)
-      this.#report('delivered-twice', id, sighting, (name, who) => `${who} got ${name} twice`);
+    else if (first === receipt.node)
+      this.#report('delivered-twice', id, receipt, (name, who) => `${who} got ${name} twice`);
     else
-      this.#report('delivered-twice', id, sighting, (name, who) => `both ${nameOfNode(first)} and ${who} got ${name}`);
+      this.#report('delivered-twice', id, receipt, (name, who) => `both ${nameOfNode(first)} and ${who} got ${name}`);
   }
 
-  #reportRefused(id: MessageId, sighting: Sighting): void {
-    this.#report('refused-yet-delivered', id, sighting, (name, who) => `${who} got ${name}, which was refused`);
+  #reportRefused(id: MessageId, receipt: Receipt): void {
+    this.#report('refused-yet-delivered', id, receipt, (name, who) => `${who} got ${name}, which was refused`);
   }
 
   #report(
     clause: Anomaly['clause'],
     token: MessageId,
-    { node, room, at }: Omit<Sighting, 'node'> & { readonly node: NodeId | undefined },
+    { node, room, at }: Omit<Receipt, 'node'> & { readonly node: NodeId | undefined },
     text: (message: string, node: string) => string,
   ): void {
     const { nameOfMessage, nameOfNode } = this.#options;

@@ -10,7 +10,9 @@ import { type MessageCheckerOptions, type MessageRecord, type Sequence, unranked
 /** Leaves room for messages that the first receiver skipped. */
 const rankGap = 1024;
 
-/** Each cycle costs a search. After so many displaced messages the graph stops growing, and ranks estimate the rest. */
+/**
+ * Each cycle costs a search. After this many displaced messages the graph stops growing, and ranks estimate the rest.
+ */
 const maxDisplaced = 1_000;
 
 /** `earlier` was delivered first, and belongs after the new message. */

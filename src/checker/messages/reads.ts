@@ -1,4 +1,4 @@
-/** The messages that a read of a room's history owes and lacks. */
+/** Finds the messages that a read of a room's history must return and does not. */
 import type { HistoryFact } from './events.ts';
 import { type MessageRecord, never, type Room } from './records.ts';
 

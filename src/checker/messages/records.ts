@@ -1,4 +1,7 @@
-/** The history by message id: who sent each message, its outcome, and who got it when. Nothing is checked here. */
+/**
+ * The history by message id: the sender, the outcome and the deliveries of each message. Fields that end in `At` are
+ * event numbers. A message is *owed* to a client that must get it. Nothing is checked here.
+ */
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
 /** The time of something that has not happened. */
@@ -40,9 +43,9 @@ export class MessageRecord {
   /** When it was first confirmed or delivered. From then on it is owed. */
   committedAt = never;
   committedUs: number | undefined;
-  /** Until then its sender may retry it. */
+  /** When it was confirmed. Until then its sender may retry it. */
   confirmedAt = never;
-  /** A local echo does not count. */
+  /** A local echo (the sender shows its own message without the system) does not count. */
   firstReceiver: NodeId | undefined;
   /** For the order graph. Invariant: a successor has a higher rank. */
   rank = unranked;

@@ -1,6 +1,6 @@
 /**
- * Translates the observations and faults of a simulated run to the events of the message checker. It only reports.
- * The checker reads the events when it is asked something, so a numbered room that holds costs one object for each.
+ * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
+ * The checker reads the events lazily, so a run that cursors find correct costs only one object per event.
  */
 import { digest, tokenOf } from '../../bytes/index.ts';
 import type {
@@ -27,7 +27,7 @@ export interface RunHistoryOptions extends Pick<MessageCheckerOptions, 'guarante
   event(): number;
 }
 
-/** Faults without a duration that no world event reports, by the names of their counters. */
+/** Faults without a duration that `WorldEvents` does not report, by the names of their counters. */
 const instantFaults: ReadonlyMap<string, FaultScope> = new Map([
   ...['drop', 'corrupt', 'tail-drop', 'straggler', 'held'].map((name) => [name, 'network'] as const),
   ...['clock-step', 'clock-rate', 'failed-read', 'refused-write', 'rot', 'signal'].map(
@@ -56,7 +56,7 @@ export class RunHistory implements Property {
   readonly #entries: Entry[] = [];
   #checkedCount = 0;
   #pending: { readonly entryCount: number; readonly description: string | undefined } | undefined;
-  /** By room, the clients that ever joined it, each with the number of positions that `excuseUndue` is done with. */
+  /** By room, the clients that ever joined it, each with the number of positions that `excuseNotOwed` is done with. */
   readonly #receivers = new Map<RoomId, Map<NodeId, number>>();
   readonly #skipped = new Map<MessageId, NodeId>();
   readonly #paused = new Set<NodeId>();
@@ -115,14 +115,17 @@ export class RunHistory implements Property {
   /** Describes a delivery or an outcome that is still owed. */
   owed(): string | undefined {
     if (this.#pending?.entryCount !== this.length) {
-      this.excuseUndue();
+      this.excuseNotOwed();
       this.#pending = { entryCount: this.length, description: this.checker.pending() };
     }
     return this.#pending.description;
   }
 
-  /** Positions tell exactly what is due: they show joins, retention and the stores of durable clients. */
-  excuseUndue(): void {
+  /**
+   * Excuses the messages that a client need not deliver. Positions show them exactly: they reflect joins, retention and
+   * the stores of durable clients.
+   */
+  excuseNotOwed(): void {
     if (!this.#history.context.observes.has('applied')) return;
     for (const [name, receivers] of this.#receivers) {
       const room = this.#history.room(name);
@@ -249,7 +252,7 @@ export class RunHistory implements Property {
     const isLast = messages.length === 0 || from + messages.length > head;
     const room = record.room.name;
     const page = { type: 'read', node, room, startedAt: request.startedAt, items: messages.map(copyOf) } as const;
-    if (!record.isReadBack || oldest > 1) {
+    if (!record.isFinalRead || oldest > 1) {
       this.add({ ...page, extent: isLast && messages.length < request.limit ? 'newest' : 'page' });
       return;
     }

@@ -15,7 +15,7 @@ import {
   type Room,
 } from './records.ts';
 
-/** Two messages for which no order has room. */
+/** Two messages that fit into no total order. */
 type Conflict = readonly [MessageRecord, MessageRecord];
 
 /** A precedes B if the end of A is below the start of B, or if A is a predecessor of B. */

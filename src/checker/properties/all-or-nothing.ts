@@ -1,8 +1,7 @@
 /**
- * **all-or-nothing**: a message reaches every member at its position, or nobody. Nothing is applied
- * or delivered before it is durable. What one client delivered, every replica applies and every
- * member delivers. Refused messages are delivered nowhere. Whether accepted messages are durable
- * and stay is the subject of *persisted*.
+ * **all-or-nothing**: a message reaches every member at its position, or nobody. Nothing is applied or delivered before
+ * it is durable. If one client delivers a message, every replica applies it and every member delivers it. Refused
+ * messages are delivered nowhere. *persisted* checks that accepted messages are durable.
  */
 import type { Message, MessageId, NodeId, Outcome, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { RoomRecord } from '../history/room.ts';
@@ -21,7 +20,7 @@ const clauses = {
   'outcome-changed': 'accepted stays accepted, refused stays refused',
 };
 
-/** How many clients and positions one sentence names. */
+/** How many clients and positions one description names. */
 const maxNamed = 3;
 
 interface PendingItem {
@@ -34,13 +33,13 @@ interface PendingItem {
 
 class AllOrNothing extends CommonProperty<keyof typeof clauses> {
   applied(node: NodeId, room: RoomId, position: number): void {
-    this.#checkAct(node, room, position, 'applied');
+    this.#checkDurableAndNotRefused(node, room, position, 'applied');
   }
 
   delivered(node: NodeId, room: RoomId, position: number, _message: Message): void {
     const { report } = this.context.history;
     if (report === undefined) return;
-    this.#checkAct(node, room, position, 'delivered');
+    this.#checkDurableAndNotRefused(node, room, position, 'delivered');
     const { end = position } = report.room;
     if (report.step !== 'non-member' && position <= end) return;
     const { token } = report.broadcast;
@@ -105,21 +104,21 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
   }
 
   /** Whether a message was durable is decided at the first `applied` and the first `delivered`. */
-  #checkAct(node: NodeId, name: RoomId, position: number, act: 'applied' | 'delivered'): void {
+  #checkDurableAndNotRefused(node: NodeId, name: RoomId, position: number, verb: 'applied' | 'delivered'): void {
     const { report, durability } = this.context.history;
     if (report === undefined) return;
     const { broadcast, isFirst } = report;
     const isVolatile = isFirst && !durability.isDurable(broadcast);
     if (!isVolatile && broadcast.outcome !== 'refused') return;
     const finding = { nodes: [node], room: name, position, token: broadcast.token };
-    const action = `${this.nameOf(node)} ${act === 'applied' ? act : 'got'} ${broadcast.token}`;
+    const action = `${this.nameOf(node)} ${verb === 'applied' ? verb : 'got'} ${broadcast.token}`;
     if (isVolatile) {
       const description = `${action} before a majority of disks had it`;
-      this.context.reportViolation(`${act}-before-durable`, { description, ...finding });
+      this.context.reportViolation(`${verb}-before-durable`, { description, ...finding });
     }
     if (broadcast.outcome === 'refused') {
       const description = `${action}, which was refused`;
-      this.context.reportViolation(`refused-yet-${act}`, { description, ...finding });
+      this.context.reportViolation(`refused-yet-${verb}`, { description, ...finding });
     }
   }
 
@@ -146,7 +145,7 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     return items;
   }
 
-  /** Without retired nodes. A deleted room needs no voters. */
+  /** Leaves out nodes that never restart. A deleted room needs no voters. */
   #votersOf(room: RoomRecord): readonly NodeId[] {
     const { history } = this.context;
     if (room.end !== undefined) return [];

@@ -1,10 +1,9 @@
 /**
- * **bounded-latency**: while a client is connected, messages of its rooms reach it before a deadline; and a
- * client that wants to be connected gets connected before one. A client counts as connected only
- * while it and its gateway run, packets pass between them, and the gateway can reach a quorum of
- * the room's shard. *all-or-nothing* checks that everything arrives in the end; this property is
- * about time. The time for a message starts again with each delivery before it in its room, so a
- * client that catches up over a slow link is not late.
+ * **bounded-latency**: while a client is connected, messages of its rooms reach it before a deadline; and a client that
+ * wants to be connected gets connected before one. A client counts as connected only while it and its gateway run,
+ * packets pass between them, and the gateway can reach a quorum of the room's shard. *all-or-nothing* checks that
+ * everything arrives in the end; this property is about time. The time for a message starts again with each earlier
+ * delivery in its room, so a client that catches up over a slow link is not late.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { Quorums } from '../cluster/connectivity.ts';
@@ -20,12 +19,12 @@ const clauses = {
 
 type Clause = keyof typeof clauses;
 
-/** How many clients one sentence names. */
+/** How many clients one description names. */
 const maxNamed = 3;
 
 class BoundedLatency extends CommonProperty<Clause> {
   readonly #deadlineUs: number;
-  /** Ends the sentence about something late. */
+  /** Appended to the description of something late. */
   readonly #limit: string;
   readonly #quorums: Quorums;
 

@@ -1,9 +1,9 @@
-/** Shared by the common properties. */
+/** The base class and the helpers of the common properties: those that are checked for every protocol. */
 import type { Finding, MessageId, NodeId, ObservationName, PropertyContext, RoomId } from '../../contract/index.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { RoomRecord } from '../history/room.ts';
 
-/** What common properties may use: the whole history, and only their own clauses. */
+/** The context of a common property: the whole history, and only their own clauses. */
 export interface CheckerContext<Clause extends string> extends Omit<PropertyContext, 'reportViolation' | 'history'> {
   readonly history: HistoryRecorder;
   reportViolation(clause: Clause, finding: Finding): void;

@@ -1,6 +1,6 @@
 /**
- * **contract**: protocol code keeps the rules of the contract. The simulator detects breaches, and
- * this property reports them, with one clause for each kind.
+ * **contract**: protocol code follows the rules in `src/contract`, such as determinism. The simulator detects
+ * violations, and this property reports them, with one clause for each kind.
  */
 import type { ContractBreach, NodeId, Property, PropertyFactory } from '../../contract/index.ts';
 import { type CheckerContext, formatPosition } from './context.ts';
@@ -28,7 +28,7 @@ export const contract: PropertyFactory = {
       contractBroken(node: NodeId, { clause, ...breach }: ContractBreach): void {
         const { description, where } = breach;
         const location = where === undefined || description.includes(where) ? '' : ` (${where})`;
-        // Node 0 is the world: the protocol's module or layout.
+        // Node 0 stands for the protocol's module or layout.
         context.reportViolation(clause, {
           ...breach,
           description: `${description}${location}`,

@@ -1,8 +1,7 @@
 /**
- * **exactly-once**: a message has one position in its room, and does not change. A client delivers it once: over
- * all its incarnations if the client is durable, otherwise in each. A join or leave takes effect
- * once, and a room is deleted once. Whether a message is delivered at all is the subject of
- * *all-or-nothing*.
+ * **exactly-once**: a message has one position in its room, and does not change. A client delivers it once: over all
+ * its incarnations if the client is durable, otherwise in each. A join or leave takes effect once, and a room is
+ * deleted once. *all-or-nothing* checks that a message is delivered at all.
  */
 import type { Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { MessageReport } from '../history/room.ts';
@@ -82,13 +81,13 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
     }
   }
 
-  #checkMessage(node: NodeId, report: MessageReport, position: number, act: 'applied' | 'got'): void {
+  #checkMessage(node: NodeId, report: MessageReport, position: number, verb: 'applied' | 'got'): void {
     const { room, broadcast, digest, match, isFirst } = report;
     const { token, request, location } = broadcast;
     const isUnknown = (isFirst || match !== 'same') && !broadcast.wasBroadcastIn(room);
     if (match === 'same' && !isUnknown) return;
     const finding = { nodes: [node], room: room.name, position, token };
-    const action = `${this.nameOf(node)} ${act} ${token}`;
+    const action = `${this.nameOf(node)} ${verb} ${token}`;
     if (isUnknown) {
       const description = `${action} in ${room.name}, but nobody sent it there`;
       this.context.reportViolation('never-broadcast', { description, ...finding });
@@ -97,7 +96,7 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
       const description = `${action} with other content than was sent`;
       this.context.reportViolation('bytes-changed', { description, ...finding });
     }
-    if (match === 'fixed' && location?.room === room && location.position !== position) {
+    if (match === 'assigned' && location?.room === room && location.position !== position) {
       const description = `${token} is in ${room.name} twice, at #${location.position} and #${position}`;
       this.context.reportViolation('twice-in-log', { description, ...finding });
     }

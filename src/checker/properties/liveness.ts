@@ -1,11 +1,11 @@
 /**
- * **liveness**: every request gets an answer. While nothing fails that a client depends on, each of
- * its broadcasts gets an outcome other than `unknown` before a deadline. After heal, everything
- * that running clients requested is answered, and probes are accepted and delivered. Joins, leaves
- * and reads are only checked if the protocol reports them.
+ * **liveness**: every request gets an answer. While nothing fails that a client depends on, each of its broadcasts gets
+ * an outcome other than `unknown` before a deadline. After the faults are healed, every request of a running client is
+ * answered, and test messages (probes) are accepted and delivered. Joins, leaves and reads are only checked if the
+ * protocol reports them.
  *
- * A broadcast may wait in a queue. Its time starts again with each answer to an earlier request, and
- * while its room is copied to another shard. Answers to later requests do not count.
+ * A broadcast may wait in a queue. Its deadline restarts with each answer to an earlier request, and while its room is
+ * copied to another shard. Answers to later requests do not count.
  */
 import {
   isProbe,
@@ -48,7 +48,7 @@ interface PendingItem {
 }
 
 class Liveness extends CommonProperty<Clause> {
-  /** Without an outcome, in order of their requests. */
+  /** Broadcasts without an outcome, in order of their requests. */
   readonly #broadcasts = new Set<BroadcastRecord>();
   /** Probes that are not accepted yet, whatever their outcome so far. */
   readonly #unacceptedProbes = new Set<BroadcastRecord>();
@@ -158,10 +158,7 @@ class Liveness extends CommonProperty<Clause> {
     this.#isSettled = true;
   }
 
-  /**
-   * Without probes that are not accepted: the run waits for them, because nothing else can be
-   * decided without them.
-   */
+  /** Leaves out unaccepted probes: `RunPhases` waits for those itself. */
   pending(): string | undefined {
     for (const item of this.#pendingItems()) if (item.clause !== 'probe-unaccepted') return item.description;
     return undefined;
@@ -182,12 +179,13 @@ class Liveness extends CommonProperty<Clause> {
       yield { clause: 'unresolved', description: `${token} has no outcome`, ...finding };
     }
     for (const broadcast of [...this.#unacceptedProbes, ...this.#acceptedProbes]) {
-      const { request: asked, token } = broadcast;
+      const { request, token } = broadcast;
       const isAccepted = this.#acceptedProbes.has(broadcast);
-      if (asked === undefined || !isProbing(broadcast) || (isAccepted && !isDeliveryDue(broadcast, asked))) continue;
+      if (request === undefined || !isProbing(broadcast) || (isAccepted && !isDeliveryDue(broadcast, request)))
+        continue;
       const clause = isAccepted ? 'probe-undelivered' : 'probe-unaccepted';
-      const description = `${asked.room.name} does not ${isAccepted ? 'deliver' : 'accept'} ${token}`;
-      yield { clause, description, client: asked.sender, room: asked.room.name, token };
+      const description = `${request.room.name} does not ${isAccepted ? 'deliver' : 'accept'} ${token}`;
+      yield { clause, description, client: request.sender, room: request.room.name, token };
     }
     for (const { client, operation } of [...this.#requests.values(), ...this.#reads.values()]) {
       const { kind, room } = operation;
@@ -253,7 +251,7 @@ class Liveness extends CommonProperty<Clause> {
     else answers.push({ requestedUs, atUs: this.context.nowUs() });
   }
 
-  /** Runs before the time starts again: reports the requests whose deadline has already passed. */
+  /** Runs before a deadline restarts: reports the requests whose deadline has already passed. */
   #checkPending(): void {
     const { nowUs, deadlines } = this.context;
     for (const broadcast of this.#broadcasts) {

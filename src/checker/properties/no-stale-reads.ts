@@ -1,6 +1,6 @@
 /**
- * **no-stale-reads**: a read returns messages of L(r), and reaches at least to the last message that anyone
- * could know when the read began. *persisted* checks that read-backs begin where requested and are
+ * **no-stale-reads**: a read returns messages of the room's log, and reaches at least to the last message that anyone
+ * could know when the read began. *persisted* checks that the final reads of a run begin where requested and are
  * complete.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
@@ -69,7 +69,7 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
   applied(): void {
     if (this.#unresolvedReads.size === 0) return;
     const { report } = this.context.history;
-    if (report?.match !== 'fixed') return;
+    if (report?.match !== 'assigned') return;
     const { broadcast, room } = report;
     const position = broadcast.positionIn(room);
     for (const { node, head } of this.#unresolvedReads.get(broadcast) ?? []) {
@@ -78,9 +78,9 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
     this.#unresolvedReads.delete(broadcast);
   }
 
-  #checkHead(node: NodeId, room: RoomRecord, { highWaterMark, unplaced }: ReadRecord['start'], head: number): void {
+  #checkHead(node: NodeId, room: RoomRecord, { highWaterMark, unpositioned }: ReadRecord['start'], head: number): void {
     let seen = highWaterMark;
-    for (const broadcast of unplaced) {
+    for (const broadcast of unpositioned) {
       const position = broadcast.positionIn(room);
       if (position > seen) seen = position;
       if (position === 0) getOrCreate(this.#unresolvedReads, broadcast, () => []).push({ node, head });

@@ -1,7 +1,7 @@
 /**
- * **ordered**: all nodes apply and deliver the same messages in the same order, L(r), without gaps.
- * This order keeps the order of each sender's broadcasts, and real time. Repeated deliveries are
- * the subject of *exactly-once*, deliveries to non-members that of *all-or-nothing*.
+ * **ordered**: all nodes apply and deliver the same messages in the same order (the room's log), without gaps. This
+ * order keeps the order of each sender's broadcasts, and real time. *exactly-once* checks for repeated deliveries, and
+ * *all-or-nothing* for deliveries to non-members.
  */
 import type { Finding, Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -22,7 +22,7 @@ const clauses = {
   'real-time': 'a broadcast that begins after position p was delivered or accepted gets a position after p',
 };
 
-/** The last message of one sender incarnation in L(r), in order of broadcasting. */
+/** The last message of one sender incarnation in the room's log, in order of broadcasting. */
 interface LatestMessage {
   readonly order: number;
   readonly position: number;
@@ -39,7 +39,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     if (report === undefined) return;
     const { expected, broadcast, match } = report;
     const { end = Number.POSITIVE_INFINITY } = report.room;
-    if (match === 'fixed') this.#checkPlacement(node, report, position);
+    if (match === 'assigned') this.#checkNewPosition(node, report, position);
     if (position === expected && match !== 'differs' && position <= end) return;
     const finding = { nodes: [node], room, position, token: broadcast.token };
     const name = this.nameOf(node);
@@ -68,7 +68,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     const { report } = this.context.history;
     if (report === undefined || report.step === 'non-member') return;
     const { step, broadcast, match } = report;
-    if (match === 'fixed') this.#checkPlacement(node, report, position);
+    if (match === 'assigned') this.#checkNewPosition(node, report, position);
     if (match === 'same' && step === 'next') return;
     const finding = { nodes: [node], room, position, token: broadcast.token };
     const name = this.nameOf(node);
@@ -81,20 +81,20 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
   }
 
   /**
-   * A message gets its position in L(r). A message with a second position, or from another room, is
-   * the subject of *exactly-once*.
+   * A message gets its position in the log. *exactly-once* reports a message with a second position, or from another
+   * room.
    */
-  #checkPlacement(node: NodeId, { room, broadcast }: MessageReport, position: number): void {
+  #checkNewPosition(node: NodeId, { room, broadcast }: MessageReport, position: number): void {
     const { start, request, token } = broadcast;
     if (start === undefined || request?.room !== room || broadcast.positionIn(room) !== position) return;
     const finding = { nodes: [node], room: room.name, position, token };
-    const place = formatPosition(room.name, position);
+    const where = formatPosition(room.name, position);
 
     const latest = getOrCreate(this.#latestBySender, room, () => new Map<string, LatestMessage>());
     const sender = `${request.sender}.${start.incarnation}`;
     const previous = latest.get(sender);
     if (previous !== undefined && start.order < previous.order !== position < previous.position) {
-      const description = `${token} (${place}) comes ${position < previous.position ? 'before' : 'after'} ${previous.token}, but ${this.nameOf(request.sender)} sent them in the other order`;
+      const description = `${token} (${where}) comes ${position < previous.position ? 'before' : 'after'} ${previous.token}, but ${this.nameOf(request.sender)} sent them in the other order`;
       this.context.reportViolation('sender-order', { description, related: previous.token, ...finding });
     }
     if (previous === undefined || start.order > previous.order)
@@ -103,14 +103,14 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     const latestStarted = this.#latestStarted.get(room);
     const acceptedCount = latestStarted?.start?.acceptedCount ?? 0;
     if (position <= start.highWaterMark) {
-      const description = `${token} is at ${place}, but was broadcast after ${formatPosition(room.name, start.highWaterMark)} had been accepted or delivered`;
+      const description = `${token} is at ${where}, but was broadcast after ${formatPosition(room.name, start.highWaterMark)} had been accepted or delivered`;
       this.context.reportViolation('real-time', { description, ...finding });
     } else if (
       broadcast.acceptanceOrder > 0 &&
       broadcast.acceptanceOrder <= acceptedCount &&
       latestStarted?.isBefore(room, position)
     ) {
-      const description = `${token} is at ${place}, behind ${latestStarted?.token}, which was broadcast after ${token} had been accepted`;
+      const description = `${token} is at ${where}, behind ${latestStarted?.token}, which was broadcast after ${token} had been accepted`;
       this.context.reportViolation('real-time', { description, ...finding });
     }
     if (latestStarted === undefined || start.acceptedCount > acceptedCount) this.#latestStarted.set(room, broadcast);

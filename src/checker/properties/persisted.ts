@@ -1,7 +1,7 @@
 /**
- * **persisted**: a message is durable before it is accepted. Once applied, accepted or delivered it
- * stays in L(r): nobody applies another one in its place, and read-backs return it unchanged at the
- * end. What other reads must return is the subject of *no-stale-reads*.
+ * **persisted**: a message is durable before it is accepted. Once applied, accepted or delivered it stays in the room's
+ * log: no replica applies another message at its position, and the final reads of the run return it unchanged.
+ * *no-stale-reads* checks all other reads.
  */
 import type { Message, MessageId, NodeId, Outcome, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { ReadRecord } from '../history/reads.ts';
@@ -62,7 +62,7 @@ class Persisted extends DurableConfirmations {
     oldest: number,
   ): void {
     const read = this.context.history.reads.of(number, node);
-    if (read?.isReadBack !== true) return;
+    if (read?.isFinalRead !== true) return;
     this.#checkItems(node, read.room, from, items);
     if (head > read.room.length && this.appliedIsReported) {
       const description = `${this.nameOf(node)} read ${read.room.name} back up to #${head}, but only ${read.room.length} were applied`;
@@ -112,12 +112,12 @@ class Persisted extends DurableConfirmations {
   }
 
   /**
-   * Accepted messages without a position in L(r). If replicas do not report `applied`, only
-   * messages that are due to a client count.
+   * Accepted messages without a position in the log. If replicas do not report `applied`, only messages that a client
+   * must deliver count.
    */
   #lostIn(room: RoomRecord): readonly BroadcastRecord[] {
-    if (room.unplaced.size === 0 || !(this.appliedIsReported || room.members.isAnyDue)) return [];
-    return [...room.unplaced].filter(({ delivered }) => this.appliedIsReported || !delivered);
+    if (room.unpositioned.size === 0 || !(this.appliedIsReported || room.members.isAnyDue)) return [];
+    return [...room.unpositioned].filter(({ delivered }) => this.appliedIsReported || !delivered);
   }
 
   #checkItems(node: NodeId, room: RoomRecord, from: number, items: readonly Message[]): void {

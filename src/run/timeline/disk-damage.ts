@@ -1,4 +1,7 @@
-/** Watches the disks during a traced run, for damage that no process sees: bytes lost with the power, and silent faults. */
+/**
+ * Watches the disks during a traced run, for damage that no process sees: bytes lost in a power loss, and silent
+ * faults.
+ */
 import type { Message, MessageId, Operation } from '../../contract/index.ts';
 import type { Simulator, TraceEntry } from '../../simulator/index.ts';
 import { mentions } from './mentions.ts';
@@ -65,7 +68,10 @@ function describeLosses(before: Files, after: Files, message: Message | undefine
   return [...texts.slice(0, maxFiles), ...(texts.length > maxFiles ? ['more files are damaged'] : [])].join('; ');
 }
 
-/** Empty if the file lacks the message, or is intact up to its end. Recovery of a log often stops at the first damage. */
+/**
+ * Empty if the file lacks the message, or is intact up to the end of the message. Recovery of a log often stops at the
+ * first damage.
+ */
 function describeFate({ token, bytes }: Message, before: Uint8Array, after: Uint8Array | undefined): string {
   if (!mentions(before, token)) return '';
   if (!mentions(after, token)) return `, including ${token}`;

@@ -1,10 +1,10 @@
-/** The faults of a timeline, and their ends. */
+/** The lines of a failure's timeline that show faults and recoveries. */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { type ClockChange, eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
 import type { Line, TimelineSubject } from './subject.ts';
 
-/** So few faults are all shown, also if they seem to be unrelated to the finding. */
+/** Up to this many faults are all shown, even if they seem unrelated to the finding. */
 const fewFaults = 6;
 
 export function isFault({ what, name, detail }: TraceEntry): boolean {
@@ -20,7 +20,7 @@ function isClockRestored(change: ClockChange): boolean {
   return change.what === 'goes on' || (change.what === 'hurries' && change.byPpm === 0);
 }
 
-/** Of many faults in a run that is not shrunk, this leaves out those of single packets and of clients that are not involved. */
+/** If an unshrunk run has many faults, leaves out faults of single packets and of clients that are not involved. */
 export function faultLines(subject: TimelineSubject, involved: ReadonlySet<NodeId>): readonly Line[] {
   const { entries, damage, needsAllFaults, isClient } = subject;
   const faults = entries.filter(
@@ -87,7 +87,7 @@ function describeFault(entry: TraceEntry, { nameOf, damage }: TimelineSubject): 
   return `${describeEvent(entry, nameOf)}${loss === undefined ? '' : `: ${loss}`}`;
 }
 
-/** The lines at each end of a long series of faults that stay as they are. */
+/** This many lines stay unfolded at each end of a long series of faults. */
 const seriesEnd = 4;
 
 /** Folds the middle of each long series of faults into one line that counts them by kind. */

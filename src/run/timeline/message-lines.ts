@@ -14,10 +14,10 @@ import { isFault } from './fault-lines.ts';
 import { entriesAbout, mentions } from './mentions.ts';
 import type { Line, TimelineSubject } from './subject.ts';
 
-/** Of the servers that the finding does not name, the message is followed through the first ones. */
+/** The message is followed through this many servers, besides those that the finding names. */
 const maxServers = 5;
 
-/** In no order. */
+/** The lines are not sorted. */
 export function messageLines(token: MessageId, subject: TimelineSubject): readonly Line[] {
   const { entries, finding, isClient } = subject;
   const about = entriesAbout(entries, token);
@@ -49,7 +49,7 @@ function victimsOf(about: readonly TraceEntry[], { finding, isClient }: Timeline
   return about.flatMap(({ what, other }) => (what === 'send' && isClient(other) ? other : [])).slice(-1);
 }
 
-/** For a message that only shows the violation: the report in the violating event. */
+/** For a message that only exposes the violation: its report in the violating event. */
 export function witnessLines(token: MessageId, subject: TimelineSubject): readonly Line[] {
   const { entries, finding } = subject;
   return reportLines(
@@ -59,7 +59,7 @@ export function witnessLines(token: MessageId, subject: TimelineSubject): readon
   ).slice(0, 1);
 }
 
-/** Those of the nodes that the finding names, and the first of each kind. */
+/** All reports of the nodes that the finding names, and the first report of each kind. */
 function reportLines(token: MessageId, about: readonly TraceEntry[], subject: TimelineSubject): readonly Line[] {
   const { finding, nameOf } = subject;
   const names = new Set<string | undefined>();

@@ -1,4 +1,4 @@
-/** The input and the output of the parts of a timeline. */
+/** Types that the files of the timeline share: the failure to explain, and one line of the result. */
 import type { NodeId, Violation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import type { NameOf } from '../describe.ts';

@@ -1,6 +1,6 @@
 /**
- * The timeline of a failure. It follows the message of the finding from its sender to where it ended, among the faults.
- * A finding without a message gets the causes of its event instead.
+ * The timeline of a failure. It follows the message of the finding from its sender to its last node, and shows the
+ * faults in between. A finding without a message gets the causes of its event instead.
  */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -12,7 +12,7 @@ import { mentions } from './mentions.ts';
 import { messageLines, readLines, witnessLines } from './message-lines.ts';
 import type { Line, TimelineSubject } from './subject.ts';
 
-/** Of the output of the involved processes, the latest lines. */
+/** This many of the latest output lines of the involved processes are shown. */
 const maxPrinted = 3;
 
 /** How many causes are followed back from the violating event. */

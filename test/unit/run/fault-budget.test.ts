@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { scheduleOfSeed } from '../../../src/random/index.ts';
-import { Budget } from '../../../src/run/fault-budget.ts';
+import { FaultBudgetTracker } from '../../../src/run/fault-budget.ts';
 import { run } from '../../../src/run/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -14,7 +14,7 @@ const voting = (voters: (shard: number) => number[]) => ({
   shardsOf: (room?: string) => (room === undefined ? [1, 2] : [Number(room)]),
 });
 const twoShards = voting((shard) => (shard === 1 ? [1, 2, 3] : [4, 5, 6]));
-const budget = (badCopies: number) => new Budget({ badCopies, lostNodes: 0 }, nodes, twoShards);
+const budget = (badCopies: number) => new FaultBudgetTracker({ badCopies, lostNodes: 0 }, nodes, twoShards);
 
 describe('the fault budget', () => {
   it('allows bad copies on as many replicas per shard as the protocol declares', () => {
@@ -27,7 +27,7 @@ describe('the fault budget', () => {
   });
 
   it('allows all but one of the redundant files of a node to go bad', () => {
-    const made = new Budget(
+    const made = new FaultBudgetTracker(
       { badCopies: 1, lostNodes: 0, redundantFiles: ['hard-state-1', 'hard-state-2'] },
       nodes,
       twoShards,
@@ -43,7 +43,7 @@ describe('the fault budget', () => {
   });
 
   it('allows no bad copy without a declaration', () => {
-    for (const made of [budget(0), new Budget(undefined, nodes, twoShards)]) {
+    for (const made of [budget(0), new FaultBudgetTracker(undefined, nodes, twoShards)]) {
       expect(made.allowsBadCopy(1)).toBe(false);
       made.recordDamage(1, 'rot');
       expect(made.exceededBy).toEqual(['rot']);
@@ -55,7 +55,7 @@ describe('the fault budget', () => {
   });
 
   it('allows as many lost replicas per shard as declared, besides bad copies', () => {
-    const one = new Budget({ badCopies: 1, lostNodes: 1 }, nodes, twoShards);
+    const one = new FaultBudgetTracker({ badCopies: 1, lostNodes: 1 }, nodes, twoShards);
     for (const node of [2, 5, 7, 8]) one.recordDamage(node, 'wipe');
     expect(one.exceededBy).toEqual([]);
     expect(one.allowsBadCopy(1)).toBe(true);
@@ -66,7 +66,7 @@ describe('the fault budget', () => {
   it('allows any minority of the current voters to be lost, if declared', () => {
     let voters = [1, 2, 3];
     const five = [1, 1, 1, 1, 1].map((shard) => ({ role: 'replica', shard }) as const);
-    const made = new Budget(
+    const made = new FaultBudgetTracker(
       { badCopies: 0, lostNodes: 'minority' },
       five,
       voting(() => voters),
@@ -81,11 +81,11 @@ describe('the fault budget', () => {
 
   it('counts bad copies towards that minority', () => {
     const three = [1, 1, 1].map((shard) => ({ role: 'replica', shard }) as const);
-    const made = new Budget({ badCopies: 1, lostNodes: 'minority' }, three, twoShards);
+    const made = new FaultBudgetTracker({ badCopies: 1, lostNodes: 'minority' }, three, twoShards);
     expect(made.allowsBadCopy(1)).toBe(true);
     made.recordDamage(2, 'wipe');
     expect(made.allowsBadCopy(1)).toBe(false);
-    const other = new Budget({ badCopies: 1, lostNodes: 'minority' }, three, twoShards);
+    const other = new FaultBudgetTracker({ badCopies: 1, lostNodes: 'minority' }, three, twoShards);
     other.recordDamage(1, 'rot');
     other.recordDamage(2, 'wipe');
     expect(other.exceededBy).toEqual(['wipe']);
@@ -93,7 +93,7 @@ describe('the fault budget', () => {
 
   it('goes by the voters now, whenever the damage happened', () => {
     let voters = [1, 2, 3];
-    const made = new Budget(
+    const made = new FaultBudgetTracker(
       { badCopies: 1, lostNodes: 'minority' },
       nodes,
       voting(() => voters),
@@ -119,7 +119,7 @@ describe('the fault budget', () => {
   });
 
   it('is always exceeded by the loss of a fixed leader', () => {
-    const generous = new Budget(
+    const generous = new FaultBudgetTracker(
       { badCopies: 0, lostNodes: 3 },
       [{ role: 'replica', isFixedLeader: true }, { role: 'replica' }],
       twoShards,
