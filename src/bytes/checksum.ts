@@ -3,7 +3,7 @@
  * 32 wrong bits. It protects against accidents, not against attackers.
  */
 
-/** Remainders by byte, and of the byte followed by one, two and three zero bytes. */
+/** Slicing-by-4 tables: the remainder of each byte, and of the byte followed by one, two and three zero bytes. */
 const table = new Int32Array(256);
 const table1 = new Int32Array(256);
 const table2 = new Int32Array(256);

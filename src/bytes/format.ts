@@ -1,4 +1,4 @@
-/** Binary formats, made of smaller ones. One description of a value's fields both writes and reads it. */
+/** Combinators for binary formats. One description of a value's fields both writes and reads it. */
 import type { AnyPacket, Codec } from '../contract/index.ts';
 import { endOfFrame, frameOverheadBytes, writeFrame } from './frame.ts';
 import { ByteReader } from './reader.ts';
@@ -6,7 +6,7 @@ import { ByteWriter } from './writer.ts';
 
 export interface Format<Value> {
   write(writer: ByteWriter, value: Value): void;
-  /** Sets `failed` of the reader if the bytes are no such value. The result then means nothing. */
+  /** Sets `reader.failed` if the bytes are invalid. The result is then meaningless. */
   read(reader: ByteReader): Value;
 }
 
@@ -28,7 +28,7 @@ export const flag: Format<boolean> = {
   },
 };
 
-/** A format from functions of which `read` returns undefined for invalid bytes. */
+/** A format from two functions; `read` returns undefined for invalid bytes. */
 export function checked<Value>(
   write: (writer: ByteWriter, value: Value) => void,
   read: (reader: ByteReader) => Value | undefined,
@@ -94,15 +94,15 @@ export function listToEnd<Item>(format: Format<Item>): Format<readonly Item[]> {
   };
 }
 
-/** The values that a format describes. */
+/** The type of a format's values. */
 export type ValueOf<Described> = Described extends Format<infer Value> ? Value : never;
 
 export type FieldFormats<Value> = { readonly [Name in keyof Value]-?: Format<Value[Name]> };
 
 /**
- * The fields of an object, in this order. Each record gets code of its own, as if written by hand:
- * `read: (reader) => ({ term: format0.read(reader), … })`. With one loop for all records the engine looks up
- * every field by its name, and reading takes almost twice as long.
+ * The fields of an object, in this order. Each record gets generated code, as if written by hand:
+ * `read: (reader) => ({ term: format0.read(reader), … })`. With one generic loop, the engine looks up every field
+ * by name, and reading takes almost twice as long.
  */
 export function record<Value extends object>(fields: FieldFormats<Value>): Format<Value> {
   const entries = Object.entries(fields);

@@ -22,8 +22,8 @@ export function readFrame(bytes: Uint8Array, offset: number): { payload: Uint8Ar
 }
 
 /**
- * The end of the frame at `offset`; undefined where no complete and valid frame begins there. Only the log
- * around the frame shows whether that is a torn end or corruption.
+ * The end of the frame at `offset`; undefined if no complete and valid frame begins there. The caller must decide from
+ * the rest of the log whether that is a torn write or corruption.
  */
 export function endOfFrame(bytes: Uint8Array, offset: number): number | undefined {
   const begin = offset + frameOverheadBytes;
@@ -32,12 +32,12 @@ export function endOfFrame(bytes: Uint8Array, offset: number): number | undefine
   return end > bytes.length || computedChecksum(bytes, offset, end) !== storedChecksum(bytes, offset) ? undefined : end;
 }
 
-/** The end of a frame that is known to be valid, because it is part of another valid frame for instance. */
+/** The end of a frame that is known to be valid, for example because it is inside another valid frame. */
 export function endOfValidFrame(bytes: Uint8Array, offset: number): number {
   return offset + frameOverheadBytes + u32At(bytes, offset);
 }
 
-/** The checksum in the frame at `offset`, right or wrong. */
+/** The checksum stored in the frame at `offset`, not verified. */
 export function storedChecksum(bytes: Uint8Array, offset: number): number {
   return u32At(bytes, offset + 4);
 }

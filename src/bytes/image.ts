@@ -1,8 +1,8 @@
 import { newBytes } from './slab.ts';
 
 /**
- * The bytes of one file, for a disk reader that is given its changes. The buffer grows by doubling, so that
- * an append costs only the appended bytes.
+ * An in-memory copy of one file, which a `DiskReader` builds from the changes that it receives. The buffer grows by
+ * doubling, so an append costs only the appended bytes.
  */
 export class FileImage {
   #buffer = newBytes(0);

@@ -1,13 +1,13 @@
 /**
- * How the checker identifies a message: by the token at the start of its bytes, and by a digest of all bytes.
- * It does not trust ids of the protocol. The digest protects against bugs, not against attackers.
+ * The checker identifies a message by the id (`token`) at the start of its bytes, and by a digest of all bytes. It does
+ * not trust the protocol's own ids. The digest protects against bugs, not against attackers.
  */
 import type { Message, MessageId } from '../contract/index.ts';
 import { latinText } from './text.ts';
 
 const space = 0x20;
 
-/** The text before the first space, or all of it; one character per byte. Never throws. */
+/** The message id: the bytes before the first space, or all bytes, as Latin-1. Never throws. */
 export function tokenOf(bytes: Uint8Array): MessageId {
   let end = 0;
   while (end < bytes.length && bytes[end] !== space) end++;

@@ -86,7 +86,7 @@ export class ByteReader {
     return this.#failed ? newBytes(0) : copyOf(this.#bytes, at, at + length);
   }
 
-  /** Advances by `length` and returns the old offset; fails where fewer bytes are left. */
+  /** Advances by `length` and returns the old offset; fails if fewer bytes are left. */
   #take(length: number): number {
     const at = this.#at;
     if (!(length >= 0 && length <= this.#to - at)) this.#failed = true;

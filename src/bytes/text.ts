@@ -1,6 +1,6 @@
 /**
- * Decodes texts. Almost every packet and record holds the same few names, so recent texts are cached by hash.
- * A cached string is found faster than a new one is made, and maps need not hash it again.
+ * Decodes strings. Almost every packet and record holds the same few names, so recent strings are interned by hash. A
+ * lookup is faster than creating a string, and maps need not hash a cached string again.
  */
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

@@ -1,4 +1,4 @@
-/** Writes numbers, texts and byte strings in turn, little-endian, without padding or tags. */
+/** Appends numbers, strings and byte strings, little-endian, without padding or tags. */
 import { copyOf, newBytes } from './slab.ts';
 
 const encoder = new TextEncoder();
@@ -17,7 +17,7 @@ function putShortAscii(bytes: Uint8Array, at: number, text: string): boolean {
 /**
  * A growing byte string. Every method but `finish` appends and returns the writer itself.
  *
- * @throws RangeError when a number is no integer of its width.
+ * @throws RangeError if a number is not an integer that fits its width.
  */
 export class ByteWriter {
   #bytes: Uint8Array;
@@ -79,7 +79,7 @@ export class ByteWriter {
     return this.u32(value.length).raw(value);
   }
 
-  /** The bytes alone. */
+  /** The bytes without a length. */
   raw(value: Uint8Array): this {
     this.#reserve(value.length);
     this.#bytes.set(value, this.#length);

@@ -1,4 +1,4 @@
-/** Errors of the operating system about files, in words for users: a full disk, a missing folder, no permission. */
+/** Turns file errors of the operating system into messages for users: a full disk, a missing folder, no permission. */
 import { lstatSync } from 'node:fs';
 
 const reasons: Readonly<Record<string, string>> = {
@@ -19,7 +19,7 @@ const reasons: Readonly<Record<string, string>> = {
   ERR_STRING_TOO_LONG: 'the file is too large',
 };
 
-/** The system refused to read or write a file. This is no bug in tutti. */
+/** The operating system refused to read or write a file. This is not a bug in tutti. */
 export class FileError extends Error {
   override readonly name = 'FileError';
   readonly path: string;
@@ -36,10 +36,10 @@ export class FileError extends Error {
   }
 }
 
-/** Turns errors of the system into a FileError about this path. Other errors stay as they are. */
-export function withFileErrors<Value>(path: string, operation: 'read' | 'written', act: () => Value): Value {
+/** Turns errors of the operating system into a FileError about this path. Other errors are rethrown. */
+export function withFileErrors<Value>(path: string, operation: 'read' | 'written', callback: () => Value): Value {
   try {
-    return act();
+    return callback();
   } catch (error) {
     const { code, syscall } = error as NodeJS.ErrnoException;
     if (code === undefined || (syscall === undefined && reasons[code] === undefined)) throw error;

@@ -1,3 +1,5 @@
+// Reads files and folders. Errors of the operating system become a `FileError`.
+
 import { closeSync, type Dirent, lstatSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { withFileErrors } from './file-error.ts';
@@ -13,7 +15,7 @@ export function readFolder(path: string): readonly Dirent[] {
   return entries.sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
-/** Follows links. A pipe or a device is `special`, and a link to nothing is `missing`. @throws FileError */
+/** Follows symlinks. A pipe or a device is `special`, and a dangling link is `missing`. @throws FileError */
 export function kindOf(path: string): 'file' | 'folder' | 'special' | 'missing' {
   const stats = withFileErrors(path, 'read', () => statSync(path, { throwIfNoEntry: false }));
   if (stats === undefined) return 'missing';
@@ -21,7 +23,7 @@ export function kindOf(path: string): 'file' | 'folder' | 'special' | 'missing' 
   return stats.isFile() ? 'file' : 'special';
 }
 
-/** Also for a link to nothing. @throws FileError */
+/** True also for a dangling symlink. @throws FileError */
 export function exists(path: string): boolean {
   return withFileErrors(path, 'read', () => lstatSync(path, { throwIfNoEntry: false })) !== undefined;
 }
@@ -34,7 +36,7 @@ export function* readLines(path: string): Generator<string, void, undefined> {
   if (rest !== '') yield rest;
 }
 
-/** Returns the last line if it has no line end: it may be incomplete. @throws FileError */
+/** Yields the lines that have a line end, and returns the rest, which may be incomplete. @throws FileError */
 export function* readCompleteLines(path: string): Generator<string, string, undefined> {
   const file = withFileErrors(path, 'read', () => openSync(path, 'r'));
   const chunk = Buffer.alloc(chunkBytes);

@@ -1,6 +1,7 @@
 /**
- * Writes files so that a full disk leaves no incomplete file unnoticed. A file is written beside its target, synced,
- * and renamed. A stream, which others may read while it grows, reports the first error.
+ * Writes files so that a full disk never leaves a truncated file unnoticed. A file is written atomically: to a
+ * temporary file, which is synced and renamed. A stream, which others may read while it grows, throws at the first
+ * error.
  */
 import {
   accessSync,
@@ -53,12 +54,12 @@ export function writeWhole(path: string, chunks: Iterable<string>): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);
     if (target === undefined) return writeChunks(path, chunks);
-    const part = partOf(target);
+    const temp = tempPathOf(target);
     try {
-      writeChunks(part, chunks);
-      renameSync(part, target);
+      writeChunks(temp, chunks);
+      renameSync(temp, target);
     } catch (error) {
-      removeIfPossible(part);
+      removeIfPossible(temp);
       throw error;
     }
   });
@@ -69,8 +70,8 @@ export function requireWritable(path: string): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);
     if (target === undefined) return closeSync(openSync(path, 'r+'));
-    writeChunks(partOf(target), []);
-    removeIfPossible(partOf(target));
+    writeChunks(tempPathOf(target), []);
+    removeIfPossible(tempPathOf(target));
   });
 }
 
@@ -90,7 +91,7 @@ export function removeIfPossible(path: string): void {
 export interface FileStream {
   /** @throws FileError */
   write(text: string): void;
-  /** @throws FileError if the system could not keep what was written. */
+  /** @throws FileError if the data could not be synced. */
   close(): void;
 }
 
@@ -103,7 +104,7 @@ export function openStream(path: string): FileStream {
   };
 }
 
-/** Where a link leads. Undefined for a pipe or a device, which cannot be replaced by renaming a file. */
+/** The path with symlinks resolved. Undefined for a pipe or a device, which a rename cannot replace. */
 function replaceableFile(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return path;
@@ -111,7 +112,7 @@ function replaceableFile(path: string): string | undefined {
   return stats.isFile() ? realpathSync(path) : undefined;
 }
 
-function partOf(target: string): string {
+function tempPathOf(target: string): string {
   return `${target}.part`;
 }
 

@@ -1,6 +1,8 @@
+// The ids of random decisions: readable strings that say what is decided, such as `send s1>s3 append #1 loss`.
+
 import type { NodeId } from '../contract/index.ts';
 
-/** The names of nodes, as they stand in ids of decisions. */
+/** The name of a node, as used in decision ids. */
 export type NodeNameLookup = (node: NodeId) => string;
 
 /** The decisions about one packet. `copy 2` is its duplicate. */
@@ -21,8 +23,8 @@ export const packetAspects = [
 ] as const;
 
 /**
- * The pattern of similar decisions: one kind of packet on one link (`send s1>s3 append * loss`), one
- * kind of disk operation on one class of files (`write s2 log #* sector * kept`), one name of draws.
+ * The wildcard pattern that matches similar decisions: one kind of packet on one link (`send s1>s3 append * loss`), one
+ * kind of disk operation on one class of files (`write s2 log #* sector * kept`), one name of `host.random`.
  */
 export function patternOf(decisionId: string): string {
   const packet = /^(send \S+ \S+) (?:.* )?#\d+ ([^#]+)$/.exec(decisionId);
@@ -30,7 +32,7 @@ export function patternOf(decisionId: string): string {
   return decisionId.replaceAll(/#\d+/g, '#*').replace(/ sector \d+ /, ' sector * ');
 }
 
-/** The id of a packet, with which ids of its decisions begin: `send s1>s3 append 3/17 #1`. */
+/** The id of a packet, and the prefix of its decision ids: `send s1>s3 append 3/17 #1`. */
 export function packetId(from: string, to: string, kind: string, key: string | undefined, occurrence: number): string {
   return key === undefined
     ? `send ${from}>${to} ${kind} #${occurrence}`

@@ -6,18 +6,18 @@ import { PacketDecisions } from './packet-decisions.ts';
 import type { Schedule } from './schedule.ts';
 
 /**
- * All random decisions of a run. A decision is an integer, asked for by its id. Its value depends on
- * the schedule and the id alone, never on what else was asked: take one fault away, and all other
- * decisions keep their values.
+ * The only source of randomness in a run. A decision is an integer, looked up by its id. Its value depends only on the
+ * schedule (seed and overrides) and the id, never on earlier decisions. So when the shrinker removes one fault, all
+ * other decisions keep their values.
  */
 export class Decisions {
-  /** Decisions about packets, which are too many to spell out every id. */
+  /** Decisions about packets: a fast path that builds no id strings. */
   readonly packets: PacketDecisions;
   /** Decisions that differ from their default, in order; undefined unless recording. */
   readonly recorded: RecordedDecision[] | undefined;
   /**
-   * Choices that followed from the state of the run and not from chance (the leader was crashed), as
-   * decisions that repeat them. Undefined unless recording.
+   * Choices that the state of the run determined, such as which node "crash the leader" hit, as decisions that
+   * reproduce them. Undefined unless recording.
    */
   readonly determined: RecordedDecision[] | undefined;
   readonly #key: RandomKey | undefined;
@@ -54,8 +54,8 @@ export class Decisions {
   }
 
   /**
-   * The override for this id, or what `draw` makes of an unsigned 32-bit word, or the default where the
-   * schedule has no seed. Ask once per id: each call may be recorded.
+   * Returns the override for this id; else `draw` of a random unsigned 32-bit word; or the default if the schedule has
+   * no seed. Call it once per id, because each call may be recorded.
    */
   decide(decisionId: string, defaultValue: number, draw: (word: number) => number): number {
     const value = this.#valueAt(decisionId, defaultValue, draw);
@@ -65,23 +65,23 @@ export class Decisions {
     return value;
   }
 
-  /** An unsigned 32-bit word. Without a seed each id has a default word of its own. */
+  /** A random unsigned 32-bit word. Without a seed, each id has its own fixed word. */
   word(decisionId: string): number {
     // The hot path: protocols draw often, and few runs need the default.
-    const isFree = this.#key !== undefined && this.#record === undefined && !this.#overrides.hasAny;
-    return isFree
+    const isFastPath = this.#key !== undefined && this.#record === undefined && !this.#overrides.hasAny;
+    return isFastPath
       ? wordAt(this.#key as RandomKey, decisionId)
       : this.decide(decisionId, wordAt(defaultKey, decisionId), (word) => word);
   }
 
-  /** A decision about which node; by default none, which is 0. */
+  /** A decision that picks a node. The default is 0: no node. */
   decideNode(decisionId: string, draw: (word: number) => NodeId): NodeId {
     const value = this.#valueAt(decisionId, 0, draw);
     if (value !== 0) this.#record?.({ decisionId, value: this.#nameOf(value), defaultValue: 0 });
     return value;
   }
 
-  /** Records that the state of the run, and not chance, determined the node. */
+  /** Records that the state of the run, and not randomness, determined the node. */
   recordDetermined(decisionId: string, node: NodeId): void {
     this.determined?.push({ decisionId, value: this.#nameOf(node), defaultValue: 0, atUs: this.#nowUs() });
   }
@@ -94,7 +94,7 @@ export class Decisions {
   }
 }
 
-/** For decisions whose default must still differ from id to id. */
+/** The key for runs without a seed, where `word` must still differ between ids. */
 const defaultKey: RandomKey = { a: 0x243f6a88, b: 0x13198a2e };
 
 /** The unsigned 32-bit word of an id under a key. */

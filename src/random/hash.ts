@@ -1,8 +1,8 @@
 import seedrandom from 'seedrandom';
 
 /**
- * A bijection on 32-bit integers with avalanche. All randomness comes from this mix, chained over the
- * words that identify a decision. A weaker mix makes loss regular and some faults unreachable.
+ * A bijection on 32-bit integers with avalanche. All randomness comes from this mix, chained over the words that
+ * identify a decision. A weaker mix makes packet loss periodic and some faults unreachable.
  */
 export function mix32(word: number): number {
   let h = word;
@@ -21,13 +21,13 @@ export function hashText(text: string): number {
   return mix32(h);
 }
 
-/** 32-bit word, taken as unsigned → integer in [0, bound), for 1 ≤ bound ≤ 2^32; exact, without division bias past 2^-20. */
+/** Maps a 32-bit word, taken as unsigned, to an integer in [0, bound), for 1 ≤ bound ≤ 2^32. */
 export function uniformBelow(word: number, bound: number): number {
   return Math.floor(((word >>> 0) / 4294967296) * bound);
 }
 
-/** True for `ppm` of a million 32-bit words, taken as unsigned. */
-export function chance(word: number, ppm: number): boolean {
+/** A Bernoulli trial: true for `ppm` parts per million of all 32-bit words. */
+export function bernoulli(word: number, ppm: number): boolean {
   // As `uniformBelow(word, 1_000_000) < ppm`, without rounding: called several times per packet.
   return (word >>> 0) * 1_000_000 < ppm * 4294967296;
 }
@@ -37,7 +37,7 @@ export interface RandomKey {
   readonly b: number;
 }
 
-/** The key for one purpose of a seed. Only here a seed becomes numbers. */
+/** Derives the key for one purpose from a seed. This is the only place where a seed becomes numbers. */
 export function deriveKey(seed: string, purpose: string): RandomKey {
   const generator = seedrandom(`${seed}\u0000${purpose}`);
   return { a: generator.int32(), b: generator.int32() };

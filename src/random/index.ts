@@ -1,6 +1,6 @@
 export { type NodeNameLookup, patternOf } from './decision-id.ts';
 export { Decisions } from './decisions.ts';
-export { chance, hashText, mix32, uniformBelow } from './hash.ts';
+export { bernoulli, hashText, mix32, uniformBelow } from './hash.ts';
 export type { RecordedDecision } from './overrides.ts';
 export { Aspect, type PacketDecisions } from './packet-decisions.ts';
 export {

@@ -5,9 +5,9 @@ import type { Override } from './schedule.ts';
 /** A decision whose value differs from its default, or from the override of its pattern. */
 export interface RecordedDecision {
   readonly decisionId: string;
-  /** The pattern whose override decided; undefined where there was none. */
+  /** The pattern whose override applied, if any. */
   readonly pattern?: string | undefined;
-  /** For a decision about a node its name. */
+  /** The node's name, for a decision that picks a node. */
   readonly value: number | string;
   /** 0 stands for no node. */
   readonly defaultValue: number;
@@ -20,7 +20,7 @@ export type DecisionRecorder = (decision: Omit<RecordedDecision, 'atUs'>) => voi
 /** Nodes by name; undefined for a name that no node has. */
 export type NodeIdLookup = (name: string) => NodeId | undefined;
 
-/** The decisions that a schedule fixes, each by its id or by its pattern. The id wins. */
+/** The decisions that a schedule fixes, each by its id or by a wildcard pattern. An id takes precedence. */
 export class Overrides {
   readonly #byId = new Map<string, number | string>();
   readonly #byPattern = new Map<string, number | string>();
@@ -36,18 +36,18 @@ export class Overrides {
       (decision.includes('*') ? this.#byPattern : this.#byId).set(decision, value);
   }
 
-  /** Ask this first: a lookup costs more than a draw, and most runs have no overrides. */
+  /** Check this first: a lookup costs more than a draw, and most runs have no overrides. */
   get hasAny(): boolean {
     return this.#byId.size + this.#byPattern.size > 0;
   }
 
-  /** The pattern whose override applies to a decision; undefined where none does, or one for its id. */
+  /** The pattern whose override applies to a decision; undefined if there is none, or if the id has its own. */
   patternFor(decisionId: string): string | undefined {
     if (this.#byPattern.size === 0 || this.#valueOfId(decisionId) !== undefined) return undefined;
     return this.#valueOfPattern(decisionId) === undefined ? undefined : patternOf(decisionId);
   }
 
-  /** Whether the override for an id replaces one for its pattern. Such a value is recorded even if it is the default. */
+  /** Whether the override for an id replaces one for its pattern. If so, even a default value is recorded. */
   isException(decisionId: string): boolean {
     return (
       this.#byPattern.size > 0 &&

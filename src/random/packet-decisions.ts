@@ -4,8 +4,8 @@ import { hashText, mix32, type RandomKey } from './hash.ts';
 import type { DecisionRecorder, Overrides } from './overrides.ts';
 
 /**
- * Counts how often each (from, to, what) occurred: a hash table with open addressing over 16-byte
- * records, because cache misses cost most with 100,000 clients. It grows fourfold and never shrinks.
+ * Counts how often each (from, to, what) occurred. A hash table with open addressing and 16-byte records, because cache
+ * misses dominate with 100,000 clients. It grows fourfold and never shrinks.
  */
 export class OccurrenceCounter {
   #records = new Int32Array(4 * 1024);
@@ -78,8 +78,8 @@ export const Aspect = {
 const aspectWords = packetAspects.map((aspect) => hashText(aspect) | 1);
 
 /**
- * Decisions about packets. A packet is identified by (from, to, kind, key, occurrence). Call `begin` for
- * each packet in turn, then ask about its aspects.
+ * Random decisions about packets. A packet is identified by (from, to, kind, key, occurrence). Call `begin` for each
+ * packet, then `word` and `resolve` for each aspect: loss, latency, duplication and so on.
  */
 export class PacketDecisions {
   readonly #counts = new OccurrenceCounter();
@@ -90,7 +90,7 @@ export class PacketDecisions {
   readonly #nameOf: NodeNameLookup;
   readonly #overrides: Overrides;
   readonly #record: DecisionRecorder | undefined;
-  /** Whether a draw is not enough: there is no seed, an override, or a recorder. */
+  /** Whether `resolve` needs its slow path: without a seed, with overrides, or when recording. */
   readonly #needsLookup: boolean;
   #word = 0;
   #from = 0;
@@ -101,7 +101,7 @@ export class PacketDecisions {
   /** The last packet key that was hashed. */
   #hashedKey = '';
   #keyHash = hashText('');
-  /** Made at most once per packet. */
+  /** Built at most once per packet. */
   #packetId: string | undefined;
   /** How many packets with this sender, receiver, kind and key there were, this one included. */
   occurrence = 0;
@@ -145,12 +145,12 @@ export class PacketDecisions {
     this.#packetId = undefined;
   }
 
-  /** The 32-bit word of one aspect of the packet, signed: engines put larger integers on the heap. Means nothing without a seed. */
+  /** The random word of one aspect. Signed, because engines box larger integers. Meaningless without a seed. */
   word(aspect: number): number {
     return mix32(this.#word ^ (aspectWords[aspect] as number));
   }
 
-  /** The decision about one aspect: `drawn` is what the caller makes of `word(aspect)`. */
+  /** The decision about one aspect. `drawn` is the value that the caller computed from `word(aspect)`. */
   resolve(aspect: number, defaultValue: number, drawn: number): number {
     return this.#needsLookup ? this.#resolveWithLookup(aspect, defaultValue, drawn) : drawn;
   }

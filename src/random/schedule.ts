@@ -1,3 +1,5 @@
+// A schedule fixes everything that is random in a run. Shrinking edits it, and a failure file stores it.
+
 import type { NodeId, Operation } from '../contract/index.ts';
 
 /**
@@ -26,7 +28,7 @@ export interface ScheduledOperation {
 /** A virtual time, or a delay after a named event (see `EventNames` in `faults/`). */
 export type FaultTime = { readonly atUs: number } | { readonly after: string; readonly delayUs: number };
 
-/** One fault of the nemesis: `crash-leader #3` is the third of that rule of the fault plan. */
+/** One fault of the nemesis: `crash-leader #3` is the third fault of the scenario's rule `crash-leader`. */
 export interface ScheduledFault {
   readonly fault: string;
   readonly when: FaultTime;
@@ -34,14 +36,14 @@ export interface ScheduledFault {
 
 /** All random decisions of a run, as data. */
 export interface Schedule {
-  /** Decides whatever no override decides: by a seed, or by default values, which are without any fault. */
+  /** The source of all decisions without an override: a seed, or the default values, which are fault-free. */
   readonly base: { readonly seed: string } | 'defaults';
   readonly overrides: readonly Override[];
   /** Replaces the operations of the workload. */
   readonly operations?: readonly ScheduledOperation[];
   /** Replaces the times of the fault plan. */
   readonly faults?: readonly ScheduledFault[];
-  /** Ends the chaos, whatever is planned for later. */
+  /** Ends the chaos phase at this time, and cancels later faults. */
   readonly healAtUs?: number;
 }
 

@@ -1,10 +1,9 @@
 /**
- * Takes events from the queue and handles them at their nodes: a packet arrives, a timer fires, a disk
- * operation completes. Each becomes an event of the log, which may make the nemesis crash the node,
- * before the handler runs.
+ * Takes events from the queue and handles them at their nodes: a packet arrives, a timer fires, a disk operation
+ * completes. Each event is logged before its handler runs, so the nemesis may crash the node in between.
  */
 import type { AnyPacket, NodeId } from '../contract/index.ts';
-import type { DiskAnswer, DiskCompletions } from './disk/context.ts';
+import type { DiskCompletions, DiskOutcome } from './disk/context.ts';
 import type { EventLog } from './engine/event-log.ts';
 import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
 import { eventKinds } from './engine/events.ts';
@@ -51,7 +50,7 @@ export class EventDispatcher {
     );
   }
 
-  /** Handles the next event; says why there is none. */
+  /** Handles the next event, or returns why there is none. */
   handleNext(): 'idle' | 'virtual-time' | undefined {
     const queue = this.#queue;
     if (!queue.pop()) return 'idle';
@@ -76,7 +75,7 @@ export class EventDispatcher {
     const kind = kindOf(word);
     if (kind === QueuedEvent.packet) this.#deliverPacket(node, slot);
     else if (kind === QueuedEvent.timer) this.#fireTimer(node, this.#timers.get(slot));
-    else this.#answerDiskOperation(node, slot);
+    else this.#deliverDiskOutcome(node, slot);
   }
 
   #deliverPacket(node: SimNode, slot: number): void {
@@ -123,43 +122,43 @@ export class EventDispatcher {
     else node.timers.release(timer);
   }
 
-  #answerDiskOperation(node: SimNode, slot: number): void {
+  #deliverDiskOutcome(node: SimNode, slot: number): void {
     const { incarnation, cause } = this.#completions.get(slot);
-    const answer = this.#completeDiskOperation(node, slot);
-    if (answer === undefined) return;
+    const outcome = this.#completeDiskOperation(node, slot);
+    if (outcome === undefined) return;
     this.#log.recordEvent(
       eventKinds.disk,
       node.id,
       0,
-      answer.content,
+      outcome.content,
       cause,
-      answer.failure,
-      answer.kind,
-      answer.inputs,
+      outcome.failure,
+      outcome.kind,
+      outcome.inputs,
     );
     if (node.process !== undefined && node.awaitsDisk(incarnation)) {
-      this.#runner.run(node, 'disk completion', '', answer.done);
+      this.#runner.run(node, 'disk completion', '', outcome.done);
     }
   }
 
-  /** The disk is never late because its process is: the operation completes now, and the answer waits. */
+  /** The disk does not wait for a paused or slow process: the operation completes now, and only the callback waits. */
   #completeForQueue(node: SimNode, word: number, slot: number): void {
     const completion = this.#completions.get(slot);
-    const answer = this.#completeDiskOperation(node, slot);
-    if (answer === undefined) return;
-    this.serviceQueues.enqueue(node, word, this.#completions.add({ ...completion, complete: () => answer }));
+    const outcome = this.#completeDiskOperation(node, slot);
+    if (outcome === undefined) return;
+    this.serviceQueues.enqueue(node, word, this.#completions.add({ ...completion, complete: () => outcome }));
   }
 
   /** Undefined when the disk stalls, or when the process that issued the operation is gone. */
-  #completeDiskOperation(node: SimNode, slot: number): DiskAnswer | undefined {
+  #completeDiskOperation(node: SimNode, slot: number): DiskOutcome | undefined {
     const { incarnation, complete } = this.#completions.take(slot);
-    const answer = complete();
-    if (answer === undefined || !node.awaitsDisk(incarnation)) return undefined;
-    if ((answer.failure === 'io' || answer.failure === 'full') && !node.hasDiskFailure && node.state !== 'down') {
+    const outcome = complete();
+    if (outcome === undefined || !node.awaitsDisk(incarnation)) return undefined;
+    if ((outcome.failure === 'io' || outcome.failure === 'full') && !node.hasDiskFailure && node.state !== 'down') {
       node.hasDiskFailure = true;
       this.#log.observer.degraded(node.id);
     }
-    return answer;
+    return outcome;
   }
 
   #reportTampering(from: NodeId, packet: AnyPacket): void {

@@ -1,6 +1,6 @@
 /**
- * Notices packets and timers that lead to more of them without end: very many events within little virtual
- * time, for few reports of processes. Without this, such a run would go on to its limit of events.
+ * Detects a flood: packets and timers that keep causing more of them, so that very many events happen in little virtual
+ * time while processes report little. Without this check, such a run would continue to its event limit.
  */
 import type { EventLog } from './engine/event-log.ts';
 import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
@@ -10,15 +10,15 @@ import type { Timers } from './nodes/timers.ts';
 
 const windowUs = 100_000;
 /**
- * More events than that within a window are a flood. All nodes may greet each other at once, hence the events
- * for each pair of nodes. Whatever a process reports may take a hundred events.
+ * The budget of events per window: a base amount, plus some per pair of nodes (all may connect at once), plus some per
+ * observation that a process reports. A run that exceeds the budget is flooded.
  */
 const [floodEvents, eventsPerPair, eventsPerReport] = [50_000, 10, 100];
 const eventsBetweenChecks = 10_000;
 const maxListed = 3;
 
 export class FloodDetector {
-  /** The number of the event after which `findFlood` is due. */
+  /** The event number at which to call `findFlood` next. */
   checkAt = eventsBetweenChecks;
   readonly #parts: FloodDetectorParts;
   #window = { event: 0, reports: 0, startUs: 0 };
@@ -27,7 +27,7 @@ export class FloodDetector {
     this.#parts = parts;
   }
 
-  /** What is wrong, as a sentence; undefined if there is no flood. */
+  /** A description of the flood; undefined if there is none. */
   findFlood(): string | undefined {
     const { log, nodes, queue } = this.#parts;
     this.checkAt = log.event + eventsBetweenChecks;
@@ -40,7 +40,7 @@ export class FloodDetector {
     return `events lead to more events without end: ${events} within ${Math.ceil(elapsedUs / 1000)} ms of virtual time, for ${reports} reports of processes; still to come are ${pending}`;
   }
 
-  /** The most frequent events in the queue, such as "812 × appendEntries from s1r2 to s1r3", the first one first. */
+  /** The most frequent events in the queue, in descending order: "812 × appendEntries from s1r2 to s1r3". */
   describePending(): readonly string[] {
     const { queue } = this.#parts;
     const counts = new Map<string, number>();

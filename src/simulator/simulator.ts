@@ -1,7 +1,7 @@
 /**
- * The discrete-event simulator: nodes, packets, timers and disks in virtual time. It handles one event
- * at a time and knows no protocol. Every fault is a random decision or a call of a control. Left out:
- * handlers take no virtual time, and memory has no bound.
+ * The discrete-event simulator: nodes, packets, timers and disks in virtual time. It handles one event at a time and
+ * knows no protocol. Every fault is a random decision or is injected through `control/`. Left out: handlers take no
+ * virtual time, and memory has no bound.
  */
 
 import { newArena } from '../bytes/index.ts';
@@ -108,7 +108,7 @@ export class Simulator {
     return this.#queue.hasMoreNow;
   }
 
-  /** How many events there were: the number of the event that is being handled. */
+  /** The number of the current event, which is also the count of events so far. */
   get events(): number {
     return this.#log.event;
   }
@@ -126,7 +126,7 @@ export class Simulator {
     return this.#runner.runningHost;
   }
 
-  /** The most frequent events that are still to come, such as "812 × appendEntries from s1r2 to s1r3". */
+  /** The most frequent pending events, such as "812 × appendEntries from s1r2 to s1r3". */
   get pending(): readonly string[] {
     return this.#floods.describePending();
   }
@@ -181,11 +181,11 @@ export class Simulator {
   #runBatches(): EndReason {
     this.#endReason = undefined;
     const { limits, layout } = this.#options;
-    // A machine waits for its guest, and ends a guest that takes too much processor time.
-    const keepsHandlerLimit = layout[0]?.program !== undefined;
+    // The kernel of a program enforces the CPU time limit itself.
+    const enforcesOwnLimit = layout[0]?.program !== undefined;
     const { handlerMs } = limits;
     for (; this.#endReason === undefined; this.#options.betweenBatches?.()) {
-      if (runWithTimeLimit((isOver) => this.#runBatch(isOver), handlerMs, keepsHandlerLimit) === 'done') continue;
+      if (runWithTimeLimit((isOver) => this.#runBatch(isOver), handlerMs, enforcesOwnLimit) === 'done') continue;
       this.#endReason = this.#runner.endTimedOut(handlerMs) ? 'violation' : 'endless-event';
     }
     return this.#endReason;
@@ -201,7 +201,7 @@ export class Simulator {
     this.#queue.schedule(timeUs, callback);
   }
 
-  /** Gives a node an operation of its application; false where its process does not run. */
+  /** Passes an operation of the workload to a node; false if its process is down or paused. */
   perform(id: NodeId, operation: Operation): boolean {
     const node = this.node(id);
     if (node.state !== 'up') return false;
@@ -212,7 +212,7 @@ export class Simulator {
     return true;
   }
 
-  /** Ends all faults but those of retired nodes, and boots every other node that is down. */
+  /** Ends all faults and boots every node that is down. Retired nodes are skipped. */
   heal(): void {
     this.#log.recordEvent(eventKinds.heal, 0, 0, 0);
     this.links.heal(new Set(this.nodes.flatMap((node) => (node?.retired === true ? [node.id] : []))));
@@ -254,12 +254,12 @@ export interface SimulatorOptions {
   /** Initial disks, in the order of the layout. */
   readonly initialFiles?: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly codec?: Codec<AnyPacket> | undefined;
-  /** The observations that the protocol declares, the minimum included; default: all. */
+  /** The observations that the protocol declares, including the required ones; default: all. */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
   /** The names that the protocol may report to `sometimes`; default: any. */
   readonly sometimes?: readonly string[] | undefined;
   readonly positions?: 'consecutive' | 'sparse' | undefined;
-  /** Whether packets travel as the bytes that the codec makes of them. Needs `codec`. */
+  /** Whether packets travel as encoded bytes. Needs `codec`. */
   readonly encodesPackets?: boolean | undefined;
   readonly decisions: Decisions;
   readonly network: NetworkModel;
@@ -276,9 +276,9 @@ export interface SimulatorOptions {
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Keeps a history of each process, from which `stateHasher` computes the state of the run. */
   readonly keepsHistories?: boolean | undefined;
-  /** The order of events within a microsecond: the order of entry (default), or a random one. See `EventQueue`. */
+  /** The order of events within a microsecond: insertion order (default), or random. See `EventQueue`. */
   readonly order?: 'entry' | 'drawn';
-  /** Whether the run goes on after a violation. */
+  /** Whether the run continues after a violation. */
   readonly keepGoing?: boolean | undefined;
 }
 

@@ -7,11 +7,10 @@ import type { SimNodes } from './nodes/node.ts';
 import type { Timers } from './nodes/timers.ts';
 
 /**
- * A digest of the state of a run: the time, the history of each process, each disk with its pending
- * operations, and every pending event with its time. Two runs of one scenario in the same state go on
- * alike for as long as their decisions are alike. Computed from scratch at each call, so that other
- * runs pay nothing. Left out: link faults, slowed processes and changed clocks; and whether a timer
- * whose deadline moved comes before or after the other events of its microsecond.
+ * A hash of the state of a run: the time, the history of each process, each disk with its pending operations, and every
+ * pending event with its time. Two runs of one scenario in the same state stay equal as long as their decisions are
+ * equal. Computed from scratch at each call, so that only exhaustive search pays for it. Left out: link faults, slowed
+ * processes, changed clocks, and the order of a rescheduled timer within its microsecond.
  */
 export class StateHasher {
   readonly #run: RunParts;
@@ -73,7 +72,7 @@ export class StateHasher {
   }
 }
 
-/** What the state of a run consists of. */
+/** The objects that hold the state of a run. */
 interface RunParts {
   readonly histories: ProcessHistories;
   readonly queue: EventQueue;

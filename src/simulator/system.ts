@@ -22,7 +22,7 @@ interface ProtocolNodeSpec extends NodeSpec {
 export interface ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> extends Omit<NodeSpec, 'boot' | 'role'> {
   readonly role: 'server' | 'client';
   readonly program: ProgramStatus;
-  /** A client that boots only for the final read. Faults and workload leave it out. */
+  /** A client that boots only for the final read. Faults and workload skip it. */
   readonly isSpare: boolean;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;

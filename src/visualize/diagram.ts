@@ -1,5 +1,5 @@
 /**
- * The drawing of a timeline, for a canvas and for SVG alike. Nodes are columns, and each row has a line of its own, so
+ * Draws a timeline as a sequence diagram, on a canvas or as SVG. Nodes are columns, and each row has its own line, so
  * labels never overlap. Distances show order, not time. This file also runs in the browser.
  */
 import type { Row, Timeline } from './timeline.ts';
@@ -130,7 +130,7 @@ export class Diagram {
     pen.line([left, top + headerHeight, left + width, top + headerHeight], 'rule');
   }
 
-  /** A node that is down has no line. A fault of links is a band, darker on the nodes that are cut off. */
+  /** A node that is down has no line. A link fault is a band, darker on the nodes that are cut off. */
   #drawSpans(pen: Pen, view: Viewport): void {
     // Spans are in order of their starts. Each shades only the part that is not shaded yet.
     const shadedTo = new Map<string, number>();
@@ -181,7 +181,7 @@ export class Diagram {
 
   #drawArrow(pen: Pen, sentLine: number, line: number): void {
     const { kind } = this.#rows[line] as Row;
-    // It leaves below the reports of its event and lands above its label, so that it crosses little text.
+    // The arrow starts below the reports of its event and ends above its label, so that it crosses little text.
     let lastLine = sentLine;
     const isOwnReport = (row?: Row) => row?.kind === 'report' && row.event === this.#rows[sentLine]?.event;
     while (isOwnReport(this.#rows[lastLine + 1])) lastLine++;

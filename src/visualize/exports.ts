@@ -1,14 +1,19 @@
-/** A timeline in the formats of other tools. Both functions yield the pieces of a file. */
+/** Exports a timeline in the formats of other tools. Both functions yield the chunks of a file. */
 import { getOrCreate } from '../contract/maps.ts';
 import { formatTime } from './diagram.ts';
 import type { Row, Timeline } from './timeline.ts';
 
-/** No node has this name: names have no parentheses. */
-const world = '(world)';
+/** The pseudo-node for events of the environment. Real node names have no parentheses. */
+const environment = '(world)';
 
 /** Chrome's trace event format, for ui.perfetto.dev. Each node is a process, and each packet that arrives is a flow. */
 export function* perfettoChunks({ nodes, rows, omitted }: Timeline): Generator<string> {
-  const names = [world, ...nodes].map((name, nth) => ({ ph: 'M', name: 'process_name', pid: nth + 1, args: { name } }));
+  const names = [environment, ...nodes].map((name, nth) => ({
+    ph: 'M',
+    name: 'process_name',
+    pid: nth + 1,
+    args: { name },
+  }));
   yield `{"traceEvents":[\n${names.map((name) => JSON.stringify(name)).join(',\n')}`;
   const arrivals = new Map<number, number[]>();
   for (const [index, row] of rows.entries())
@@ -40,7 +45,7 @@ export function* shivizChunks({ nodes, rows }: Timeline): Generator<string> {
   const senders = new Set(rows.map(({ sentIn }) => sentIn));
   const sent = new Map<number, Clock>();
   for (const [index, row] of rows.entries()) {
-    const host = nodes[ownerOf(row, rows)] ?? world;
+    const host = nodes[ownerOf(row, rows)] ?? environment;
     const clock = new Map(latest.get(host));
     for (const [name, count] of (hasArrived(row) && sent.get(row.sentIn)) || []) {
       clock.set(name, Math.max(count, clock.get(name) ?? 0));
@@ -57,7 +62,7 @@ function hasArrived(row: Row): row is Row & { readonly sentIn: number } {
   return row.sentIn !== undefined && row.kind !== 'lost';
 }
 
-/** A lost packet belongs to its sender: the receiver never hears of it. */
+/** A lost packet belongs to its sender, because it never reaches the receiver. */
 function ownerOf({ kind, node, sentIn = -1 }: Row, rows: readonly Row[]): number {
   return kind === 'lost' ? (rows[sentIn]?.node ?? -1) : node;
 }

@@ -1,9 +1,9 @@
-/** HTML and SVG from templates. Every value is escaped unless it is markup already, so no name can break out. */
+/** HTML and SVG templates. Every value is escaped unless it is already `Markup`, which prevents injection. */
 
 export class Markup {
   readonly text: string;
 
-  /** Only for text that tutti itself has written. */
+  /** `text` is not escaped: pass only trusted text. */
   constructor(text: string) {
     this.text = text;
   }

@@ -1,6 +1,6 @@
 /**
- * A report as one HTML file that loads nothing. Without scripts, as in a mail or in print, each run is a small SVG. With
- * them it is a canvas with all events.
+ * A report as one self-contained HTML file. With scripts, each run is a canvas with all events. Without scripts, as in
+ * an email or in print, it is a small SVG.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ export interface PicturedRun {
   readonly command?: string | undefined;
 }
 
-/** Many runs, above the pictures. */
+/** The summary of many runs, shown above the diagrams. */
 export interface Overview {
   readonly batches: readonly Batch[];
   /** Problems that belong to no batch, and failures without a picture. */

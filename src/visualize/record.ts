@@ -7,7 +7,7 @@ import { rowsOf } from './rows.ts';
 import type { Row, Span, Timeline } from './timeline.ts';
 
 export interface TimelineLimits {
-  /** Entries of the trace. An event has two or three. */
+  /** The maximum number of trace entries. An event has two or three. */
   readonly entries: number;
   readonly nodes: number;
 }
@@ -40,7 +40,7 @@ export function recordTimeline(
   const firstEvent = entries[0]?.event ?? 1;
   const hiddenNodes = nodes.length - 1 - columns.size;
   const omitted = [
-    ...(recorder.isCut
+    ...(recorder.isTruncated
       ? [`The first ${formatCount(firstEvent - 1)} of ${formatCount(result.events)} events are left out.`]
       : []),
     ...(hiddenNodes > 0
@@ -75,7 +75,7 @@ class Recorder {
   readonly spans: OpenSpan[] = [];
   readonly #limits: TimelineLimits;
   readonly #involved: readonly string[];
-  /** The key names the fault that has to end. */
+  /** The spans that have not ended. The key matches a span with the event that ends it. */
   #open: { readonly key: string; readonly span: OpenSpan }[] = [];
   #entries: TraceEntry[] = [];
   #count = 0;
@@ -90,7 +90,7 @@ class Recorder {
     return this.#entries.slice(-this.#limits.entries);
   }
 
-  get isCut(): boolean {
+  get isTruncated(): boolean {
     return this.#count > this.#limits.entries;
   }
 
@@ -112,16 +112,16 @@ class Recorder {
     const operation = what === 'perform' ? (entry.detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') this.tokens.add(operation.message.token);
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
-    const isOfLinks = what === 'cut' || what === 'clog' || what === 'grey';
-    // A packet from a hidden node is shown without an arrow: other packets may start there.
-    if (!isOfLinks && !(isShown(node) && (isShown(other) || what === 'receive'))) return;
+    const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
+    // A packet from a hidden node is kept, without an arrow, because its handler may send other packets.
+    if (!isLinkFault && !(isShown(node) && (isShown(other) || what === 'receive'))) return;
     this.#trackSpans(entry);
     this.#count++;
     this.#entries.push(what === 'power-loss' ? { ...entry, name: this.#unsyncedOn(node) } : entry);
     if (this.#entries.length >= 2 * this.#limits.entries) this.#entries = this.#entries.slice(-this.#limits.entries);
   }
 
-  /** The event is traced before the disk loses anything. */
+  /** Describes the node's unsynced data. A power loss is traced before the disk loses anything. */
   #unsyncedOn(node: NodeId): string {
     const { files = [], inFlight = 0 } = this.#simulator?.node(node).disk.unsyncedChanges() ?? {};
     const parts = files.map(({ file, sectors }) => `${pluralize(sectors, 'sector')} of ${file}`);

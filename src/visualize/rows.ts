@@ -1,4 +1,4 @@
-/** Turns entries of a trace into rows: joins each packet with its sender, finds messages, and tells routine from news. */
+/** Turns trace entries into rows: links each packet to its sender, finds message ids, and marks routine events. */
 import type { NodeId } from '../contract/index.ts';
 import { describeEvent, type NameOf, type PathStep } from '../run/index.ts';
 import { eventKinds, type TraceEntry } from '../simulator/engine/events.ts';
@@ -8,7 +8,7 @@ import type { Row } from './timeline.ts';
 interface RowContext {
   readonly columns: ReadonlyMap<NodeId, number>;
   readonly nameOf: NameOf;
-  /** Of all messages of the run. */
+  /** The ids of all messages of the run. */
   readonly tokens: ReadonlySet<string>;
   readonly path: readonly PathStep[];
 }
@@ -22,7 +22,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
   const rows: DraftRow[] = [];
   const rowOfEvent = new Map<number, number>();
   const causes = new Map(path.map(({ event, detail, text }) => [`${event} ${detail}`, text]));
-  /** Packets that the network has copied, and whether one of them has arrived. */
+  /** Packets that the network has duplicated, and whether a copy has arrived. */
   const copied = new Map<string, boolean>();
   const offline = new Set<NodeId>();
   for (const entry of entries) {
@@ -62,13 +62,13 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
       rank: step !== undefined ? 'cause' : isRoutine ? 'routine' : 'normal',
     });
-    if (what === 'observe' || what === 'disk') markAsNews(rows, rowOfEvent.get(what === 'disk' ? cause : event));
+    if (what === 'observe' || what === 'disk') markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));
   }
   return rows;
 }
 
-/** An event with an effect is no routine, and neither are the packets that led to it. */
-function markAsNews(rows: DraftRow[], index = -1): void {
+/** An event with an effect is not routine, and neither are the packets that led to it. */
+function markAsNotRoutine(rows: DraftRow[], index = -1): void {
   for (let row = rows[index]; row?.rank === 'routine'; row = rows[row.sentIn ?? -1]) row.rank = 'normal';
 }
 

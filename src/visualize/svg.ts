@@ -1,4 +1,4 @@
-/** A small picture of a run, 700 pixels wide: the causes of its violation, its faults, and the messages concerned. */
+/** A small picture of a run, 700 pixels wide: the causes of its violation, its faults, and the messages involved. */
 import { Diagram, font, type Pen, rowHeight, selectRows } from './diagram.ts';
 import { Markup, markup } from './markup.ts';
 import { palette } from './style.ts';
@@ -45,7 +45,7 @@ export function svgOf(timeline: Timeline): Markup {
 ${shapes}</svg>\n`;
 }
 
-/** Takes groups of rows by importance, and the latest rows of each, until the picture is full. */
+/** Selects rows group by group in order of importance, latest rows first, until the picture is full. */
 export function mainRows(timeline: Timeline): number[] {
   const { rows } = timeline;
   const causes = rows.filter(({ rank }) => rank === 'cause');

@@ -24,13 +24,13 @@ export interface Row {
   readonly text: string;
   /** For a packet: the index of the row in which it was sent, if the timeline has that row. */
   readonly sentIn?: number | undefined;
-  /** The messages that it concerns. */
+  /** The ids of the messages involved. */
   readonly tokens: readonly string[];
   /** `cause`: it led to the violation. `routine`: a timer or a heartbeat without any further effect. */
   readonly rank: 'cause' | 'normal' | 'routine';
 }
 
-/** A fault that lasts. */
+/** A fault with a duration. */
 export interface Span {
   readonly kind: 'down' | 'slow' | 'link';
   /** For links: the smaller side. */

@@ -8,16 +8,13 @@ function wordsOf(text: string): readonly { readonly text: string; readonly sizeB
   return text.split(' ').map((word) => ({ text: `${word} `, sizeBytes: encoder.encode(word).length + 1 }));
 }
 
-/** Most bytes of `unicode` lie within a character, so a read that ends anywhere is likely to split one. */
+/** Most bytes of `unicode` belong to multi-byte characters, so a partial read is likely to split a character. */
 const vocabularies = {
   ascii: wordsOf('dolce forte largo mezzo piano presto rubato tacet tenuto vivace'),
   unicode: wordsOf('più größer музыка موسيقى संगीत 音楽会 음악 🎻🎺🎹 👩‍🎤 𝄞𝅘𝅥𝅮'),
 };
 
-/**
- * Words of exactly `sizeBytes` bytes in UTF-8. The text depends only on the arguments: different messages must differ,
- * but their text is no random decision.
- */
+/** Words of exactly `sizeBytes` bytes in UTF-8. The text depends only on the arguments, not on the seed. */
 export function messageBody(number: number, sizeBytes: number, alphabet: WorkloadPlan['alphabet'] = 'ascii'): string {
   const words = vocabularies[alphabet];
   let body = '';

@@ -24,7 +24,7 @@ export class WorkloadChoices {
     this.#rooms = options.rooms;
   }
 
-  /** An integer of the range. Default: its middle. An override may go below the range, down to 0. */
+  /** An integer in the range. Default: its middle. An override may go below the range, down to 0. */
   inRange(decisionId: string, range: Range): number {
     const width = range.max - range.min + 1;
     const value = this.#decisions.decide(decisionId, middle(range), (word) => range.min + uniformBelow(word, width));
@@ -83,7 +83,7 @@ function roundRobin(nth: number, count: number): number {
   return ((nth - 1) % count) + 1;
 }
 
-/** The members of each room if every request so far took effect at once. Clients are numbered from 1. */
+/** The members of each room, assuming that each join and leave takes effect at once. Clients count from 1. */
 export class Membership {
   readonly #members: Map<RoomId, Set<number>>;
   readonly #numbers: ReadonlyMap<NodeId, number>;
@@ -124,8 +124,8 @@ export class Membership {
   }
 
   /**
-   * The first member from `wanted` upwards, wrapping around, among `allowed` (default: all). So a
-   * choice stays close to its meaning when memberships change.
+   * The first member from `wanted` upwards, wrapping around, among `allowed` (default: all). So a choice changes as
+   * little as possible when memberships change.
    */
   nearest(room: RoomId, wanted: number, allowed?: ReadonlySet<number>): number | undefined {
     const members = this.#members.get(room);

@@ -25,8 +25,8 @@ export interface WorkloadOptions {
 }
 
 /**
- * An operation without its client and room. They are chosen in order of time, when earlier
- * operations are known. `resolve` returns undefined if no client can do it.
+ * An operation whose client and room are not chosen yet. Intents are resolved in order of time, so earlier operations
+ * are known by then. `resolve` returns undefined if no client can do the operation.
  */
 interface Intent {
   readonly atUs: number;
@@ -42,8 +42,8 @@ interface WorkloadSoFar {
  * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and
  * leaves, typing, presence.
  *
- * Tokens: `c3-17` is broadcast 17, sent by c3. `c3-join-2` is the second join or leave. Listed
- * operations have `c3-s1` and `c3-join-s2`.
+ * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` is the second join or leave. Operations
+ * that the scenario lists have `c3-s1` and `c3-join-s2`.
  *
  * @throws Error when a listed operation names an unknown node.
  */
@@ -193,10 +193,10 @@ function nodeOf({ clients }: WorkloadOptions, client: number): NodeId {
 }
 
 /**
- * The operations that the scenario lists, in order of time, whether they make sense or not. Tokens
- * are numbered per node and kind, so that a new line changes few others.
+ * The operations that the scenario lists, in order of time, whether they make sense or not. Ids are numbered per node
+ * and kind, so that a new line in the scenario changes few other ids.
  *
- * @throws Error when no node has the name.
+ * @throws Error if no node has the name.
  */
 function scriptedOperations(
   planned: readonly PlannedOperation[],

@@ -1,8 +1,7 @@
 /**
- * Operations after heal that show whether a room works: probe broadcasts, and reads of its whole
- * history. They are done by clients that requested to be members and became it. So new rooms are
- * probed too, and deleted ones are not. The run decides when to send them and what counts as
- * an answer.
+ * Operations that run after all faults are healed, to check liveness and durability: probe broadcasts, and reads of
+ * each room's whole history. They come from the clients that are members at that time, so new rooms are probed and
+ * deleted ones are not. `run/` decides when to send them and checks the results.
  */
 
 import {
@@ -38,14 +37,14 @@ export interface PostHealOptions {
   /** The operations that reached a running node, in order. They tell who wants to be a member. */
   readonly performed: readonly TimedOperation[];
   /**
-   * Whether the room's next message is due to the client. It is not if its join was lost, or if the
-   * client or the room is gone.
+   * Whether the client must receive the room's next message. False if its join was lost, or if the client or the room
+   * is gone.
    */
   readonly isNextMessageDue: (room: RoomId, client: NodeId) => boolean;
   readonly decisions: Decisions;
 }
 
-/** In order of rooms and clients. The tokens are like `probe-general-c3`. */
+/** In order of rooms and clients. The message ids are like `probe-general-c3`. */
 export function probes(options: PostHealOptions): readonly PostHealOperation<BroadcastOperation>[] {
   const membership = currentMembership(options);
   const all: PostHealOperation<BroadcastOperation>[] = [];
@@ -63,7 +62,7 @@ export function probes(options: PostHealOptions): readonly PostHealOperation<Bro
   return all;
 }
 
-/** The probe that replaces a refused one. A refusal is final, so it has a new token. */
+/** The probe that replaces a refused one. A refusal is final, so the retry has a new message id. */
 export function repeatedProbe(room: RoomId, refused: MessageId): BroadcastOperation {
   return { kind: 'broadcast', room, message: makeMessage(`${refused}+`, 'still there?') };
 }
@@ -97,7 +96,7 @@ export function nextPage(
   return returned.count === 0 || from > returned.head ? undefined : { ...page, read, from };
 }
 
-/** By room, the clients that its next message is due to. */
+/** By room, the clients that must receive its next message. */
 export function currentMembers(options: PostHealOptions): ReadonlyMap<RoomId, readonly NodeId[]> {
   const membership = currentMembership(options);
   const nodesOf = (room: RoomId) => membership.members(room).map((client) => options.clients[client - 1] as NodeId);

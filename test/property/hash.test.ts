@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Aspect, chance, Decisions, hashText, mix32, scheduleOfSeed, uniformBelow } from '../../src/random/index.ts';
+import { Aspect, bernoulli, Decisions, hashText, mix32, scheduleOfSeed, uniformBelow } from '../../src/random/index.ts';
 
 const nameOf = (node: number) => `n${node}`;
 
@@ -125,7 +125,7 @@ describe('the hash', () => {
       let gaps = 0;
       let gap = 0;
       for (const word of words) {
-        if (!chance(word, probability * 1_000_000)) {
+        if (!bernoulli(word, probability * 1_000_000)) {
           gap++;
           continue;
         }
@@ -153,7 +153,7 @@ describe('the hash', () => {
         expect(uniformBelow(0xffffffff, bound)).toBe(bound - 1);
       }),
     );
-    expect([0, 1_000_000].map((ppm) => [chance(0, ppm), chance(0xffffffff, ppm)])).toEqual([
+    expect([0, 1_000_000].map((ppm) => [bernoulli(0, ppm), bernoulli(0xffffffff, ppm)])).toEqual([
       [false, false],
       [true, true],
     ]);
@@ -163,7 +163,7 @@ describe('the hash', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 1_000_000 }), fc.integer({ min: -2, max: 2 }), (ppm, off) => {
         const word = (Math.round((ppm * 2 ** 32) / 1_000_000) + off) >>> 0;
-        expect(chance(word, ppm)).toBe(uniformBelow(word, 1_000_000) < ppm);
+        expect(bernoulli(word, ppm)).toBe(uniformBelow(word, 1_000_000) < ppm);
       }),
     );
   });

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from '../../contract/index.ts';
-import { chance } from '../../random/index.ts';
+import { bernoulli } from '../../random/index.ts';
 import type { BurstAct, ClientAct, StormAct } from '../../scenario/types.ts';
 import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors } from './context.ts';
 
@@ -55,8 +55,9 @@ export class ClientInjector {
   #storm(act: StormAct, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const isIncluded = ({ name }: FaultTarget) =>
-      simulator.decisions.decide(`${decisionId} joins ${name}`, 0, (word) => (chance(word, act.sharePpm) ? 1 : 0)) ===
-      1;
+      simulator.decisions.decide(`${decisionId} joins ${name}`, 0, (word) =>
+        bernoulli(word, act.sharePpm) ? 1 : 0,
+      ) === 1;
     const targetIds = targets
       .resolve(act.target, `${decisionId} target`, (node) => this.#isEligible(node))
       .filter((id) => isIncluded(this.#context.node(id)));

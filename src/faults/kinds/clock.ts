@@ -50,7 +50,7 @@ export class ClockInjector {
     busy.add(id);
     this.#context.undoAfter(drawInRange(simulator, idOf('lasts'), act.durationUs), () => {
       busy.delete(id);
-      if (act.verb === 'clock-freeze') clocks.thaw(id, act.clock);
+      if (act.verb === 'clock-freeze') clocks.unfreeze(id, act.clock);
       else clocks.setDrift(id, 0);
     });
   }

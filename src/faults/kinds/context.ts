@@ -142,8 +142,8 @@ export interface SimulatorControl {
   /** Whether more events are due in this microsecond. */
   readonly hasMoreNow: boolean;
   readonly nodeControl: Omit<NodeControl, 'heal' | 'awaitedBy'>;
-  readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'thaw' | 'setDrift'>;
-  readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'mend'>;
+  readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze' | 'setDrift'>;
+  readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;
   perform(node: NodeId, operation: Operation): boolean;
 }

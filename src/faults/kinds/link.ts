@@ -183,7 +183,7 @@ export class LinkInjector {
   }
 
   #endAll(linkFaults: readonly LinkFault[]): void {
-    for (const linkFault of linkFaults) this.#context.simulator.links.mend(linkFault);
+    for (const linkFault of linkFaults) this.#context.simulator.links.end(linkFault);
   }
 }
 

@@ -6,16 +6,16 @@ import { eventKinds } from '../engine/events.ts';
 import type { ClockName } from '../nodes/clock.ts';
 import { nodeWithId, type SimNode, type SimNodes } from '../nodes/node.ts';
 
-/** What happened to a clock, as the trace has it. */
+/** A clock fault in a trace: a jump, a freeze (`stands`), its end (`goes on`), or extra drift (`hurries`). */
 export type ClockChange =
   | { readonly what: 'steps'; readonly byUs: number }
   | { readonly what: 'stands' | 'goes on'; readonly clock: ClockName }
   | { readonly what: 'hurries'; readonly byPpm: number };
 
 /**
- * Faults of the nodes' clocks, as events. Clocks belong to the machine and outlast its processes.
- * Timers follow the monotonic clock. Only a frozen monotonic clock counts as a degradation, because a
- * protocol must not depend on the wall clock. A call that would change nothing does nothing.
+ * Injects clock faults, and records each as an event. Clocks belong to the node and survive a crash. Timers follow the
+ * monotonic clock. Only a frozen monotonic clock marks the node as degraded, because a protocol must not depend on the
+ * wall clock. A call that would change nothing is ignored.
  */
 export class ClockControl {
   readonly #queue: EventQueue;
@@ -28,14 +28,14 @@ export class ClockControl {
     this.#nodes = nodes;
   }
 
-  /** Sets the wall clock forward, or back where `byUs` is negative. `heal` does not undo this. */
+  /** Sets the wall clock forward, or back if `byUs` is negative. `heal` does not undo this. */
   step(id: NodeId, byUs: number): void {
     this.#log.counters.count('clock-step');
     this.#recordChange(id, { what: 'steps', byUs });
     this.#node(id).clock.step(byUs);
   }
 
-  /** While the monotonic clock is frozen, only timers fire that are due already. */
+  /** While the monotonic clock is frozen, only timers that are already due fire. */
   freeze(id: NodeId, clock: ClockName): void {
     const node = this.#node(id);
     if (node.clock.isFrozen(clock)) return;
@@ -47,8 +47,8 @@ export class ClockControl {
     this.#log.observer.degraded(id);
   }
 
-  /** The clock goes on from the time at which it was frozen. */
-  thaw(id: NodeId, clock: ClockName): void {
+  /** The clock resumes from the time at which it was frozen. */
+  unfreeze(id: NodeId, clock: ClockName): void {
     const node = this.#node(id);
     if (!node.clock.isFrozen(clock)) return;
     this.#recordChange(id, { what: 'goes on', clock });
@@ -68,11 +68,11 @@ export class ClockControl {
     node.timers?.reschedule();
   }
 
-  /** Ends frozen clocks and extra drift, but not on retired nodes. A clock that is off stays off. */
+  /** Ends freezes and extra drift, except on retired nodes. The offset that a clock has built up stays. */
   heal(): void {
     for (const node of this.#nodes) {
       if (node === undefined || node.retired) continue;
-      for (const clock of ['wall', 'monotonic'] as const) this.thaw(node.id, clock);
+      for (const clock of ['wall', 'monotonic'] as const) this.unfreeze(node.id, clock);
       this.setDrift(node.id, 0);
     }
   }

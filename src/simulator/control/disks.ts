@@ -5,10 +5,10 @@ import type { EventLog } from '../engine/event-log.ts';
 import { eventKinds } from '../engine/events.ts';
 import { nodeWithId, type SimNodes } from '../nodes/node.ts';
 
-/** Names of disk faults in a trace. The detail is the file's name where a fault concerns one file. */
+/** Names of disk faults in a trace. `go-on` ends `stall`, and `room` ends `full`. */
 export type DiskEvent = 'stall' | 'go-on' | 'full' | 'room' | 'rot' | 'roll-back';
 
-/** Faults of the nodes' disks, as events. A call that would change nothing does nothing. */
+/** Injects disk faults, and records each as an event. A call that would change nothing is ignored. */
 export class DiskControl {
   readonly #log: EventLog;
   readonly #nodes: SimNodes;
@@ -63,18 +63,18 @@ export class DiskControl {
     return this.#disk(id).durableFiles();
   }
 
-  /** How many bytes of a file may rot. */
+  /** How many bytes of a file bit rot may corrupt. */
   rottableBytes(id: NodeId, target: RotTarget): number {
     return this.#disk(id).rottableBytes(target);
   }
 
-  /** Flips bits (1 to 255) of one byte: the nth, from 0, of those that may rot. */
+  /** Bit rot: XORs the `nth` (from 0) of the `rottableBytes` with `bits` (1 to 255). */
   rot(id: NodeId, target: RotTarget, nth: number, bits: number): void {
     this.#recordFault(id, 'rot', target.file);
     this.#disk(id).rot(target, nth, bits);
   }
 
-  /** The durable bytes of a file; undefined where no file has this name. */
+  /** The durable bytes of a file; undefined if the file does not exist. */
   durableBytes(id: NodeId, file: string): Uint8Array | undefined {
     return this.#disk(id).durableBytes(file);
   }
@@ -85,11 +85,11 @@ export class DiskControl {
     this.#disk(id).rollBack(file, bytes);
   }
 
-  /** Ends all disk faults, but not on retired nodes. Lost and damaged data stays so. */
+  /** Ends all disk faults, except on retired nodes. Lost or corrupted data is not repaired. */
   heal(): void {
-    const isCovered = (id: NodeId) => !nodeWithId(this.#nodes, id).retired;
-    for (const id of [...this.#stalled].filter(isCovered)) this.resume(id);
-    for (const id of [...this.#full].filter(isCovered)) this.clearFull(id);
+    const isActive = (id: NodeId) => !nodeWithId(this.#nodes, id).retired;
+    for (const id of [...this.#stalled].filter(isActive)) this.resume(id);
+    for (const id of [...this.#full].filter(isActive)) this.clearFull(id);
     for (const node of this.#nodes) if (node?.retired === false) node.disk.heal();
   }
 

@@ -8,8 +8,8 @@ import type { Transport } from '../network/transport.ts';
 type LinkEnds = readonly [from: readonly NodeId[], to: readonly NodeId[]];
 
 /**
- * Faults of links, as events. Each goes from a set of senders to a set of receivers, and the observer
- * hears of it as an outage. A call that would change nothing does nothing.
+ * Injects link faults, and records each as an event. A fault applies from a set of senders to a set of receivers, and
+ * is reported to the observer as an outage. A call that would change nothing is ignored.
  */
 export class LinkControl {
   readonly #log: EventLog;
@@ -27,23 +27,23 @@ export class LinkControl {
     return this.#startFault(eventKinds.cut, { kind: 'cut', ...linksBetween(ends) });
   }
 
-  /** Packets sent from now on are held. They go on when the clog is mended. */
+  /** Packets sent from now on are held until the clog ends. */
   clog(...ends: LinkEnds): Clog {
     return this.#startFault(eventKinds.clog, { kind: 'clog', held: [], ...linksBetween(ends) });
   }
 
-  /** Packets sent from now on take longer, and some are lost. */
+  /** A grey failure: packets sent from now on take longer, and some are lost. */
   grey(from: readonly NodeId[], to: readonly NodeId[], strength: GreyStrength): GreyLink {
     return this.#startFault(eventKinds.grey, { kind: 'grey', ...strength, ...linksBetween([from, to]) });
   }
 
-  mend(fault: LinkFault): void {
+  end(fault: LinkFault): void {
     const { from, to } = fault;
     this.#log.recordEvent(eventKinds.mend, 0, 0, hashOfEnds(fault), 0, { from: [...from], to: [...to] });
     this.#endFault(fault);
   }
 
-  /** Ends all random faults of packets, and all link faults but those at retired nodes. */
+  /** Ends all random packet faults, and all link faults except on links of retired nodes. */
   heal(retired: ReadonlySet<NodeId>): void {
     this.#network.disableRandomFaults();
     for (const fault of this.#network.linkFaults.all) {
@@ -76,7 +76,7 @@ function linksBetween([from, to]: LinkEnds): LinkOutage {
   return { from: new Set(from), to: new Set(to) };
 }
 
-/** The part of a fault that concerns links of these nodes. The part of a clog takes over its packets when the clog ends. */
+/** The part of a fault on links from or to these nodes. A restricted clog inherits the held packets later. */
 function restrictedTo(fault: LinkFault, nodes: ReadonlySet<NodeId>): readonly LinkFault[] {
   const { from, to } = fault;
   const fromThem = linksBetween([[...from].filter((id) => nodes.has(id)), [...to]]);

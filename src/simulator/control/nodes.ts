@@ -15,12 +15,12 @@ import { RestartBackoff } from './restart-backoff.ts';
 /** How often a program that waits for others checks whether they are ready. */
 const readinessPollUs = 10_000;
 
-/** How a program ends, if no crash is injected. */
+/** Why a program ends, other than by an injected crash. */
 type Ending = 'exit' | 'SIGKILL';
 
 /**
- * Boots, crashes, power losses, pauses and slowdowns of nodes, as events. Pauses and slowdowns end
- * with the process. A call that would change nothing does nothing.
+ * Boots, crashes, pauses and slows down nodes, and records each change as an event. It also acts as the supervisor that
+ * restarts programs. Pauses and slowdowns end with the process. A call that would change nothing is ignored.
  */
 export class NodeControl {
   readonly #nodes: SimNodes;
@@ -40,7 +40,7 @@ export class NodeControl {
     this.#runner = hostParts.runner;
   }
 
-  /** Boots a node that is down and not retired. A program first waits for those in its `after`. */
+  /** Boots a node that is down and not retired. A program first waits for the programs in its `after`. */
   restart(id: NodeId): void {
     const node = this.#node(id);
     if (node.state !== 'down' || node.retired) return;
@@ -58,7 +58,7 @@ export class NodeControl {
     else this.#startProgram(node, node.spec);
   }
 
-  /** The nodes that keep a program from starting. Its first start needs all copies of the others, a restart only one. */
+  /** The nodes that a program still waits for. Its first start needs all copies of a dependency, a restart only one. */
   awaitedBy(id: NodeId): readonly NodeId[] {
     const { spec, state, retired, incarnation } = this.#node(id);
     if (spec.program === undefined || state !== 'down' || retired) return [];
@@ -134,7 +134,7 @@ export class NodeControl {
     this.#runner.run(node, 'signal', name, () => node.machine?.kernel.signal(name, restartUs));
   }
 
-  /** SIGTERM, then SIGKILL if the process outlasts the grace period or the chaos, then a restart. */
+  /** SIGTERM, then SIGKILL when the grace period or the chaos phase ends, then a restart. */
   terminate(id: NodeId, graceUs: number, restartUs: number): void {
     const node = this.#node(id);
     if (node.state === 'down' || node.isTerminating) return;
@@ -169,7 +169,7 @@ export class NodeControl {
     this.#log.observer.paused(id);
   }
 
-  /** The process handles everything that has queued up, in its order. */
+  /** The process handles all queued events, in order. */
   resume(id: NodeId): void {
     const node = this.#node(id);
     if (node.state !== 'paused') return;
@@ -214,7 +214,7 @@ export class NodeControl {
     this.#log.observer.retired(id);
   }
 
-  /** The node is never restarted or healed again. A running process goes on until it ends. */
+  /** The node is never restarted or healed again. A running process continues until it ends. */
   retire(id: NodeId): void {
     const node = this.#node(id);
     if (node.retired) return;
@@ -225,8 +225,8 @@ export class NodeControl {
   }
 
   /**
-   * Ends pauses and slowdowns and boots what is down, but not retired nodes. A process whose disk
-   * failed is restarted, as an operator would do: it may have stopped serving, and rightly so.
+   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones. A process that got a disk error is
+   * restarted, as an operator would do, because it is allowed to stop serving.
    */
   heal(): void {
     this.#backoff.reset();
@@ -262,7 +262,7 @@ export class NodeControl {
   #crash(node: SimNode, how?: Ending): void {
     this.#log.recordEvent(eventKinds.crash, node.id, node.incarnation, 0, 0, undefined, how);
     this.#runner.endProcess(node);
-    // A kernel ends the disk operations of its process itself.
+    // A program's kernel cancels the disk operations of its process itself.
     if (node.machine === undefined) node.disk.crash();
   }
 

@@ -1,10 +1,10 @@
 /**
- * The supervisor's backoff for a program that fails right after each start, as in Docker and Kubernetes. A crash loop
- * is only certain after a long wait, and each start costs real time.
+ * The supervisor's backoff for a program that fails right after each start, as in Docker and Kubernetes. Detecting a
+ * crash loop takes a long time, and each start costs real time.
  */
 import type { NodeId } from '../../contract/index.ts';
 
-/** A process that lives so long ends the series of failures. */
+/** A process that runs this long resets the failure count. */
 const stableUs = 1_000_000;
 const failuresWithoutBackoff = 5;
 const maxBackoffUs = 5_000_000;
@@ -26,7 +26,7 @@ export class RestartBackoff {
     return Math.max(restartUs, Math.min(restartUs * (1 << doublings), maxBackoffUs));
   }
 
-  /** Failures during the chaos must not delay the recovery. */
+  /** Failures during the chaos phase must not delay the recovery. */
   reset(): void {
     this.#failures.clear();
   }

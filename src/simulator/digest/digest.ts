@@ -16,7 +16,7 @@ export interface Checkpoints {
   readonly items: readonly Checkpoint[];
 }
 
-/** Two runs are equal up to event `after`, inclusive (0: unknown), and differ after event `by`. */
+/** Two runs are equal up to event `after`, inclusive (0: unknown), and have diverged by event `by`. */
 export interface DivergenceWindow {
   readonly after: number;
   readonly by: number;
@@ -32,9 +32,9 @@ export interface CheckpointOptions {
 const MAX_CHECKPOINTS = 4096;
 
 /**
- * A hash that identifies a run: over the time, kind, nodes and content of each event, and over its details.
- * A loss by chance and a loss by an override are the same event. Checkpoints show where two runs diverge
- * without storing either run. Not cryptographic.
+ * A hash that identifies a run. It covers the time, kind, nodes, content and details of each event. A random packet
+ * loss and a loss forced by an override hash the same. Checkpoints show where two runs diverge without storing either
+ * run. Not cryptographic.
  */
 export class RunDigest {
   events = 0;
@@ -44,7 +44,7 @@ export class RunDigest {
   #nextCheckpoint: number;
   readonly #after: number;
   readonly #until: number;
-  /** `a` and `b` of each checkpoint in turn. As objects they took 1% of an exploration. */
+  /** `a` and `b` of each checkpoint, flattened. As objects they took 1% of an exploration's time. */
   readonly #words: number[] = [];
 
   /**
@@ -76,12 +76,12 @@ export class RunDigest {
     this.#mix(timeUs | 0, (timeUs * 2 ** -32) | 0, kind, node, other, content);
   }
 
-  /** A detail of the last event, as 32-bit integers. `what` is a tag above the numbers of event kinds. */
+  /** Adds a detail of the last event, as 32-bit integers. `what` is a tag, greater than any event kind's number. */
   addDetail(what: number, node: number, number: number, content: number): void {
     this.#mix(0, 0, what, node, number, content);
   }
 
-  /** A process read a clock. The result follows from the rest, so only `ProcessHistories` needs it. */
+  /** A process read a clock. Other events determine the result, so only `ProcessHistories` records it. */
   addClockReading(_node: number, _us: number): void {}
 
   /** 16 hex digits. */
@@ -100,7 +100,7 @@ export class RunDigest {
   }
 
   #mix(low: number, high: number, kind: number, node: number, other: number, content: number): void {
-    // Odd constants make each word count differently; mixing after each event makes the order count.
+    // Distinct odd multipliers tell the fields apart. Mixing after each event makes the hash depend on the order.
     const forA =
       Math.imul(low, 0x9e3779b1) +
       Math.imul(high, 0x85ebca77) +
@@ -140,8 +140,8 @@ function hexOf(word: number): string {
 }
 
 /**
- * Where two runs diverge, as precisely as their common checkpoints tell; undefined when these are all
- * equal. By bisection: digests that differ once differ ever after, but for a chance of 2^-64.
+ * Finds where two runs diverge, by binary search over their common checkpoints; undefined if these are all equal. Once
+ * two digests differ they stay different, except with probability 2^-64.
  */
 export function findDivergence(one: Checkpoints, other: Checkpoints): DivergenceWindow | undefined {
   const others = new Map(other.items.map((checkpoint) => [checkpoint.event, checkpoint]));
@@ -150,12 +150,12 @@ export function findDivergence(one: Checkpoints, other: Checkpoints): Divergence
     const match = others.get(checkpoint.event);
     if (match !== undefined) pairs.push([checkpoint, match]);
   }
-  let alike = 0;
+  let equal = 0;
   let differing = pairs.length;
-  while (alike < differing) {
-    const middle = (alike + differing) >>> 1;
+  while (equal < differing) {
+    const middle = (equal + differing) >>> 1;
     const [left, right] = pairs[middle] as [Checkpoint, Checkpoint];
-    if (left.a === right.a && left.b === right.b) alike = middle + 1;
+    if (left.a === right.a && left.b === right.b) equal = middle + 1;
     else differing = middle;
   }
   const firstDifferent = pairs[differing];
@@ -164,12 +164,11 @@ export function findDivergence(one: Checkpoints, other: Checkpoints): Divergence
 }
 
 /**
- * Also keeps a digest of each process's history: its inputs since it booted, in order, without their times.
- * A process is deterministic, so equal histories mean equal states. Another digest covers everything that
- * the checker has heard.
+ * A run digest that also hashes each process's history: its inputs since it booted, in order, without their times. A
+ * process is deterministic, so equal histories mean equal states.
  */
 export class ProcessHistories extends RunDigest {
-  /** Everything that the checker has heard, in order. */
+  /** All inputs of the checker, in order. */
   readonly checkerInput = new HashChain();
   readonly #processes: HashChain[];
 

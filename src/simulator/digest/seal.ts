@@ -18,7 +18,7 @@ import {
   UNDEFINED,
 } from './value-hash.ts';
 
-/** A packet is not plain data. The message says where: `append.entries[2].body: Map`. */
+/** A packet is not plain data. The message gives the path: `append.entries[2].body: Map`. */
 export class SealError extends Error {
   override readonly name = 'SealError';
 }
@@ -29,52 +29,52 @@ export interface Sealable {
 }
 
 /**
- * A cache for one property at one place in one kind of packet. It changes no result. Packets of a kind have the
- * same names in the same order, and mostly the same strings, so almost nothing is looked up or hashed twice.
+ * A cache entry for one property path in one kind of packet; it changes no result. Packets of a kind have the same
+ * property names in the same order, and mostly the same strings, so almost nothing is hashed twice.
  */
 interface PropertyName {
   readonly text: string;
   readonly content: number;
-  /** The name that followed the last time. */
+  /** The property that came next in the last packet. */
   next: PropertyName | undefined;
-  /** All names that have followed. */
-  readonly followers: Map<string, PropertyName>;
-  /** Stands before the first name of the records in this property. */
+  /** All properties that have ever come next. */
+  readonly successors: Map<string, PropertyName>;
+  /** Sentinel before the first property of the objects nested in this property. */
   inner: PropertyName | undefined;
-  /** The last string with this name, and its hash. */
+  /** The last string value of this property, and its hash. */
   lastText: string;
   lastContent: number;
 }
 
-const MOST_NAMES = 4096;
+const MAX_NAMES = 4096;
 let nameCount = 0;
-/** Its followers are the kinds of packets. Shared by all runs. */
+/** The root of the cache: its successors are the packet kinds. Shared by all runs. */
 let kinds = propertyNameOf('');
 
 const RECENT = 4;
 const NO_PACKET: Sealable = { kind: '' };
 
 /**
- * Makes packets safe to share between nodes: freezes every object, replaces every byte array by a private
- * copy, and hashes the content, all in one walk. Sealed parts are marked, so that they cost nothing in the
- * next packet. The last packets are remembered, so that sending one packet to many nodes is cheap.
+ * Sealing makes a packet safe to share between nodes. One traversal freezes every object, replaces every byte array by
+ * a private copy, and hashes the content. Sealed parts are marked, so they cost nothing in the next packet. The last
+ * packets are cached, so sending one packet to many nodes is cheap.
  *
- * `seal` checks types and depth. `sealStrictly` also finds accessors, symbol keys, hidden properties,
- * holes, shared memory and foreign prototypes, at several times the cost. Use it for the first packets of a
- * kind and for samples: code that builds one such packet usually builds all of them so.
+ * `seal` checks types and depth. `sealStrictly` also finds accessors, symbol keys, non-enumerable properties, holes,
+ * shared memory and foreign prototypes, at several times the cost. Use it for the first packets of a kind and for
+ * samples: code that builds one bad packet usually builds many.
  *
  * Bytes cannot be frozen. `audit` finds bytes that were changed after sealing.
  */
 export class Sealer {
-  /** The last sealed packets and their hashes, as a ring. */
+  /** The last sealed packets and their hashes, as a ring buffer. */
   readonly #recent: Sealable[] = new Array(RECENT).fill(NO_PACKET);
   readonly #recentContents = new Int32Array(RECENT);
   #recentAt = 0;
 
   /**
-   * Returns the content hash, a signed 32-bit integer. The order of properties does not count.
+   * Returns the content hash, a signed 32-bit integer. The order of properties does not matter.
    *
-   * @throws SealError when it is not plain data. Parts of it may then be frozen already.
+   * @throws SealError if the packet is not plain data. Parts of it may be frozen by then.
    */
   seal(packet: Sealable): number {
     const recent = this.#recent;
@@ -86,12 +86,12 @@ export class Sealer {
 
   /** As `seal`, with all checks. */
   sealStrictly(packet: Sealable): number {
-    const refusal = findNonPlain(packet);
-    if (refusal !== undefined) throw new SealError(refusal);
+    const problem = findNonPlain(packet);
+    if (problem !== undefined) throw new SealError(problem);
     return this.seal(packet);
   }
 
-  /** Hashes a sealed packet again. Differs from the result of `seal` once somebody has changed its bytes. */
+  /** Hashes a sealed packet again. The result differs from that of `seal` if its bytes were mutated. */
   audit(packet: Sealable): number {
     return auditObject(packet, 1);
   }
@@ -103,8 +103,8 @@ export class Sealer {
       if (typeof kind !== 'string') throw new SealError(NOT_PLAIN_DATA);
       content = this.#record(packet as unknown as Record<string, unknown>, 1, nameAfter(kinds, kind));
     } catch (thrown) {
-      const refusal = findNonPlain(packet);
-      throw refusal === undefined ? thrown : new SealError(refusal);
+      const problem = findNonPlain(packet);
+      throw problem === undefined ? thrown : new SealError(problem);
     }
     this.#recentAt = (this.#recentAt + 1) % RECENT;
     this.#recent[this.#recentAt] = packet;
@@ -186,18 +186,18 @@ export class Sealer {
 function nameAfter(name: PropertyName, text: string): PropertyName {
   const { next } = name;
   if (next !== undefined && next.text === text) return next;
-  name.next = name.followers.get(text) ?? addFollower(name, text);
+  name.next = name.successors.get(text) ?? addSuccessor(name, text);
   return name.next;
 }
 
-function addFollower(name: PropertyName, text: string): PropertyName {
-  if (++nameCount % MOST_NAMES === 0) kinds = propertyNameOf('');
-  const follower = propertyNameOf(text);
-  name.followers.set(text, follower);
-  return follower;
+function addSuccessor(name: PropertyName, text: string): PropertyName {
+  if (++nameCount % MAX_NAMES === 0) kinds = propertyNameOf('');
+  const successor = propertyNameOf(text);
+  name.successors.set(text, successor);
+  return successor;
 }
 
-/** Used by the fast checks. `findNonPlain` then finds the place and the reason. */
+/** Thrown by the fast checks. `findNonPlain` then finds the path and the reason. */
 const NOT_PLAIN_DATA = 'not plain data';
 
 function propertyNameOf(text: string): PropertyName {
@@ -205,7 +205,7 @@ function propertyNameOf(text: string): PropertyName {
     text,
     content: hashKey(text),
     next: undefined,
-    followers: new Map(),
+    successors: new Map(),
     inner: undefined,
     lastText: '',
     lastContent: hashString(''),
@@ -244,8 +244,8 @@ function primitiveContent(value: unknown): number {
 }
 
 /**
- * Reads own properties only, and calls accessors: inherited and computed values are not frozen, so that a
- * change of them shows. Parts that are nested too deeply were sealed before; their mark is believed.
+ * Rehashes own properties, and calls getters: their results are not frozen, so a change must show in the hash. Parts
+ * deeper than `MAX_DEPTH` were sealed earlier, and their stored hash is used.
  */
 function auditObject(object: object, depth: number): number {
   if (ArrayBuffer.isView(object)) return hashBytes(object as Uint8Array);
@@ -268,10 +268,10 @@ function auditValue(value: unknown, depth: number): number {
   return typeof value === 'object' && value !== null ? auditObject(value, depth + 1) : primitiveContent(value);
 }
 
-/** The most levels of a packet, including the packet itself. */
+/** The maximum nesting depth, including the packet itself. */
 const MAX_DEPTH = 64;
 
-/** A plain object: one that a literal makes, or one without a prototype. */
+/** A plain object: an object literal, or an object without a prototype. */
 function isRecord(object: object): object is Record<string, unknown> {
   const prototype = Object.getPrototypeOf(object);
   return prototype === Object.prototype || prototype === null;
@@ -289,36 +289,36 @@ function isBytes(object: object): object is Uint8Array {
 }
 
 /**
- * The first part of a packet that is not plain data, as a path and a reason (`append.entries[2].body: Map`;
- * the path begins with the packet's kind); undefined where there is none. Slow and thorough.
+ * The first part of a packet that is not plain data, as a path and a reason (`append.entries[2].body: Map`); undefined
+ * if there is none. The path begins with the packet's kind. Slow and thorough.
  */
 function findNonPlain(packet: unknown): string | undefined {
   if (typeof packet !== 'object' || packet === null || !isRecord(packet)) return `packet: ${typeNameOf(packet)}`;
   const kind: unknown = Object.getOwnPropertyDescriptor(packet, 'kind')?.value;
   if (typeof kind !== 'string') return 'packet: without a kind, which is a string';
-  const refusal = findNonPlainIn(packet, []);
-  return refusal === undefined ? undefined : kind + refusal;
+  const problem = findNonPlainIn(packet, []);
+  return problem === undefined ? undefined : kind + problem;
 }
 
 /** As `findNonPlain`, with the rest of the path: `.body: Map`. */
-function findNonPlainIn(object: object, above: object[]): string | undefined {
-  if (above.includes(object)) return ': a cycle';
-  if (above.length === MAX_DEPTH) return `: nested deeper than ${MAX_DEPTH}`;
+function findNonPlainIn(object: object, ancestors: object[]): string | undefined {
+  if (ancestors.includes(object)) return ': a cycle';
+  if (ancestors.length === MAX_DEPTH) return `: nested deeper than ${MAX_DEPTH}`;
   const list = isList(object);
   if (!list && !isRecord(object)) return `: ${typeNameOf(object)}`;
-  above.push(object);
+  ancestors.push(object);
   let items = 0;
   // Two calls: engines are several times slower to list names and symbols together.
   for (const name of Object.getOwnPropertyNames(object)) {
     if (list && name === 'length') continue;
     if (list && name !== String(items)) return holeOrName(items, object.length, name);
-    const refusal = findNonPlainProperty(object, name, above);
-    if (refusal !== undefined) return (list ? `[${name}]` : `.${name}`) + refusal;
+    const problem = findNonPlainProperty(object, name, ancestors);
+    if (problem !== undefined) return (list ? `[${name}]` : `.${name}`) + problem;
     items++;
   }
   const [symbol] = Object.getOwnPropertySymbols(object);
   if (symbol !== undefined) return `: symbol key ${symbol.toString()}`;
-  above.pop();
+  ancestors.pop();
   return list && items < object.length ? `[${items}]: a hole` : undefined;
 }
 
@@ -327,25 +327,25 @@ function holeOrName(due: number, length: number, key: string): string {
   return due < length ? `[${due}]: a hole` : `.${key}: a named property of an array`;
 }
 
-function findNonPlainProperty(object: object, key: string, above: object[]): string | undefined {
+function findNonPlainProperty(object: object, key: string, ancestors: object[]): string | undefined {
   const property = Object.getOwnPropertyDescriptor(object, key);
   if (property === undefined || !('value' in property)) return ': accessor property';
   if (property.enumerable !== true) return ': hidden property';
   const value: unknown = property.value;
   if (typeof value === 'function' || typeof value === 'symbol') return `: ${typeof value}`;
   if (typeof value !== 'object' || value === null) return undefined;
-  if (!isBytes(value)) return findNonPlainIn(value, above);
+  if (!isBytes(value)) return findNonPlainIn(value, ancestors);
   if (sealedHashOf(value) !== undefined) return undefined;
   if (value.buffer instanceof SharedArrayBuffer) return ': shared memory';
   return property.writable === true
     ? undefined
-    : ': bytes that cannot be replaced by a copy, because what holds them is frozen';
+    : ': bytes that cannot be replaced by a copy, because the object that holds them is frozen';
 }
 
 /** `Map`, `Account`, `function`, `null`. */
 function typeNameOf(value: unknown): string {
   if (typeof value !== 'object' || value === null) return value === null ? 'null' : typeof value;
-  const maker: unknown = Object.getPrototypeOf(value)?.constructor;
-  if (typeof maker !== 'function' || maker.name === '') return 'object of an unnamed class';
-  return maker.name === 'Object' ? 'object that inherits' : maker.name;
+  const ctor: unknown = Object.getPrototypeOf(value)?.constructor;
+  if (typeof ctor !== 'function' || ctor.name === '') return 'object of an unnamed class';
+  return ctor.name === 'Object' ? 'object that inherits' : ctor.name;
 }

@@ -2,8 +2,8 @@ import type { Message } from '../../contract/index.ts';
 import { hashText, mix32 } from '../../random/index.ts';
 
 /**
- * 32-bit hashes of plain values and their types. Equal content has equal hashes on every machine. Unequal
- * content has equal hashes with a chance of 2^-32.
+ * 32-bit hashes of plain values and their types. Equal content has equal hashes on every machine. Unequal content
+ * collides with probability 2^-32.
  */
 
 const INTEGER = 0x1b873593;
@@ -25,7 +25,7 @@ const double = new DataView(new ArrayBuffer(8));
 /** -0 is not 0; NaN is one value. */
 export function hashNumber(value: number): number {
   if (value === (value | 0) && (value !== 0 || 1 / value > 0)) return mix32(value + INTEGER);
-  // Engines may keep any of the many patterns of NaN.
+  // Engines may keep any of the bit patterns of NaN.
   if (Number.isNaN(value)) return NOT_A_NUMBER;
   double.setFloat64(0, value);
   return mix32(mix32(double.getInt32(0) ^ DOUBLE) ^ double.getInt32(4));
@@ -73,7 +73,7 @@ export function hashAppend(list: number, item: number): number {
   return mix32((list + 0x3c6ef372) ^ item);
 }
 
-/** The hash of a record is a sum, so that the order of its properties does not count. */
+/** The hash of a record is a sum, so that the order of its properties does not matter. */
 export function addPropertyHash(sum: number, key: number, value: number): number {
   return (sum + mix32(key + value)) | 0;
 }
@@ -82,10 +82,10 @@ export function finishRecordHash(sum: number, properties: number): number {
   return mix32(sum ^ (RECORD + properties));
 }
 
-/** Tags of digest entries that belong to an event and are neither events nor `observations`. */
+/** Digest tags for details of an event. They differ from the numbers of event kinds and of `observations`. */
 export const DigestTag = { disk: 47, breach: 48 } as const;
 
-/** Of the token and the bytes. Bytes from a packet were hashed when it was sealed. */
+/** Hashes the message id and the bytes. Bytes from a packet were already hashed when it was sealed. */
 export function hashMessage({ token, bytes }: Message): number {
   return hashAppend(hashString(token), sealedHashOf(bytes) ?? hashBytes(bytes));
 }
@@ -96,7 +96,7 @@ export function hashMessages(messages: readonly Message[]): number {
   return content;
 }
 
-/** Of an argument or a result of a disk operation: names, counts, bytes, or nothing. */
+/** Hashes an argument or a result of a disk operation: names, counts, bytes, or undefined. */
 export function hashDiskValue(value: unknown): number {
   if (typeof value === 'string') return hashString(value);
   if (typeof value === 'number') return hashNumber(value);
@@ -113,8 +113,8 @@ function returnObject(object: object): object {
 }
 
 /**
- * Marks an object as sealed, with its content hash in a private field of the object itself. Nobody else can
- * see, copy or remove the mark. It costs a few nanoseconds, a WeakMap hundreds.
+ * Marks an object as sealed, with its content hash in a private field of the object itself. No other code can see, copy
+ * or remove the mark. It costs a few nanoseconds; a WeakMap costs hundreds.
  */
 class SealMark extends (returnObject as unknown as new (object: object) => object) {
   readonly #content: number;

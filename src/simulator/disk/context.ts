@@ -1,20 +1,22 @@
+// The interfaces between a simulated disk and the rest of the simulator, and the table of pending completions.
+
 import type { Disk, DiskError, NodeId } from '../../contract/index.ts';
 import type { Decisions } from '../../random/index.ts';
 import { DigestTag } from '../digest/value-hash.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent, SlotMap } from '../engine/event-queue.ts';
 
-/** What all simulated disks of a run share. */
+/** The services that all simulated disks of a run share. */
 export interface DiskContext {
   readonly decisions: Pick<Decisions, 'decide'>;
   readonly counters: Pick<Counters, 'count'>;
   readonly completions: Pick<DiskCompletions, 'schedule'>;
   readonly durableChanges?: DurableChangeListener | undefined;
-  /** Called when a copy on a disk goes bad, or never came to be, without its process knowing. `file` is where bytes rot. */
+  /** Called when data is silently corrupted or never written. `file` is set for bit rot. */
   readonly onDamage?: ((node: NodeId, damage: DiskDamage, file?: string) => void) | undefined;
 }
 
-/** Hears what becomes durable on disks: by syncs that did their work, and at power losses. */
+/** Is notified of all data that becomes durable, by a successful sync or by surviving a power loss. */
 export interface DurableChangeListener {
   /** As `DiskReader.changed`. The listener may keep the bytes. */
   changed(node: NodeId, file: string, from: number, to: number, bytes: Uint8Array): void;
@@ -24,22 +26,22 @@ export interface DurableChangeListener {
   synced(node: NodeId): void;
 }
 
-/** Damage that a process does not notice; `wipe` takes all copies. */
+/** Damage that the process gets no error for. The last batch is the data of the last sync. */
 export type DiskDamage = 'lying-sync' | 'misdirected-write' | 'rot' | 'rot-of-last-batch' | 'roll-back' | 'wipe';
 
-/** Only the file system of a machine creates a name without a write. */
+/** `create` makes a file without writing to it. Only the file system of programs uses it. */
 export type OperationKind = keyof Disk | 'create';
 
 /** The outcome of a disk operation, for the process that issued it. */
-export interface DiskAnswer {
+export interface DiskOutcome {
   readonly kind: OperationKind;
   /** The arguments of the operation. */
   readonly inputs: readonly unknown[];
   /** Digest of the operation and of its outcome. */
   readonly content: number;
-  /** Why the operation failed; undefined where it did not. */
+  /** Why the operation failed; undefined on success. */
   readonly failure: DiskError['code'] | undefined;
-  /** Runs in the process. */
+  /** Calls the process's callback. */
   readonly done: () => void;
 }
 
@@ -48,7 +50,7 @@ export interface DiskCompletion {
   /** Digest of the operation. */
   readonly requestHash: number;
   /** Applies the operation's effect; undefined while the disk stalls, and after a crash. */
-  readonly complete: () => DiskAnswer | undefined;
+  readonly complete: () => DiskOutcome | undefined;
 }
 
 /** Disk operations that have been issued and are not complete, by slot. */
@@ -62,7 +64,7 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
     this.#log = log;
   }
 
-  /** `operationId` names the operation whose order among the events of its microsecond may be drawn. */
+  /** With an `operationId`, the completion may be reordered among the events of its microsecond. */
   schedule(node: NodeId, delayUs: number, completion: DiskCompletion, operationId?: string): void {
     const deferrals = operationId === undefined ? 0 : this.#queue.decideDeferrals(operationId);
     this.#log.digest.addDetail(DigestTag.disk, node, 0, completion.requestHash);
@@ -73,9 +75,9 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
   }
 }
 
-/** Decides the fate of unsynced changes at a power loss, one by one, and counts the outcomes. */
+/** Decides which unsynced changes survive a power loss, one by one, and counts the outcomes. */
 export interface PowerLoss {
-  /** Asked once per change. */
+  /** Called once per change. */
   isKept(decisionId: string): boolean;
   /** Whether only the first half (1) or the second (2) of a sector is new, or all or nothing (0). */
   tornHalf(decisionId: string): 0 | 1 | 2;

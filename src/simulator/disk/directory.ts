@@ -1,7 +1,7 @@
 /**
- * The names of a simulated disk. Creating, renaming and removing change the cache; a sync of the directory
- * makes the changes durable. A power loss keeps or loses each unsynced change, but keeps none without the
- * earlier ones that touched the same names: a renamed file replaces its predecessor or does not.
+ * The directory of a simulated disk. Creating, renaming and removing change the cache; a sync of the directory makes
+ * the changes durable. A power loss keeps or loses each unsynced change, but keeps a change only if it keeps the
+ * earlier changes to the same names. A rename is atomic.
  */
 
 import type { PowerLoss } from './context.ts';
@@ -61,7 +61,7 @@ export class DiskDirectory {
     this.#durable.set(name, file);
   }
 
-  /** Gives `file` a name that no file has. */
+  /** `name` must not exist yet. */
   create(name: string, file: DiskFile, operationId: string): void {
     this.#change(operationId, undefined, { name, file });
   }
@@ -79,7 +79,7 @@ export class DiskDirectory {
     this.#change(operationId, name, undefined);
   }
 
-  /** The changes that a sync issued now makes durable: all up to this number. */
+  /** Returns the number of the last change. A sync issued now makes all changes up to that number durable. */
   snapshot(): number {
     return this.#nth;
   }
@@ -149,26 +149,26 @@ function applyNameChange({ removes, adds }: NameChange, names: Map<string, DiskF
   if (adds !== undefined) names.set(adds.name, adds.file);
 }
 
-const mostCached = 1024;
+const maxCached = 1024;
 
 /**
- * Checks names of files and finds their class: the name without its numbers. Ids of decisions hold the
- * class, so that they survive a change in how often a log starts a new file.
+ * Validates file names and finds their class: the name with its numbers masked. Decision ids contain the class, so they
+ * stay the same when a log rotates more or less often.
  */
 export class FileNames {
   readonly #classes = new Map<string, string>();
 
   /**
-   * The class of a file: `log-000017` is one of `log-#`.
+   * The class of a file: `log-#` for `log-000017`.
    *
-   * @throws TypeError, RangeError when it is no valid name.
+   * @throws TypeError, RangeError if the name is invalid.
    */
   classOf(file: string): string {
     let cached = this.#classes.get(file);
     if (cached === undefined) {
       checkName(file);
       cached = file.replace(/[0-9]+/g, '#');
-      if (this.#classes.size === mostCached) this.#classes.clear();
+      if (this.#classes.size === maxCached) this.#classes.clear();
       this.#classes.set(file, cached);
     }
     return cached;

@@ -21,25 +21,25 @@ import {
   DurableChangeFeed,
   noFaults,
 } from './operations.ts';
-import { type DiskParts, namedBatch, ProcessDisk } from './process-disk.ts';
+import { type DiskParts, lastSafeBatch, ProcessDisk } from './process-disk.ts';
 import type { Device, StoredFiles, Volume } from './volume.ts';
 
 export interface DiskModel {
-  /** Of one write. A read takes half as long, a sync ten times as long, everything else as long as a write. */
+  /** The latency of one write. A read takes half as long, a sync ten times as long, other operations the same. */
   readonly latency: LatencyDistribution;
-  /** The unit that is kept or lost as one. */
+  /** The unit that a power loss keeps or loses as a whole. */
   readonly sectorBytes: number;
   /** Random faults; default: none. */
   readonly faults?: DiskFaults;
 }
 
-/** The bytes of a file that may rot: all, or all but those that the last sync in its class of files made durable. */
+/** The bytes that bit rot may corrupt. The last batch is the data of the last sync in the file's class (`log-#`). */
 export interface RotTarget {
   readonly file: string;
   readonly excludesLastBatch: boolean;
 }
 
-/** What a power loss can take. */
+/** The changes that a power loss can destroy. */
 export interface UnsyncedChanges {
   /** Files with unsynced sectors or an unsynced name; by name in the cache, sorted. */
   readonly files: readonly { readonly file: string; readonly sectors: number }[];
@@ -47,7 +47,7 @@ export interface UnsyncedChanges {
   readonly inFlight: number;
 }
 
-/** The decisions that a power loss would ask for now. */
+/** The decisions that a power loss would make now. */
 export interface PowerLossDecisions {
   /** Decisions `… kept`, as listed at `SimDisk`. */
   readonly kept: readonly string[];
@@ -58,29 +58,29 @@ export interface PowerLossDecisions {
 /**
  * The disk of one node, over all its incarnations.
  *
- * Ids of its decisions. Values are 1 or 0 unless stated otherwise:
+ * The ids of its random decisions. Values are 1 or 0 unless stated otherwise:
  *
- * - `write s2 log-# #17 latency`: how long the 17th write to a file of that class takes, in microseconds
+ * - `write s2 log-# #17 latency`: how long the 17th write to a `log-#` file takes, in microseconds
  * - `write s2 log-# #17 order`: how often its completion is deferred within its microsecond
  * - `write s2 log-# #17 landed`: whether the write took effect when a crash came first
  * - `write s2 log-# #17 sector 2 kept`: whether the second of its sectors survives a power loss
  * - `truncate s2 log-# #3 kept`: whether the truncation survives
  * - `write s2 log-# #17 name kept`, also for `rename` and `remove`: whether the change of names survives
  * - `write s2 log-# #17 sector 2 torn`: 0, or which half of the sector alone survives (1, 2)
- * - `write s2 log-# #17 failure`, also for every other operation: 0, or how it fails. A write without (1)
- *   or with (2) its effect; a sync that keeps its sectors in the cache (1) or drops them (2)
+ * - `write s2 log-# #17 failure`, also for every other operation: 0, or the failure mode. A failed write
+ *   has no effect (1) or its full effect (2); a failed sync keeps its sectors in the cache (1) or evicts them (2)
  * - `sync s2 log-# #5 lie`: whether it reports success and makes nothing durable
- * - `write s2 log-# #17 misdirected`: 0, or one more than the sector to which it goes
+ * - `write s2 log-# #17 misdirected`: 0, or 1 + the sector that is written instead
  */
 export class SimDisk {
   readonly #node: DiskOwner;
   readonly #model: DiskModel;
   readonly #context: DiskContext;
-  /** Made at first use: most clients never touch their disk. */
+  /** Created on first use: most clients never touch their disk. */
   #created: DiskParts | undefined;
   #volume: Volume | undefined;
   #hasNoRandomFaults = false;
-  /** Whether all data is gone for good. */
+  /** Whether all data is permanently lost. */
   isWiped = false;
 
   /** `initial` is durable, and is reported to the listener at once. */
@@ -96,18 +96,18 @@ export class SimDisk {
     for (const [name, bytes] of options.initial ?? []) this.#format(name, bytes);
   }
 
-  /** The disk for one incarnation of the node's process. `check` is called first by each method, with its name. */
+  /** The disk API for one incarnation of the node's process. Each method first calls `check` with its name. */
   processDisk(incarnation: number, check: (call: keyof Disk) => void): Disk {
     return new ProcessDisk(() => this.#parts(), incarnation, check);
   }
 
-  /** The file system on this disk. `format` makes it at the first call, and again after a wipe. */
+  /** The file system on this disk. `format` creates it at the first call, and again after a wipe. */
   mount<Mounted extends Volume>(format: (device: Device) => Mounted): Mounted {
     this.#volume ??= format(this.#parts());
     return this.#volume as Mounted;
   }
 
-  /** The process ends. Each operation in flight takes effect or does not, and none is answered. */
+  /** The process ends. Each operation in flight may or may not take effect, and no callback runs. */
   crash(): void {
     this.#created?.operations.crash();
   }
@@ -125,7 +125,7 @@ export class SimDisk {
     };
     this.#volume?.losePower(loss);
     const names = directory.losePower(loss);
-    // A file with a new name is reported as a whole, after the fate of all its sectors is decided.
+    // A file with a new name is reported as a whole, after all its sectors are decided.
     for (const [name, file] of directory.durable()) {
       const changes = file.losePower(loss);
       if (!names.added.has(name)) feed.changed(file, changes);
@@ -133,7 +133,7 @@ export class SimDisk {
     feed.renamed(names);
   }
 
-  /** Removes all data, and all operations in flight. The listener does not hear of this. */
+  /** Removes all data, and all operations in flight. The `DurableChangeListener` is not notified. */
   wipe(): void {
     this.#created?.operations.discardAll();
     this.#created = undefined;
@@ -174,14 +174,14 @@ export class SimDisk {
     return { files, inFlight: this.#created?.operations.changesInFlight ?? 0 };
   }
 
-  /** A digest of the cache, the durable data, and the changes that a power loss could take. */
+  /** A digest of the cache, the durable data, and the unsynced changes. */
   get digest(): number {
     const directory = this.#files;
     if (directory === undefined) return 0;
     let digest = 0;
     for (const names of [directory.cached(), directory.durable()]) {
       digest = mix32(digest);
-      // A sum: the order in which files were made makes no difference.
+      // A sum, so that the order in which files were created does not matter.
       for (const [name, file] of names) digest = (digest + hashAppend(hashString(name), file.digest)) | 0;
     }
     return digest;
@@ -229,12 +229,12 @@ export class SimDisk {
     return [...(this.#files?.durable().keys() ?? [])].sort();
   }
 
-  /** How many bytes of a file may rot. */
+  /** How many bytes of a file bit rot may corrupt. */
   rottableBytes(target: RotTarget): number {
     return this.#rottableSectors(target).reduce((bytes, { length }) => bytes + length, 0);
   }
 
-  /** Flips bits of one byte: the nth, from 0, of those that may rot. */
+  /** Bit rot: XORs the `nth` (from 0) of the `rottableBytes` with `bits`. */
   rot(target: RotTarget, nth: number, bits: number): void {
     const file = this.#files?.durable().get(target.file);
     let left = nth;
@@ -256,12 +256,12 @@ export class SimDisk {
     file.rot(sector.from + left, bits);
   }
 
-  /** Undefined where no durable file has this name. */
+  /** Undefined if no durable file has this name. */
   durableBytes(name: string): Uint8Array | undefined {
     return this.#files?.durable().get(name)?.durableBytes();
   }
 
-  /** Replaces the durable bytes of a file while the power is off; false where no durable file has this name. */
+  /** Replaces the durable bytes of a file while the power is off; false if no durable file has this name. */
   rollBack(name: string, bytes: Uint8Array): boolean {
     const file = this.#files?.durable().get(name);
     if (file === undefined) return false;
@@ -282,11 +282,11 @@ export class SimDisk {
     return sectors.filter(({ from }) => !spared.has(from / sectorBytes));
   }
 
-  /** The sectors of a file that the last sync in its class of files made durable. */
+  /** The last batch: the sectors of this file that the last sync of any file in its class made durable. */
   #lastBatch(name: string): ReadonlySet<number> {
     if (this.#volume !== undefined) return new Set(this.#volume.lastBatch(name));
     const { names, directory, lastBatches } = this.#parts();
-    const last = namedBatch(lastBatches.get(names.classOf(name)));
+    const last = lastSafeBatch(lastBatches.get(names.classOf(name)));
     return new Set(last !== undefined && last.file === directory.durable().get(name) ? last.sectors : []);
   }
 

@@ -1,9 +1,8 @@
 /**
- * One file of a simulated disk: its content in the cache and its durable content, in sectors. At a power
- * loss each unsynced sector, and each unsynced truncation, is kept or lost as a whole, unless the disk
- * tears sectors. Besides the durable bytes the file keeps the bytes that were reported to the listener:
- * they differ once bytes rot, are misdirected or are rolled back. Left out: write-back without a sync,
- * which looks like a sector that a power loss kept.
+ * One file of a simulated disk: its content in the cache and its durable content, in sectors. At a power loss each
+ * unsynced sector, and each unsynced truncation, is kept or lost as a whole, unless the disk tears sectors. The file
+ * also keeps the bytes as reported to the checker, which differ from the durable bytes after bit rot, a misdirected
+ * write or a rollback. Background write-back is left out: it looks like a sector that a power loss kept.
  */
 
 import { copyOf, newBytes } from '../../bytes/index.ts';
@@ -68,7 +67,7 @@ export class DiskFile {
   durableName: string | undefined;
   readonly #sectorBytes: number;
   readonly #durable: DiskContent;
-  /** What the listener knows; the same object as `#durable` until a fault makes them differ. */
+  /** The content as reported to the listener; the same object as `#durable` until a fault makes them differ. */
   #reported: DiskContent;
   #current: DiskContent;
   /** Invariant: each sector begins below the current size. */
@@ -120,7 +119,7 @@ export class DiskFile {
     return this.#durable.read(0, this.#durable.size);
   }
 
-  /** A digest of the cache, the durable content, and the changes that a power loss could take. */
+  /** A digest of the cache, the durable content, and the unsynced changes. */
   get digest(): number {
     const digest = [this.#durable, this.#reported, this.#current].reduce(
       (sum, { digest }) => hashAppend(sum, digest),
@@ -279,7 +278,7 @@ export class DiskFile {
     return changes;
   }
 
-  /** The sectors at the places where the device puts them. */
+  /** The sectors at the offsets where the device really writes them. */
   #misdirectedRanges(
     sectorRanges: readonly SectorRange[],
     sectors: readonly number[],
@@ -302,7 +301,7 @@ export class DiskFile {
     if (this.#reported === this.#durable) this.#reported = new DiskContent(this.#durable.read(0, this.#durable.size));
   }
 
-  /** The cached bytes of these sectors, which are ascending; neighbours in one range. */
+  /** The cached bytes of these ascending sectors. Adjacent sectors form one range. */
   #sectorRangesOf(sectors: readonly number[]): SectorRange[] {
     const sectorRanges: SectorRange[] = [];
     let first = 0;
@@ -354,7 +353,7 @@ export class DiskContent {
     this.#bytes.set(bytes, offset);
   }
 
-  /** Cuts, or extends with zeros. */
+  /** Truncates, or extends with zeros. */
   resize(size: number): void {
     if (size < this.#size) this.#bytes.fill(0, size, this.#size);
     else if (size > this.#bytes.length) {
@@ -371,7 +370,7 @@ interface CachedTruncation {
   readonly size: number;
 }
 
-/** Neighbouring sectors, with zeros past the end of the file. */
+/** Adjacent sectors, with zeros past the end of the file. */
 interface SectorRange {
   readonly from: number;
   readonly bytes: Uint8Array;

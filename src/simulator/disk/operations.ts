@@ -1,12 +1,12 @@
 /**
- * The operations of a disk: how long each takes, when it takes effect, and which random faults it meets.
- * Operations complete in any order. While the disk stalls they wait, and complete afterwards in the order in
- * which they came due. Left out: a queue in the device.
+ * The operations of a disk: their latency, their effect, and their random faults. Operations complete in any order.
+ * During a stall they wait, and complete afterwards in the order in which they became due. Left out: a queue in the
+ * device.
  */
 
 import type { DiskCallback, DiskError, NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
-import { chance, uniformBelow } from '../../random/index.ts';
+import { bernoulli, uniformBelow } from '../../random/index.ts';
 import { hashAppend, hashDiskValue, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
 import type { DiskCompletion, DiskContext, DurableChangeListener, OperationKind } from './context.ts';
@@ -26,11 +26,11 @@ interface Series {
   readonly kindHash: number;
   count: number;
   readonly defaultUs: number;
-  /** The duration for an unsigned 32-bit word. */
+  /** Turns a random unsigned 32-bit word into a latency. */
   drawUs(word: number): number;
 }
 
-/** With an error the value means nothing. */
+/** `value` is meaningless if `error` is set. */
 export interface DiskResult<Value> {
   readonly error: DiskError | undefined;
   readonly value: Value;
@@ -38,16 +38,16 @@ export interface DiskResult<Value> {
 
 export interface DiskOperation<Value> {
   readonly kind: OperationKind;
-  /** The class of files that it concerns; part of the ids of its decisions. */
+  /** The file's class (`log-#`, see `FileNames`); part of the operation's decision ids. */
   readonly subject: string;
   /** Its arguments without the callback, for the digest. */
   readonly inputs: readonly unknown[];
-  /** Called once or never. */
+  /** Called at most once. */
   effect(operationId: string): DiskResult<Value>;
   /** The value that goes with an error. */
   readonly emptyValue: Value;
-  /** Applies one of two kinds of failure. Default: 1 has no effect, 2 has the full effect. */
-  fail?(way: 1 | 2): void;
+  /** Applies a failure mode. By default, mode 1 has no effect and mode 2 has the full effect. */
+  fail?(mode: 1 | 2): void;
 }
 
 interface InFlightOperation {
@@ -55,7 +55,7 @@ interface InFlightOperation {
   readonly operation: DiskOperation<unknown>;
 }
 
-/** The duration of each operation in halves of a drawn latency. */
+/** The duration of each kind of operation, as a multiple of half the write latency. */
 const latencyHalves: Readonly<Record<OperationKind, number>> = {
   list: 2,
   size: 2,
@@ -108,8 +108,8 @@ export class DiskOperations {
       }
       if (!this.#inFlight.delete(inFlight)) return undefined;
       const { error, value } = this.#perform(operation, operationId);
-      const answered = hashAppend(hashDiskValue(error?.code), hashDiskValue(value));
-      const content = hashAppend(requestHash, answered);
+      const resultHash = hashAppend(hashDiskValue(error?.code), hashDiskValue(value));
+      const content = hashAppend(requestHash, resultHash);
       return { kind, inputs: operation.inputs, content, failure: error?.code, done: () => done(error, value) };
     };
     const completion: DiskCompletion = { incarnation, requestHash, complete };
@@ -122,7 +122,9 @@ export class DiskOperations {
     return `${series.name} #${++series.count}`;
   }
 
-  /** Runs work of the kernel after a delay, or at the end of a stall. It belongs to no process, and is no event. */
+  /**
+   * Runs kernel work after a delay, or at the end of a stall. It belongs to no process, and is not logged as an event.
+   */
   inBackground(delayUs: number, work: () => void): void {
     const complete = () => {
       if (this.#stalled === undefined) work();
@@ -158,7 +160,7 @@ export class DiskOperations {
     for (const completion of stalled) this.#context.completions.schedule(this.#node.id, 0, completion);
   }
 
-  /** The process ends. Each operation in flight takes effect now or never, and none is answered. */
+  /** The process ends. Each operation in flight takes effect now or never, and no callback runs. */
   crash(): void {
     const inFlight = [...this.#inFlight];
     this.#inFlight.clear();
@@ -175,10 +177,10 @@ export class DiskOperations {
   }
 
   #perform<Value>(operation: DiskOperation<Value>, operationId: string): DiskResult<Value> {
-    const way = this.#faultInjector.drawFailure(operation.kind, operationId);
-    if (way === 0) return operation.effect(operationId);
-    if (operation.fail !== undefined) operation.fail(way);
-    else if (way === 2) operation.effect(operationId);
+    const mode = this.#faultInjector.drawFailure(operation.kind, operationId);
+    if (mode === 0) return operation.effect(operationId);
+    if (operation.fail !== undefined) operation.fail(mode);
+    else if (mode === 2) operation.effect(operationId);
     const message = `the device failed at ${operation.kind} ${operation.subject}`;
     return { error: { code: 'io', message }, value: operation.emptyValue };
   }
@@ -212,7 +214,7 @@ export interface DiskFaults {
   readonly failSyncPpm: number;
   /** Syncs report success and make nothing durable. */
   readonly liePpm: number;
-  /** Writes go to another place of the file. */
+  /** Writes go to a wrong offset in the file. */
   readonly misdirectPpm: number;
   /** Half of an unsynced sector survives a power loss. */
   readonly tearPpm: number;
@@ -242,7 +244,7 @@ const faultClasses: Readonly<Record<OperationKind, FaultClass>> = {
   syncDirectory: 'sync',
 };
 
-/** Decides on the random faults of each operation. Asks for a decision only where the fault is possible. */
+/** Decides the random faults of each operation. A fault with probability 0 needs no decision. */
 export class DiskFaultInjector {
   readonly #node: DiskOwner;
   readonly #context: DiskContext;
@@ -258,59 +260,59 @@ export class DiskFaultInjector {
     this.#faults = faults;
   }
 
-  /** 0, or one of two kinds of failure: see `DiskOperation.fail`. */
+  /** 0 for success, or a failure mode: see `DiskOperation.fail`. */
   drawFailure(operation: OperationKind, operationId: string): 0 | 1 | 2 {
     const kind = faultClasses[operation];
     const { failReadPpm, failWritePpm, failSyncPpm } = this.#faults;
     const ppm = kind === 'read' ? failReadPpm : kind === 'write' ? failWritePpm : failSyncPpm;
     if (ppm === 0) return 0;
-    const way = this.#drawWay(`${operationId} failure`, ppm);
-    if (way !== 0) this.#context.counters.count(`failed-${kind}`);
-    return way;
+    const mode = this.#drawMode(`${operationId} failure`, ppm);
+    if (mode !== 0) this.#context.counters.count(`failed-${kind}`);
+    return mode;
   }
 
   isLyingSync(operationId: string): boolean {
     const { liePpm } = this.#faults;
     if (liePpm === 0) return false;
-    if (this.#context.decisions.decide(`${operationId} lie`, 0, (word) => (chance(word, liePpm) ? 1 : 0)) === 0)
+    if (this.#context.decisions.decide(`${operationId} lie`, 0, (word) => (bernoulli(word, liePpm) ? 1 : 0)) === 0)
       return false;
     this.#context.counters.count('lying-sync');
     this.#context.onDamage?.(this.#node.id, 'lying-sync');
     return true;
   }
 
-  /** The sector to which a write for sector `own` goes; undefined where it goes to its own. */
+  /** The sector that a write to sector `own` hits instead; undefined if the write is not misdirected. */
   misdirectedSector(operationId: string, own: number, sectors: number): number | undefined {
     const { misdirectPpm } = this.#faults;
     if (misdirectPpm === 0 || sectors === 0) return undefined;
-    const place = this.#context.decisions.decide(`${operationId} misdirected`, 0, (word) =>
-      chance(word, misdirectPpm) ? 1 + uniformBelow(Math.imul(word, 0x9e3779b1) >>> 0, sectors) : 0,
+    const decision = this.#context.decisions.decide(`${operationId} misdirected`, 0, (word) =>
+      bernoulli(word, misdirectPpm) ? 1 + uniformBelow(Math.imul(word, 0x9e3779b1) >>> 0, sectors) : 0,
     );
-    if (place === 0 || place === own + 1) return undefined;
+    if (decision === 0 || decision === own + 1) return undefined;
     this.#context.counters.count('misdirected-write');
     this.#context.onDamage?.(this.#node.id, 'misdirected-write');
-    return place - 1;
+    return decision - 1;
   }
 
-  /** The half of a sector that survives alone: 1 or 2; 0 where the sector is not torn. */
+  /** The only half of a sector that survives: 1 or 2; 0 if the sector is not torn. */
   tornHalf(decisionId: string): 0 | 1 | 2 {
-    return this.#drawWay(decisionId, this.#faults.tearPpm);
+    return this.#drawMode(decisionId, this.#faults.tearPpm);
   }
 
   countRefusedWrite(): void {
     this.#context.counters.count('refused-write');
   }
 
-  #drawWay(decisionId: string, ppm: number): 0 | 1 | 2 {
+  #drawMode(decisionId: string, ppm: number): 0 | 1 | 2 {
     if (ppm === 0) return 0;
-    const way = this.#context.decisions.decide(decisionId, 0, (word) => (chance(word, ppm) ? 1 + (word & 1) : 0));
-    return way === 1 || way === 2 ? way : 0;
+    const mode = this.#context.decisions.decide(decisionId, 0, (word) => (bernoulli(word, ppm) ? 1 + (word & 1) : 0));
+    return mode === 1 || mode === 2 ? mode : 0;
   }
 }
 
 /**
- * Reports durable changes to the listener, by durable names. A file without a durable name is not reported
- * until a sync of the directory names it, and then as a whole.
+ * Reports durable changes to the listener, under durable file names. A new file is first reported, as a whole, when a
+ * sync of the directory makes its name durable.
  */
 export class DurableChangeFeed {
   readonly #node: DiskOwner;

@@ -1,7 +1,6 @@
 /**
- * The `Disk` of one incarnation of a process. It checks and copies the arguments, and turns each call into
- * an operation that takes effect later. A wrong argument is thrown at the call; a failure of the disk
- * comes as an error in the callback.
+ * The `Disk` of one incarnation of a process. It checks and copies the arguments, and turns each call into an operation
+ * that takes effect later. A wrong argument throws at once; a disk failure is passed to the callback.
  */
 import { copyOf } from '../../bytes/index.ts';
 import type { Disk, DiskCallback, DiskError } from '../../contract/index.ts';
@@ -19,19 +18,20 @@ export interface DiskParts {
   readonly names: FileNames;
   readonly feed: DurableChangeFeed;
   readonly faultInjector: DiskFaultInjector;
-  /** By class of files: the sectors that the last sync made durable. */
+  /** By file class (`log-#`): the sectors that the last sync made durable. */
   readonly lastBatches: Map<string, LastBatch>;
   /** While full, no file grows, and none is created. */
   isFull: boolean;
 }
 
-/** The last batch that survives a power loss. A file without a durable name may vanish with its batch. */
-export function namedBatch(last: LastBatch | undefined): LastBatch | undefined {
+/** The last synced batch that is sure to survive a power loss: its file's name must be durable too. */
+export function lastSafeBatch(last: LastBatch | undefined): LastBatch | undefined {
   return last?.file.durableName === undefined ? last?.previous : last;
 }
 
+/** The sectors that one sync made durable. */
 export interface LastBatch {
-  /** The last batch before it in a file with a durable name, if its own file had none. */
+  /** The fallback while the name of `file` is not durable: the latest batch in a file with a durable name. */
   readonly previous?: LastBatch | undefined;
   readonly file: DiskFile;
   readonly sectors: readonly number[];
@@ -44,7 +44,7 @@ export class ProcessDisk implements Disk {
   readonly #incarnation: number;
   readonly #check: (call: keyof Disk) => void;
 
-  /** `parts` makes the disk's parts at first use, so that an unused disk costs nothing. */
+  /** `parts` creates the disk's parts on first use, so that an unused disk costs nothing. */
   constructor(parts: () => DiskParts, incarnation: number, check: (call: keyof Disk) => void) {
     this.#check = check;
     this.#parts = parts;
@@ -94,7 +94,7 @@ export class ProcessDisk implements Disk {
     const { names, directory, sectorBytes, faultInjector } = parts;
     const subject = names.classOf(file);
     checkCount('offset', offset);
-    if (!(bytes instanceof Uint8Array)) throw new TypeError(`what is written to ${file} is no Uint8Array`);
+    if (!(bytes instanceof Uint8Array)) throw new TypeError(`the data written to ${file} is not a Uint8Array`);
     checkSize(file, offset + bytes.length);
     const copy = copyOf(bytes);
     const effect = (operationId: string) => {
@@ -139,7 +139,7 @@ export class ProcessDisk implements Disk {
       if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
       feed.changed(found, found.makeDurable(snapshot));
       if (snapshot.sectors.length > 0) {
-        const previous = found.durableName === undefined ? namedBatch(lastBatches.get(subject)) : undefined;
+        const previous = found.durableName === undefined ? lastSafeBatch(lastBatches.get(subject)) : undefined;
         lastBatches.set(subject, {
           file: found,
           sectors: snapshot.sectors,
@@ -148,8 +148,8 @@ export class ProcessDisk implements Disk {
       }
       return succeeded(undefined);
     };
-    const fail = (way: 1 | 2) => {
-      if (snapshot !== undefined) found?.failSync(snapshot, way === 2);
+    const fail = (mode: 1 | 2) => {
+      if (snapshot !== undefined) found?.failSync(snapshot, mode === 2);
     };
     this.#issue({ kind: 'sync', subject, inputs: [file], emptyValue: undefined, effect, fail }, done);
   };

@@ -13,7 +13,7 @@ export function sectorIdOf(sector: number, write: CachedWrite): string {
   return `${write.operationId} sector ${sector - write.firstSector + 1}`;
 }
 
-/** The unsynced sectors that survive, and those of which only a half does. */
+/** The unsynced sectors that survive. `torn` lists those with only one surviving half. */
 export function survivingSectors(
   unsynced: readonly (readonly [number, CachedWrite])[],
   sectorBytes: number,

@@ -1,4 +1,4 @@
-/** The seam between a simulated disk and a file system that replaces its flat names, as the machine of a program does. */
+/** The interface between a simulated disk and the file system of programs, which replaces the disk's flat directory. */
 import type { PowerLoss } from './context.ts';
 import type { DiskFaultInjector, DiskOperations } from './operations.ts';
 
@@ -10,7 +10,7 @@ export interface StoredFile {
   readonly powerLossDecisions: readonly string[];
   cachedBytes(): Uint8Array;
   durableBytes(): Uint8Array;
-  /** The durable bytes that count as stored. */
+  /** The bytes as reported to the checker: the durable bytes without silent corruption. */
   reportedBytes(): Uint8Array;
   /** The byte ranges of the durable sectors, ascending. */
   durableSectors(): readonly { readonly from: number; readonly length: number }[];
@@ -22,7 +22,7 @@ export interface StoredFile {
 export interface StoredFiles {
   cached(): ReadonlyMap<string, StoredFile>;
   durable(): ReadonlyMap<string, StoredFile>;
-  /** Those about names. */
+  /** The ids of the decisions about unsynced names at a power loss. */
   readonly powerLossDecisions: readonly string[];
 }
 

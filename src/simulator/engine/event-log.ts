@@ -1,6 +1,6 @@
 /**
- * What happens in a run, and who hears of it: every part of the simulator reports its events here.
- * The log numbers them and passes them on to the digest, the tracer, the counters and the observer.
+ * The event log. Every part of the simulator reports its events here. The log numbers them and passes them on to the
+ * digest, the tracer, the counters and the observer.
  */
 import type { ContractBreach, NodeId, Observations, WorldEvents } from '../../contract/index.ts';
 import { hashText } from '../../random/index.ts';
@@ -9,16 +9,16 @@ import { DigestTag } from '../digest/value-hash.ts';
 import type { EventQueue } from './event-queue.ts';
 import { type EventKind, eventKinds, type TraceEntry, type Tracer } from './events.ts';
 
-/** Hears what processes report and what happens to them: the checker of a run. */
+/** Receives the observations of processes and the events of the environment. In a run, this is the checker. */
 export interface RunObserver extends Observations, WorldEvents {
   /** Whether a violation was found that ends the run. */
   readonly isDecided: boolean;
 }
 
 export class EventLog {
-  /** How many events there were: the number of the event that is being handled. */
+  /** The number of the current event, which is also the count of events so far. */
   event = 0;
-  /** How often processes reported anything, rare events (`sometimes`) aside. */
+  /** How many observations processes have reported, not counting `sometimes`. */
   reports = 0;
   readonly observer: RunObserver;
   readonly digest: RunDigest;
@@ -55,11 +55,12 @@ export class EventLog {
     this.tracer.record({ event: this.event, cause, atUs, node, what: kind.name, other: sender, detail, name, inputs });
   }
 
-  /** Shows the tracer something that happens during the current event. */
+  /** Adds an entry to the trace within the current event. */
   trace(what: TraceEntry['what'], node: NodeId, other: NodeId, cause: number, detail?: unknown, name?: string): void {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, what, other, detail, name });
   }
 
+  /** Reports a breach: protocol code has violated the contract of its host. */
   recordBreach(node: NodeId, breach: ContractBreach): void {
     this.trace('breach', node, 0, this.event, breach);
     this.digest.addDetail(DigestTag.breach, node, 0, hashText(breach.clause));

@@ -1,29 +1,28 @@
 /**
- * The event queue of a run: the only place where virtual time passes. Events leave in the order (time,
- * order of entry). An event cannot be removed: the event of a cancelled timer still comes, and is
- * ignored.
+ * The event queue of a run: the only place where virtual time passes. Events are ordered by time, then by insertion. An
+ * event cannot be removed: the event of a cancelled timer is still popped, and then ignored.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { type Decisions, uniformBelow } from '../../random/index.ts';
 
 /**
- * A hierarchical timing wheel after Varghese & Lauck (SOSP '87). Three wheels of 1,024 slots take one
- * digit of the time each, in microseconds; later events wait in a far list.
+ * A hierarchical timing wheel after Varghese & Lauck (SOSP '87). Each of three wheels of 1,024 slots covers 10 bits of
+ * the time in microseconds; later events wait in an overflow list.
  *
- * An event stands on the wheel of the highest digit in which its time differs from now, and moves
- * down when now reaches its slot. Slots are FIFO lists, and an event can be pushed straight into a
- * slot only once everything that was above has moved down: that is why equal times keep their order.
+ * An event is on the wheel of the highest 10-bit digit in which its time differs from now, and cascades down when now
+ * reaches its slot. Slots are FIFO lists, and a push goes straight into a slot only after all earlier events for that
+ * slot have cascaded. So events with equal times keep their order.
  */
 export class TimingWheel {
   /** Virtual time in microseconds: the time of the event last popped, 0 before the first. */
   nowUs = 0;
-  /** The two words of the event last popped. */
+  /** The two payload words of the event last popped. */
   a = 0;
   b = 0;
   /** How many events are pending. */
   size = 0;
 
-  /** Four words an event: next of its list, low 30 bits of its time, `a`, `b`. Index 0 means none. */
+  /** Four words per event: next index in its list, low 30 bits of its time, `a`, `b`. Index 0 means none. */
   #events = new Int32Array(4 * 1024);
   /** Head of the list of unused records. */
   #free = 0;
@@ -37,14 +36,14 @@ export class TimingWheel {
   /** One word per wheel, one bit per word of `#occupied`: whether that word is not zero. */
   readonly #summary = new Int32Array(3);
 
-  /** Now without its low 30 bits. */
+  /** The current time with its low 30 bits cleared. */
   #baseUs = 0;
   /** The position of the wheels, in microseconds after `#baseUs`. Equals now between calls. */
   #low = 0;
 
-  /** Events past this round of the wheels, in order of entry: record, and time / 2^30. */
-  readonly #farEvents: number[] = [];
-  readonly #farRounds: number[] = [];
+  /** The overflow list: events beyond this rotation of the wheels, in insertion order. Record, and time / 2^30. */
+  readonly #overflowEvents: number[] = [];
+  readonly #overflowRounds: number[] = [];
 
   /**
    * Adds an event. `timeUs` is an integer from `nowUs` to 2^53 - 1; `a` and `b` are signed 32-bit
@@ -72,8 +71,8 @@ export class TimingWheel {
     if (isNear) {
       this.#insert(at, low);
     } else {
-      this.#farEvents.push(at);
-      this.#farRounds.push(Math.floor(timeUs / ROUND_US));
+      this.#overflowEvents.push(at);
+      this.#overflowRounds.push(Math.floor(timeUs / ROUND_US));
     }
   }
 
@@ -114,7 +113,7 @@ export class TimingWheel {
     return this.#slots[2 * (this.#low & DIGIT_MASK)] !== 0;
   }
 
-  /** Visits all pending events. Only those of equal time come in their order. */
+  /** Visits all pending events, unsorted. Events with equal times are visited in their order. */
   forEach(visit: (timeUs: number, a: number, b: number) => void): void {
     const events = this.#events;
     const visitRecord = (at: number, baseUs: number) =>
@@ -126,10 +125,11 @@ export class TimingWheel {
           visitRecord(at, this.#baseUs);
       }
     }
-    for (const [index, at] of this.#farEvents.entries()) visitRecord(at, (this.#farRounds[index] as number) * ROUND_US);
+    for (const [index, at] of this.#overflowEvents.entries())
+      visitRecord(at, (this.#overflowRounds[index] as number) * ROUND_US);
   }
 
-  /** Appends a record to the list of its slot, as seen from `#low`. */
+  /** Appends a record to the list of its slot, relative to `#low`. */
   #insert(at: number, low: number): void {
     const difference = low ^ this.#low;
     let slot: number;
@@ -186,27 +186,27 @@ export class TimingWheel {
     }
   }
 
-  /** Refills the empty wheels with the earliest round of the far list, in order of entry. */
+  /** Refills the empty wheels with the earliest rotation in the overflow list, in insertion order. */
   #nextRound(): void {
-    const farEvents = this.#farEvents;
-    const farRounds = this.#farRounds;
-    let round = farRounds[0] as number;
-    for (const other of farRounds) round = Math.min(round, other);
+    const overflowEvents = this.#overflowEvents;
+    const overflowRounds = this.#overflowRounds;
+    let round = overflowRounds[0] as number;
+    for (const other of overflowRounds) round = Math.min(round, other);
     this.#baseUs = round * ROUND_US;
     this.#low = 0;
     let kept = 0;
-    for (let i = 0; i < farEvents.length; i++) {
-      const at = farEvents[i] as number;
-      if (farRounds[i] === round) {
+    for (let i = 0; i < overflowEvents.length; i++) {
+      const at = overflowEvents[i] as number;
+      if (overflowRounds[i] === round) {
         this.#insert(at, this.#events[at + 1] as number);
       } else {
-        farEvents[kept] = at;
-        farRounds[kept] = farRounds[i] as number;
+        overflowEvents[kept] = at;
+        overflowRounds[kept] = overflowRounds[i] as number;
         kept++;
       }
     }
-    farEvents.length = kept;
-    farRounds.length = kept;
+    overflowEvents.length = kept;
+    overflowRounds.length = kept;
   }
 
   #grow(): void {
@@ -220,7 +220,7 @@ const DIGIT_MASK = 1023;
 const ROUND_US = 2 ** 30;
 const LOW_MASK = ROUND_US - 1;
 
-/** Kinds of queued events. Each has a second word: the slot of its details, which another table keeps. */
+/** Kinds of queued events. An event's second word is a slot in a separate table that holds its details. */
 export const QueuedEvent = { packet: 0, timer: 1, disk: 2, callback: 3 } as const;
 
 /** The first word of a queued event: its kind, and its node (0 for a callback). */
@@ -236,7 +236,7 @@ export function nodeOf(word: number): NodeId {
   return word >> 2;
 }
 
-/** Values by slot, each taken once. Slots are small integers and are reused. */
+/** A slab: stores values under small integer slots, and reuses a slot once its value is taken. */
 export class SlotMap<Value> {
   readonly #values: (Value | undefined)[] = [];
   readonly #free: number[] = [];
@@ -262,7 +262,7 @@ export class SlotMap<Value> {
 /** Three deferrals are enough to bring a few events into any order. */
 const maxDeferrals = 3;
 
-/** How often an event is deferred, for an unsigned 32-bit word. */
+/** Turns a random unsigned 32-bit word into the number of times that an event is deferred. */
 export function drawDeferrals(word: number): number {
   return uniformBelow(word, maxDeferrals + 1);
 }
@@ -270,13 +270,13 @@ export function drawDeferrals(word: number): number {
 /**
  * The timing wheel with the events of nodes and the callbacks of the environment.
  *
- * Events of the same microsecond come in the order of entry, unless a run draws that order. Then each
- * packet, timer and disk completion may be deferred: it goes behind the other events of its
- * microsecond, up to three times. Any order is possible this way, and each order consists of decisions
- * about single events. Callbacks, and events that wait for a paused or slow node, are not deferred.
+ * Events of the same microsecond are handled in insertion order, unless the run randomizes that order. Then each
+ * packet, timer and disk completion may be deferred: it moves behind the other events of its microsecond, up to three
+ * times. This can produce any order, from independent decisions about single events. Callbacks, and events that wait
+ * for a paused or slow node, are not deferred.
  */
 export class EventQueue extends TimingWheel {
-  /** Whether the order within a microsecond is drawn. */
+  /** Whether the order within a microsecond is random. */
   readonly drawsOrder: boolean;
   readonly #decisions: Decisions;
   readonly #callbacks = new SlotMap<() => void>();
@@ -296,7 +296,7 @@ export class EventQueue extends TimingWheel {
     this.#callbacks.take(slot)();
   }
 
-  /** Adds an event; `word` is that of `encodeEvent`. */
+  /** Adds an event; `word` comes from `encodeEvent`. */
   enqueue(timeUs: number, word: number, slot: number, deferrals: number): void {
     if (deferrals <= 0) this.push(timeUs, word, slot);
     else this.schedule(timeUs, () => this.enqueue(timeUs, word, slot, deferrals - 1));

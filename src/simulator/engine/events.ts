@@ -1,22 +1,21 @@
 /**
- * The kinds of events of a run, in one table: every set of kinds elsewhere is a filter of this table.
- * A trace has two kinds of entries: events, which are handled one at a time and numbered, and what
- * happens during an event.
+ * The kinds of events of a run, in one table: every set of kinds elsewhere is a filter of this table. A trace has two
+ * kinds of entries: numbered events, which are handled one at a time, and steps within an event, such as a send.
  */
 import type { NodeId } from '../../contract/index.ts';
 
 interface Traits {
-  /** What the fault concerns. A few kinds are faults only in some cases: see `run/timeline/fault-lines.ts`. */
+  /** The target of the fault. A few kinds are faults only in some cases: see `run/timeline/fault-lines.ts`. */
   readonly fault?: 'node' | 'link' | 'packet';
   /** The process ends, and its memory is lost. */
   readonly endsProcess?: true;
-  /** The state of the checker depends on it, so that it belongs to the state of the run. */
+  /** The event changes the checker's state, so the state hash includes it. */
   readonly changesChecker?: true;
 }
 
 export interface EventKind<Name extends string = string> {
   readonly name: Name;
-  /** Identifies the kind in digests, so it never changes; -1 for what happens during an event. */
+  /** Identifies the kind in digests, so it must never change; -1 for a step within an event. */
   readonly number: number;
   readonly fault: Traits['fault'];
   readonly endsProcess: boolean;
@@ -36,7 +35,7 @@ function duringEvent<Name extends string>(name: Name, traits?: Traits): EventKin
   return event(-1, name, traits);
 }
 
-/** Lets the compiler check that each kind stands under its own name. */
+/** Lets the compiler check that each key equals the name of its kind. */
 function byName<Kinds extends { readonly [Name in keyof Kinds]: EventKind<Name & string> }>(kinds: Kinds): Kinds {
   return kinds;
 }
@@ -45,6 +44,7 @@ export const eventKinds = byName({
   receive: event(0, 'receive'),
   fire: event(1, 'fire'),
   disk: event(2, 'disk'),
+  /** A process gets an operation of the workload. */
   perform: event(3, 'perform', { changesChecker: true }),
   boot: event(4, 'boot', { changesChecker: true }),
   crash: event(5, 'crash', { fault: 'node', endsProcess: true, changesChecker: true }),
@@ -52,12 +52,14 @@ export const eventKinds = byName({
   pause: event(7, 'pause', { fault: 'node' }),
   resume: event(8, 'resume'),
   cut: event(9, 'cut', { fault: 'link' }),
+  /** The end of a link fault. */
   mend: event(10, 'mend'),
   heal: event(11, 'heal', { changesChecker: true }),
   'disk-fault': event(12, 'disk-fault', { fault: 'node' }),
   clog: event(13, 'clog', { fault: 'link' }),
   grey: event(14, 'grey', { fault: 'link' }),
   corrupt: event(15, 'corrupt', { fault: 'packet' }),
+  /** A slowdown begins; `recover` ends it. */
   degrade: event(16, 'degrade', { fault: 'node' }),
   recover: event(17, 'recover'),
   wipe: event(18, 'wipe', { fault: 'node', endsProcess: true, changesChecker: true }),
@@ -69,6 +71,7 @@ export const eventKinds = byName({
   duplicate: duringEvent('duplicate', { fault: 'packet' }),
   straggler: duringEvent('straggler', { fault: 'packet' }),
   observe: duringEvent('observe'),
+  /** Protocol code violates the contract of its host. */
   breach: duringEvent('breach'),
 });
 
@@ -80,16 +83,13 @@ export function eventKindOf(number: number): EventKind {
 export interface TraceEntry {
   /** The number of the event, from 1. */
   readonly event: number;
-  /**
-   * The number of the event that led to it: in which the packet was sent, or the timer armed. 0 for
-   * events of the environment.
-   */
+  /** The number of the event in which the packet was sent or the timer was set; 0 for events of the environment. */
   readonly cause: number;
   readonly atUs: number;
   /** 0 for events of no single node. */
   readonly node: NodeId;
   readonly what: keyof typeof eventKinds;
-  /** The other end of a packet; 0 where there is none. */
+  /** The other end of a packet; 0 if there is none. */
   readonly other: NodeId;
   /** Plain data: a packet, an operation, the arguments of an observation, why a disk operation failed. */
   readonly detail?: unknown;
@@ -104,7 +104,7 @@ export function isCompletedSync({ what, name, detail }: TraceEntry): boolean {
   return what === 'disk' && name === 'sync' && detail === undefined;
 }
 
-/** Hears everything that happens in a run, in order. A normal run has none. */
+/** Receives every trace entry of a run, in order. A normal run has no tracer. */
 export interface Tracer {
   record(entry: TraceEntry): void;
 }

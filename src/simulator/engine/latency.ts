@@ -1,6 +1,6 @@
 /**
- * Distributions of latencies as integer tables. No logarithms: engines differ in their last digit. Each
- * draw stands alone; queues and bandwidth are modelled elsewhere.
+ * Latency distributions as integer tables. They use no logarithms, because JavaScript engines differ in the last digit.
+ * Samples are independent; queues and bandwidth are modelled elsewhere.
  */
 
 /** Non-decreasing, in integer microseconds; at most 2^32 - 1 (about 71 minutes). */

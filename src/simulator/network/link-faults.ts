@@ -1,18 +1,20 @@
+// The kinds of link faults, and the set of those that are active.
+
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 
-/** Packets sent while it lasts are lost. */
+/** Packets sent during a cut are lost. */
 export interface Cut extends LinkOutage {
   readonly kind: 'cut';
 }
 
-/** Packets sent while it lasts are held, and go on when it ends. */
+/** Packets sent during a clog are held, and released when it ends. */
 export interface Clog extends LinkOutage {
   readonly kind: 'clog';
   /** In order of sending. */
   readonly held: HeldPacket[];
 }
 
-/** Packets sent while it lasts take longer, and some are lost. */
+/** A grey failure: packets take longer, and some are lost. */
 export interface GreyLink extends LinkOutage, GreyStrength {
   readonly kind: 'grey';
 }
@@ -37,8 +39,8 @@ export interface HeldPacket {
 export type LinkFault = Cut | Clog | GreyLink;
 
 /**
- * The link faults in force, each from a set of senders to a set of receivers. Faults may overlap. A cut
- * wins over a clog, and the oldest of several clogs or grey links applies.
+ * The active link faults, each from a set of senders to a set of receivers. Faults may overlap. A cut takes precedence
+ * over a clog, and the oldest of several clogs or grey links applies.
  */
 export class LinkFaults {
   hasAny = false;
@@ -54,7 +56,7 @@ export class LinkFaults {
     this.hasAny = true;
   }
 
-  /** False when the fault is over already. */
+  /** False if the fault has already ended. */
   remove(fault: LinkFault): boolean {
     if (!this.#all.includes(fault)) return false;
     this.#all = this.#all.filter((each) => each !== fault);

@@ -1,11 +1,10 @@
 /**
- * Decides the fate of each packet. Packets are datagrams: each may be lost, doubled, delayed,
- * corrupted, or followed minutes later by a copy (a straggler). Link faults act on packets that are
- * sent while they last; packets in flight arrive. Packets of a node to itself take a microsecond and
- * never fail.
+ * Decides the fate of each packet. Packets are datagrams: each may be lost, duplicated, delayed, corrupted, or followed
+ * minutes later by a copy (a straggler). A link fault affects only packets that are sent while it is active, not those
+ * already in flight. Loopback packets take a microsecond and never fail.
  */
 import type { LinkOutage, NodeId, Role } from '../../contract/index.ts';
-import { Aspect, chance, mix32, type PacketDecisions, uniformBelow } from '../../random/index.ts';
+import { Aspect, bernoulli, mix32, type PacketDecisions, uniformBelow } from '../../random/index.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { drawDeferrals, type EventQueue } from '../engine/event-queue.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
@@ -15,9 +14,9 @@ import { type Clog, type GreyLink, LinkFaults } from './link-faults.ts';
 const maxNodes = 2 ** 24;
 
 /**
- * The send buffer of each directed link with a bandwidth. Packets leave it in turn at the link's rate. A
- * packet that does not fit is dropped, but an empty buffer takes a packet of any size. Only the time at
- * which a buffer is drained is kept.
+ * The send buffer of each directed link with a bandwidth limit. Packets leave it in order at the link's rate. A packet
+ * that does not fit is dropped, but an empty buffer takes a packet of any size. The only state is the time at which
+ * each buffer will be empty.
  */
 export class LinkQueues {
   readonly #drainedUs = new Map<number, number>();
@@ -78,13 +77,13 @@ class FullBuffers {
   }
 }
 
-/** Why a packet was lost: by chance, by a cut, by a grey link, by a full buffer. */
+/** Why a packet was lost: at random, by a cut, by a grey link, by a full buffer. */
 export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
 
 /** The fate of one packet. Arrival times are in microseconds from now; -1 is never. */
 export interface Fate {
   arrivalUs: number;
-  /** Whether the packet arrives once, unchanged and not deferred. The fields below mean nothing then. */
+  /** Whether the packet arrives once, unchanged and not deferred. If so, ignore the fields below. */
   isDefault: boolean;
   copyArrivalUs: number;
   stragglerArrivalUs: number;
@@ -94,14 +93,14 @@ export interface Fate {
   /** A word that selects the bits to flip; 0 for none. */
   flips: number;
   copyFlips: number;
-  /** How often it is deferred; see `EventQueue`. */
+  /** How often the packet moves behind other events of its microsecond; see `EventQueue`. */
   deferrals: number;
   copyDeferrals: number;
 }
 
 export class Network {
   readonly linkFaults = new LinkFaults();
-  /** Whether the sizes of packets matter: some link has a bandwidth. */
+  /** Whether the sizes of packets matter: some link has a bandwidth limit. */
   isMetered: boolean;
   readonly #links: LinkTable;
   readonly #stragglerUs: NetworkModel['stragglerUs'];
@@ -157,7 +156,7 @@ export class Network {
     this.#fullBuffers.endAll();
   }
 
-  /** The size of the packet that `decide` is asked about next. Needed only while links are metered. */
+  /** Sets the packet size for the next call of `decide`. Needed only if `isMetered`. */
   setPacketSize(sizeBytes: number): void {
     this.#sizeBytes = sizeBytes;
   }
@@ -203,11 +202,11 @@ export class Network {
     return fate;
   }
 
-  #lose(to: LossReason): Readonly<Fate> {
-    this.#counters.count(to);
+  #lose(reason: LossReason): Readonly<Fate> {
+    this.#counters.count(reason);
     this.#fate.isDefault = false;
     this.#fate.arrivalUs = -1;
-    this.#fate.lossReason = to;
+    this.#fate.lossReason = reason;
     return this.#fate;
   }
 
@@ -221,7 +220,7 @@ export class Network {
     return leavesUs;
   }
 
-  /** The delay by a grey link, -1 when the grey link loses the packet. Notes a clog in the fate. */
+  /** The delay by a grey link; -1 if the grey link loses the packet. Also records a clog in `#fate`. */
   #linkFaultDelayUs(from: NodeId, to: NodeId): number {
     const grey = this.linkFaults.greyOn(from, to);
     const delayUs = grey === undefined ? 0 : this.#greyDelayUs(grey);
@@ -241,7 +240,7 @@ export class Network {
   }
 
   #happens(aspect: number, ppm: number): boolean {
-    const drawn = ppm > 0 && chance(this.#packets.word(aspect), ppm) ? 1 : 0;
+    const drawn = ppm > 0 && bernoulli(this.#packets.word(aspect), ppm) ? 1 : 0;
     return this.#packets.resolve(aspect, 0, drawn) !== 0;
   }
 
@@ -249,7 +248,7 @@ export class Network {
   #drawStragglerUs(ppm: number): number {
     const word = this.#packets.word(Aspect.straggle);
     const { min, max } = this.#stragglerUs;
-    const drawnUs = chance(word, ppm) ? min + uniformBelow(mix32(word), max - min + 1) : 0;
+    const drawnUs = bernoulli(word, ppm) ? min + uniformBelow(mix32(word), max - min + 1) : 0;
     const lateUs = this.#packets.resolve(Aspect.straggle, 0, drawnUs);
     if (lateUs === 0) return -1;
     this.#fate.isDefault = false;
@@ -260,7 +259,7 @@ export class Network {
   /** The decision is a word that selects the bits; 0 is none. */
   #drawFlips(aspect: number, ppm: number): number {
     const word = this.#packets.word(aspect);
-    const flips = this.#packets.resolve(aspect, 0, chance(word, ppm) ? mix32(word) >>> 0 || 1 : 0);
+    const flips = this.#packets.resolve(aspect, 0, bernoulli(word, ppm) ? mix32(word) >>> 0 || 1 : 0);
     if (flips !== 0) this.#fate.isDefault = false;
     return flips;
   }
@@ -284,7 +283,7 @@ export class Network {
 
 /** An extra delay that lets later packets overtake; mostly 0. */
 function reorderDelayUs({ reorderPpm, latency }: LinkModel, word: number): number {
-  return chance(word, reorderPpm) ? (1 + (word & 3)) * latency.medianUs : 0;
+  return bernoulli(word, reorderPpm) ? (1 + (word & 3)) * latency.medianUs : 0;
 }
 
 function resetFate(fate: Fate): void {
@@ -307,7 +306,7 @@ export interface LinkModel {
   readonly reorderPpm: number;
   readonly stragglePpm: number;
   readonly corruptPpm: number;
-  /** Of each directed link; undefined: unlimited. */
+  /** The limit of each directed link; undefined: unlimited. */
   readonly bandwidth: Bandwidth | undefined;
 }
 
@@ -336,12 +335,12 @@ export interface NetworkModel {
   readonly regions?: RegionModel | undefined;
 }
 
-/** By rank. The higher rank of a link's two ends is its class. */
+/** Indexed by rank. A link's class is given by the higher rank of its two ends. */
 const linkClasses = ['replica-replica', 'gateway-replica', 'client-gateway'] as const;
 const roleRanks: Readonly<Record<Role, number>> = { server: 0, replica: 0, gateway: 1, client: 2 };
 
 export class LinkTable {
-  /** Whether any link has a bandwidth. */
+  /** Whether any link has a bandwidth limit. */
   readonly isMetered: boolean;
   /** By node: its region (from 1; 0 is none) times the number of classes, plus the rank of its role. */
   readonly #kinds: Int32Array;

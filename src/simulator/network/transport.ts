@@ -1,5 +1,5 @@
 /**
- * Packets from one node to another: seals what is sent, asks the network for its fate, and keeps it
+ * Carries packets from one node to another: freezes each packet, asks the network for its fate, and stores it
  * until it arrives. The path of one packet:
  *
  * | File | Step |
@@ -24,21 +24,20 @@ import type { Clog } from './link-faults.ts';
 import type { Fate, Network } from './packet-fate.ts';
 
 /**
- * Packets in flight, by slot: the fields of each copy lie together in one typed array. The packet itself
- * is stored once for all copies that are sent in a row, so that it stays in the cache while one message
- * goes to 100,000 clients.
+ * Packets in flight. Each copy has a slot in one typed array. Consecutive sends of the same packet share one entry for
+ * the packet itself, so that it stays in the CPU cache while one message goes to 100,000 clients.
  */
 export class InFlightPackets {
-  /** Per slot: sender, place of the packet, number of the sending event, next free slot. */
+  /** Per slot: sender, index of the packet, number of the sending event, next free slot. */
   #records = new Int32Array(4 * 256);
   #free = -1;
   #used = 0;
   readonly #packets: (AnyPacket | undefined)[] = [];
-  /** Per place: content hash of the packet, and number of its copies in flight. */
+  /** Per packet index: content hash, and number of copies in flight. */
   readonly #contents: number[] = [];
   readonly #copies: number[] = [];
-  readonly #freePlaces: number[] = [];
-  /** The place of the packet that was sent last. */
+  readonly #freeIndices: number[] = [];
+  /** The index of the packet that was sent last. */
   #latest = 0;
 
   /** Stores one copy of a packet; returns its slot. */
@@ -75,25 +74,25 @@ export class InFlightPackets {
     return this.#records[slot * 4 + 2] as number;
   }
 
-  /** Gives the slot back. */
+  /** Frees the slot. */
   remove(slot: number): void {
     const at = slot * 4;
-    const place = this.#records[at + 1] as number;
+    const index = this.#records[at + 1] as number;
     this.#records[at + 3] = this.#free;
     this.#free = slot;
-    const left = (this.#copies[place] as number) - 1;
-    this.#copies[place] = left;
+    const left = (this.#copies[index] as number) - 1;
+    this.#copies[index] = left;
     if (left > 0) return;
-    this.#packets[place] = undefined;
-    this.#freePlaces.push(place);
+    this.#packets[index] = undefined;
+    this.#freeIndices.push(index);
   }
 
   #store(packet: AnyPacket, content: number): void {
-    const place = this.#freePlaces.pop() ?? this.#packets.length;
-    this.#packets[place] = packet;
-    this.#contents[place] = content;
-    this.#copies[place] = 1;
-    this.#latest = place;
+    const index = this.#freeIndices.pop() ?? this.#packets.length;
+    this.#packets[index] = packet;
+    this.#contents[index] = content;
+    this.#copies[index] = 1;
+    this.#latest = index;
   }
 
   #grow(): void {
@@ -103,7 +102,7 @@ export class InFlightPackets {
   }
 }
 
-/** The first packets of each kind are checked strictly, and one in 64 of all. */
+/** `sealStrictly` checks the first packets of each kind, and one in 64 of the rest. */
 const strictPerKind = 4;
 const sampleMask = 63;
 
@@ -113,7 +112,7 @@ export class Transport {
   onSend: ((from: NodeId, to: NodeId, kind: string) => void) | undefined;
   readonly inFlight = new InFlightPackets();
   readonly sealer = new Sealer();
-  /** Encodes every packet; undefined where packets travel as objects. */
+  /** Encodes every packet; undefined if packets travel as objects. */
   readonly wire: Wire | undefined;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
@@ -124,7 +123,7 @@ export class Transport {
   #sent = 0;
   /** By kind: how many of its first packets were checked strictly. */
   readonly #strictCounts = new Map<string, number>();
-  /** The kind met last that needs no more strict checks. */
+  /** The most recent kind that needs no more strict checks; saves a lookup. */
   #knownKind: string | undefined;
 
   constructor(options: {
@@ -149,7 +148,7 @@ export class Transport {
 
   /** @throws SealError when the packet is not plain data. */
   send(from: NodeId, to: NodeId, packet: AnyPacket): void {
-    // Checked by number: the node itself may be far from any cache.
+    // Checks only the id, because reading the node would be a cache miss.
     if (!(to > 0 && to <= this.#nodeCount && Number.isInteger(to))) {
       this.#runner.reject('misused', `sends to node ${to}; there are nodes 1 to ${this.#nodeCount}`);
     }
@@ -167,8 +166,8 @@ export class Transport {
   }
 
   /**
-   * Sends on the packets that a clog held, in order. Each arrives now, or at its original time if that is
-   * later. Another clog on its link takes it over.
+   * Releases the packets that a clog held, in order. Each arrives now, or at its original time if that is later. A
+   * packet whose link has another clog is held again.
    */
   release(clog: Clog): void {
     const { nowUs } = this.#queue;
@@ -180,12 +179,12 @@ export class Transport {
     clog.held.length = 0;
   }
 
-  /** Checks a sample of events: whether somebody changed the packet's bytes after it was sent. */
+  /** Whether the packet's bytes were mutated after it was sent. Checks only one event in 64. */
   isTampered(event: number, packet: AnyPacket, content: number): boolean {
     return (event & sampleMask) === 0 && this.sealer.audit(packet) !== content;
   }
 
-  /** Whether it is one of the first of its kind. The packet is not checked yet, and may be any value. */
+  /** Whether the packet is among the first of its kind. It is not validated yet, and may be any value. */
   #isOneOfFirst(packet: AnyPacket | null | undefined): boolean {
     const kind = packet?.kind ?? '';
     if (kind === this.#knownKind) return false;
@@ -263,7 +262,7 @@ function wireBytes(wirePacket: AnyPacket): number {
   return wirePacket instanceof EncodedPacket ? wirePacket.bytes.length : estimatedBytes(wirePacket);
 }
 
-/** A packet as the bytes that its codec made. */
+/** A packet with its encoded bytes. */
 export class EncodedPacket implements AnyPacket {
   readonly kind: string;
   /** The packet before encoding. */
@@ -294,8 +293,8 @@ export class EncodedPacket implements AnyPacket {
 }
 
 /**
- * Passes every packet through the protocol's codec, as between real machines, so that the network can
- * flip bits. A fault of the codec is a breach of the node that encodes or decodes.
+ * Passes every packet through the protocol's codec, as between real machines, so that the network can flip bits. A
+ * codec bug is reported as a contract violation of the node that encodes or decodes.
  */
 class Wire {
   readonly #codec: Codec<AnyPacket>;
@@ -312,7 +311,8 @@ class Wire {
   encode(packet: AnyPacket): EncodedPacket {
     const { kind } = packet;
     const bytes = this.#runner.runNested(`encoding ${kind}`, () => this.#codec.encode(packet));
-    if (!(bytes instanceof Uint8Array)) this.#runner.reject('misread', `encodes ${kind} as something that is no bytes`);
+    if (!(bytes instanceof Uint8Array))
+      this.#runner.reject('misread', `encodes ${kind} as something other than a Uint8Array`);
     return new EncodedPacket(packet, bytes);
   }
 
@@ -327,7 +327,7 @@ class Wire {
       const isRight = decoded === undefined ? isCorrupt : this.#sealer.seal(decoded) === content;
       if (!isRight)
         this.#runner.recordMisread(
-          isCorrupt ? `takes a garbled ${kind} for a whole one` : `cannot read the ${kind} that its codec wrote`,
+          isCorrupt ? `accepts a corrupted ${kind} as valid` : `cannot read the ${kind} that its codec wrote`,
         );
       read = decoded;
     });

@@ -1,6 +1,6 @@
 import { type Decisions, uniformBelow } from '../../random/index.ts';
 
-/** Bounds of the skew and the drift that each node draws for its clocks. */
+/** Bounds of each node's random clock skew and drift. */
 export interface ClockModel {
   readonly skewUs: number;
   readonly driftPpm: number;
@@ -15,9 +15,8 @@ const wallStartUs = 1_767_225_600_000_000;
 const frozenPpm = -1_000_000;
 
 /**
- * The wall clock and the monotonic clock of a node. Both follow one oscillator, which runs fast or slow.
- * Either may be frozen, and is late afterwards. The wall clock has a skew and may be set. Clocks belong to
- * the machine and outlast its processes.
+ * The wall clock and the monotonic clock of a node. Both follow one oscillator, which runs fast or slow. Either clock
+ * may be frozen, and lags afterwards. The wall clock has a skew and may jump. Clocks survive a crash.
  */
 export class NodeClock {
   readonly #driftPpm: number;
@@ -57,7 +56,7 @@ export class NodeClock {
     return this.#clock(clock).ratePpm === frozenPpm;
   }
 
-  /** Sets the wall clock forward, or back where `byUs` is below 0. */
+  /** Sets the wall clock forward, or back if `byUs` is negative. */
   step(byUs: number): void {
     this.#wall.step(byUs);
   }
@@ -83,7 +82,7 @@ export class NodeClock {
 
 /** A clock that is piecewise linear in virtual time. */
 class LinearClock {
-  /** How fast it runs compared to virtual time. */
+  /** The deviation of its rate from virtual time. */
   ratePpm: number;
   /** Its time at `#sinceUs`, when the rate last changed. */
   #shownUs: number;

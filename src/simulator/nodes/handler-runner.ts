@@ -1,7 +1,7 @@
 /**
- * Runs the handlers of processes, one at a time. While a handler runs, the guard is on and the host
- * of its process answers. Afterwards every breach of the contract is reported, whether the process
- * caught the exception or not, and a process that threw ends. The kernel of a machine needs no guard.
+ * Runs the handlers of processes, one at a time. While a handler runs, the sandbox guard is on and only that process
+ * may call its host. Afterwards every breach (contract violation) is reported, even if the process caught the
+ * exception, and a process that threw is ended. The kernel of a program runs without the guard.
  */
 import type { AnyPacket, ContractBreach, Host, NodeId, Operation } from '../../contract/index.ts';
 import { SealError } from '../digest/seal.ts';
@@ -31,49 +31,49 @@ export class HandlerRunner {
     this.#handled = packet;
     this.runningHost = node.host;
     guard.isGuarding = node.machine === undefined;
-    let answer: unknown;
+    let returned: unknown;
     try {
-      answer = node.process?.receive(from, packet);
+      returned = node.process?.receive(from, packet);
       if (node.machine !== undefined) endMachineEvent(node.machine);
     } catch (thrown) {
       this.#recordThrown(thrown);
     }
     guard.isGuarding = false;
     this.runningHost = undefined;
-    if (answer !== undefined || guard.breaches.length > 0) this.#checkAnswer(node, answer);
+    if (returned !== undefined || guard.breaches.length > 0) this.#checkReturned(node, returned);
   }
 
-  /** Runs any other handler. Messages call it by `what` and `name`: "timer election". */
+  /** Runs any other handler. Error messages identify it by `what` and `name`: "timer election". */
   run(node: SimNode, what: string, name: string, handler: () => unknown): void {
     this.#node = node;
     this.#handled = what;
     this.#name = name;
     this.runningHost = node.host;
     guard.isGuarding = node.spec.program === undefined;
-    let answer: unknown;
+    let returned: unknown;
     try {
-      answer = handler();
+      returned = handler();
       if (node.machine !== undefined) endMachineEvent(node.machine);
     } catch (thrown) {
       this.#recordThrown(thrown);
     }
     guard.isGuarding = false;
     this.runningHost = undefined;
-    if (answer !== undefined || guard.breaches.length > 0) this.#checkAnswer(node, answer);
+    if (returned !== undefined || guard.breaches.length > 0) this.#checkReturned(node, returned);
   }
 
   perform(node: SimNode, operation: Operation): void {
     this.run(node, 'operation', operation.kind, () => node.process?.perform?.(operation));
   }
 
-  /** Records a breach of the running process and throws at it. */
+  /** Records a contract violation of the running process, and throws into its handler. */
   reject(clause: ContractBreach['clause'], description: string): never {
     const misuse = new HostMisuse(description);
     this.recordBreach(clause, description, misuse);
     throw misuse;
   }
 
-  /** Runs more protocol code within the running handler. What that code throws is recorded, and thrown at the handler. */
+  /** Runs more protocol code within the running handler. An exception is recorded, then thrown into the handler. */
   runNested<Value>(what: string, callback: () => Value): Value {
     try {
       return callback();
@@ -91,14 +91,14 @@ export class HandlerRunner {
   }
 
   /**
-   * Records a breach of the running process, at the place where `thrown` was made, if that is known.
-   * Does nothing for code that runs on after its run.
+   * Records a contract violation of the running process, with the source location of `thrown` if it is known. Does
+   * nothing for code that is still running after the run has ended.
    */
   recordBreach(clause: ContractBreach['clause'], description: string, thrown: unknown): void {
     if (guard.isRecording) recordBreach(clause, description, thrown);
   }
 
-  /** Cleans up after a handler that the time limit ended; false where none ran. */
+  /** Cleans up after the time limit has aborted a handler; false if no handler was running. */
   endTimedOut(afterMs: number): boolean {
     const node = this.#node;
     const isRunning = this.runningHost !== undefined;
@@ -111,7 +111,7 @@ export class HandlerRunner {
     return true;
   }
 
-  /** Ends the process of a node. Events that wait for the process come up now and find none. */
+  /** Ends the process of a node. Events that were waiting for it become due now, and find no process. */
   endProcess(node: SimNode): void {
     if (node.state === 'down') return;
     const { machine } = node;
@@ -152,22 +152,22 @@ export class HandlerRunner {
 
   #recordThrown(thrown: unknown): void {
     guard.isGuarding = false;
-    // A kernel is code of tutti, so its exception must not accuse the program.
+    // The kernel is tutti's code, so its exception is not the program's fault.
     if (this.#node?.spec.program !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;
     if (thrown instanceof SealError) this.recordBreach('impure', thrown.message, thrown);
     else this.recordBreach('threw', `throws ${describeThrown(thrown)}`, thrown);
   }
 
-  #checkAnswer(node: SimNode, answer: unknown): void {
-    if (isThenable(answer)) {
+  #checkReturned(node: SimNode, returned: unknown): void {
+    if (isThenable(returned)) {
       const description = `answers ${this.#describeHandled()} with a promise; handlers are synchronous`;
-      // The guard has recorded that the handler began a promise. One breach is enough; only the place is kept.
+      // The guard has already recorded the promise. Replace that report, and keep its source location.
       const begun = guard.breaches.findIndex(({ clause }) => clause === 'asynchronous');
       const [{ where } = {}] = begun < 0 ? [] : guard.breaches.splice(begun, 1);
       guard.breaches.push({ clause: 'asynchronous', description, ...(where !== undefined && { where }) });
-      // The breach is reported here. A later rejection must not end the whole program.
-      answer.then(undefined, () => undefined);
+      // A later rejection must not end the Node process.
+      returned.then(undefined, () => undefined);
     }
     this.#reportBreaches(node);
   }

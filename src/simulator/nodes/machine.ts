@@ -1,6 +1,6 @@
 /**
- * The kernel of a node that runs a program. It gets packets, timers and disk completions as long as the node has power,
- * also while its process is down, paused or slow. Those faults delay only the tasks that the kernel gives to the process.
+ * The simulated kernel of a node that runs a program. It gets packets, timers and disk completions whenever the node
+ * has power, even while the process is down, paused or slow. Those faults delay only the tasks of the process.
  */
 import type { AnyPacket, Host, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
@@ -9,7 +9,7 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   /** Called at the end of each event, after the tasks of the process. */
   endEvent(): void;
   startProcess(): void;
-  /** SIGKILL. Also follows `MachineHost.exit`. */
+  /** SIGKILL. Also called after `MachineHost.exit`. */
   killProcess(): void;
   /** If the signal ends the process, the next one starts `restartUs` later. */
   signal(name: string, restartUs: number): void;
@@ -18,15 +18,15 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
 }
 
 export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<Packet> {
-  /** The disk below `disk`, for a file system of the kernel. */
+  /** The raw device under `disk`, for the kernel to mount its file system on. */
   readonly device: Pick<SimDisk, 'mount'>;
   /** A decision that is keyed like `random`. `draw` turns a random 32-bit word into its value; the default is 0. */
   decide(name: string, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
-  /** The time of the simulation. It is only for reports, so the digest ignores it. */
+  /** Virtual time. It is only for reports, so the digest ignores it. */
   nowUs(): number;
-  /** Adds a line of the supervisor to the output. The text follows the node's name. */
+  /** Adds a supervisor message to the output, after the node's name. */
   note(text: string): void;
   /** The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff. */
   exit(restartUs: number, hasFailed: boolean): void;

@@ -9,12 +9,12 @@ import type { ProcessTimers } from './timers.ts';
 
 /** A simulated computer with its clocks and its disk. It survives crashes; its process does not. */
 export class SimNode {
-  // First the fields that each event reads: with 100,000 nodes a second cache line costs more than the read.
+  // Hot fields come first: with 100,000 nodes, loading a second cache line costs more than the read.
   readonly id: NodeId;
   /** Whether events may have to wait in `inbox` or `work`. */
   hasQueue = false;
   state: 'up' | 'paused' | 'down' = 'down';
-  /** Defined while up or paused, as are `host` and `timers`. With a machine, all three last until the power fails. */
+  /** Defined while up or paused, like `host` and `timers`. For a program, all three exist until the power fails. */
   process: Process<AnyPacket> | undefined;
   host: Host<AnyPacket> | undefined;
   timers: ProcessTimers | undefined;
@@ -29,7 +29,7 @@ export class SimNode {
   isTerminating = false;
   /** How often it has booted. */
   incarnation = 0;
-  /** Whether it is gone for good: it never boots again, and `heal` leaves it as it is. */
+  /** Whether the node is permanently removed: it never boots again, and `heal` skips it. */
   retired = false;
   /** Packets that its application has not read yet. */
   inbox: ServiceQueue | undefined;
@@ -69,9 +69,9 @@ export function nodeWithId(nodes: SimNodes, id: NodeId): SimNode {
 }
 
 /**
- * What makes a running process late. `slow`: each of its handlers costs time, and everything else
- * queues behind it. `stop-reading`: its application reads no packets, while timers and operations go
- * on. `slow-reader`: it reads packets one at a time, each at a cost.
+ * The ways to slow down a running process. `slow`: each handler takes time, and other events queue behind it.
+ * `stop-reading`: the process reads no packets, while timers and operations continue. `slow-reader`: it reads packets
+ * one at a time, and each takes time.
  */
 export type Slowdown = 'slow' | 'stop-reading' | 'slow-reader';
 

@@ -1,8 +1,7 @@
 /**
- * Checks each observation before the checker hears of it: the right node reports it, the protocol
- * declares it, and the arguments are possible. An invalid one is a breach of the contract. Left out:
- * whether the report is true. Position NaN has to stop here, because a property would compare it, find
- * nothing wrong, and pass.
+ * Validates each observation (a report of a process, such as `delivered`) before the checker gets it: the node has the
+ * right role, the protocol declares the observation, and the arguments are well-formed. An invalid one violates the
+ * contract. Position NaN, for example, would make every comparison false, and a property would pass.
  */
 import {
   type ArgumentKind,
@@ -18,9 +17,9 @@ import {
 } from '../../contract/index.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
 
-/** What a run knows of its protocol and its nodes. */
+/** The protocol's declarations, and the nodes of the run. */
 export interface DeclaredObservations {
-  /** The observations that the protocol declares, the minimum included; undefined: all. */
+  /** The observations that the protocol declares, including the required ones; undefined: all. */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
   /** The names that it may report to `sometimes`; undefined: any. */
   readonly sometimes?: readonly string[] | undefined;
@@ -30,7 +29,7 @@ export interface DeclaredObservations {
 }
 
 interface ArgumentCheck {
-  /** Completes "where … is due". */
+  /** Completes "expected …". */
   readonly description: string;
   isValid(value: unknown, validator: ObservationValidator, node: NodeId): boolean;
 }
@@ -38,8 +37,8 @@ interface ArgumentCheck {
 const outcomes: ReadonlySet<unknown> = new Set<Outcome>(['accepted', 'refused', 'unknown']);
 
 const checks: Readonly<Record<ArgumentKind, ArgumentCheck>> = {
-  text: { description: 'a text', isValid: isText },
-  'optional text': { description: 'a text or nothing', isValid: (value) => value === undefined || isText(value) },
+  text: { description: 'a string', isValid: isText },
+  'optional text': { description: 'a string or undefined', isValid: (value) => value === undefined || isText(value) },
   position: {
     description: 'a position (an integer from 1 on)',
     isValid: (value) => isPosition(value as number),
@@ -57,7 +56,7 @@ const checks: Readonly<Record<ArgumentKind, ArgumentCheck>> = {
   outcome: { description: 'accepted, refused or unknown', isValid: (value) => outcomes.has(value) },
   client: { description: 'the id of a client', isValid: (value, validator) => validator.roleOf(value) === 'client' },
   server: {
-    description: 'the id of a node that is no client',
+    description: 'the id of a node that is not a client',
     isValid: (value, validator) => !['client', undefined].includes(validator.roleOf(value)),
   },
   'own shard': {
@@ -81,7 +80,7 @@ export class ObservationValidator {
     this.#declared = declared;
   }
 
-  /** Whether the node may report it, and the protocol declares it. `sometimes` is declared by its names, and everybody may print. */
+  /** Whether the node's role and the protocol's `observes` allow it. `sometimes` and `printed` need not be listed. */
   isAllowed(node: NodeId, name: ObservationName): boolean {
     const { observes } = this.#declared;
     const { role } = observations[name];
@@ -107,7 +106,7 @@ export class ObservationValidator {
     if (!this.isAllowed(node, name)) return `reports ${name}, which its protocol does not declare in \`observes\``;
     const index = this.#findInvalid(node, name, values);
     const [argument, kind] = observations[name].arguments[index] as readonly [string, ArgumentKind];
-    return `reports ${name} with ${argument} ${showValue(values[index])}, where ${checks[kind].description} is due`;
+    return `reports ${name} with ${argument} ${showValue(values[index])}, expected ${checks[kind].description}`;
   }
 
   /** The index of the first invalid argument; -1 when all are valid. */
@@ -115,7 +114,7 @@ export class ObservationValidator {
     return checksByName.get(name)!.findIndex((check, index) => !check.isValid(values[index], this, node));
   }
 
-  /** Undefined for a value that is no node's id. */
+  /** Undefined if the value is not a node id. */
   roleOf(node: unknown): Role | undefined {
     return typeof node === 'number' ? this.#declared.layout[node - 1]?.role : undefined;
   }

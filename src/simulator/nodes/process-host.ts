@@ -35,11 +35,11 @@ export interface HostParts {
 }
 
 /**
- * The `Host` of one process. It is its own `Observer`, so that a delivery costs no extra object.
- * Every call is rejected unless a handler of this process is running.
+ * The `Host` of one process. It is its own `Observer`, so that a delivery costs no extra object. Every call is rejected
+ * unless a handler of this process is running.
  *
- * Protocols can take its methods off. Those of `Host`, `delivered` and `applied` are fields, which costs no time, but 650
- * bytes for each process: 5% of a client of `rooms`. The other observations are rare, and bound when they are read.
+ * Protocols may destructure its methods. The hot ones (those of `Host`, `delivered` and `applied`) are arrow functions,
+ * which cost no time but 650 bytes per process: 5% of a `rooms` client. The others are bound on each access.
  */
 export class ProcessHost implements Host<AnyPacket>, Observer {
   // First the fields that each delivery reads, so that they share a cache line.
@@ -53,9 +53,9 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   readonly #node: SimNode;
   readonly #timers: ProcessTimers;
   readonly #drawCounts = new Map<string, number>();
-  /** The incarnation that `#drawCounts` belongs to. The host of a machine serves several. */
+  /** The incarnation that `#drawCounts` belongs to. The host of a program's kernel outlives its processes. */
   #drawIncarnation = 0;
-  /** Made at first use: most clients never touch their disk. */
+  /** Created on first use: most clients never touch their disk. */
   #disk?: Disk;
 
   constructor(node: SimNode, parts: HostParts) {
@@ -94,7 +94,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     return this.#parts.decisions.word(`random ${ProcessHost.nextDrawId(this, name)}`) / 2 ** 32;
   };
 
-  /** Such as `s1/2 backoff #3`. Static, so that it is no part of the object that protocols get. */
+  /** The id of the next random decision: `s1/2 backoff #3`. Static, to hide it from protocols. */
   static nextDrawId(host: ProcessHost, name: string): string {
     const node = host.#node;
     if (host.#drawIncarnation !== node.incarnation) host.#drawCounts.clear();
@@ -259,12 +259,12 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#digest.addDetail(observations[name].tag, this.id, detail, rest);
   }
 
-  /** Whether the observation is valid, so that the observer may hear of it. */
+  /** Whether the observation is valid, and so may be passed to the observer. */
   #accepts(name: ObservationName, ...values: readonly unknown[]): boolean {
     return this.#checkAndTrace(name, this.#parts.validator.isValid(this.id, name, values), ...values);
   }
 
-  /** Records a breach for an invalid observation. The trace shows valid and invalid ones. */
+  /** Records a contract violation if the observation is invalid. The trace shows valid and invalid ones. */
   #checkAndTrace(
     name: ObservationName,
     isValid: boolean,

@@ -1,4 +1,4 @@
-/** The state of a node that runs a program, over all its incarnations. It steers and explains a run; no property reads it. */
+/** The status of a program over all its incarnations. The run and its reports read it; properties do not. */
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 
 export interface ProgramStatus {
@@ -8,9 +8,9 @@ export interface ProgramStatus {
   readonly handles: ReadonlySet<string>;
   /** By room, the messages that the program has reported as delivered. */
   readonly shown: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;
-  /** Its last lines, oldest first. */
+  /** The last lines that it printed, oldest first. */
   readonly output: readonly string[];
-  /** Host names that it has looked up, and that no program has. */
+  /** Host names that it has looked up, and that belong to no program. */
   readonly unknownHosts: ReadonlySet<string>;
   /** How often it has exited by itself. */
   readonly exitCount: number;
@@ -21,7 +21,7 @@ export interface ProgramStatus {
   readonly isRunning: boolean;
   /** It listens on a port, or it was a one-off job and has succeeded. */
   readonly isReady: boolean;
-  /** Its uses of things that may differ between runs. */
+  /** Warnings about sources of nondeterminism that it has used. */
   readonly warnings: ReadonlySet<string>;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */
   readonly timersUs: ReadonlySet<number>;

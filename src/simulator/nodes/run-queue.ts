@@ -1,13 +1,13 @@
 /**
- * The tasks that wait for the process of a machine. The node's service queues hold no events here: they only say when
- * the process is ready. A task that had to wait runs in an event of its own.
+ * The tasks that the kernel has queued for a program's process. They wait while the process is paused or slow. The
+ * node's service queues stay empty here, and only say when the process is ready. A delayed task gets its own event.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import type { ProcessTask } from './machine.ts';
 import type { ServiceQueue } from './service-queue.ts';
 
-/** Further tasks get a new event, so that the limit of events ends a busy loop. */
+/** Further tasks get a new event, so that the run's event limit ends a busy loop. */
 const maxTasksPerEvent = 16;
 
 interface Gates {
@@ -23,7 +23,7 @@ export class RunQueue {
   #waiting: { readonly task: ProcessTask; readonly cause: number }[] = [];
   #wakeUs = Number.POSITIVE_INFINITY;
 
-  /** `runEvent` runs an empty handler of the machine, which ends with `drain` like every other. */
+  /** `runEvent` runs an empty kernel handler; like every kernel handler, it ends by calling `drain`. */
   constructor(node: Gates, queue: EventQueue, log: EventLog, runEvent: (cause: number) => void) {
     this.#node = node;
     this.#queue = queue;

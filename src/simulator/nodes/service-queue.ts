@@ -1,13 +1,13 @@
 import type { EventQueue } from '../engine/event-queue.ts';
 
-/** Events that a node cannot serve yet, in order: the queue is stopped, or serves one at a time at a cost. */
+/** A FIFO of events that a paused or slow node cannot handle yet. It is stopped, or serves one event at a time. */
 export class ServiceQueue {
   isStopped = false;
   /** Time that each event takes before the next is served, in microseconds. */
   costUs = 0;
   /** When the next event may be served. */
   readyUs = 0;
-  /** When the next event is looked for; -1 when no callback is scheduled. */
+  /** The time of the scheduled wake-up callback; -1 if there is none. */
   wakeUs = -1;
   /** Two words per event, from `#next` on. */
   #waiting: number[] = [];
@@ -53,7 +53,7 @@ export class ServiceQueue {
     }
   }
 
-  /** The process does something now that takes its time. */
+  /** Accounts for one unit of work: the next event waits `costUs` longer. */
   charge(nowUs: number): void {
     if (this.costUs > 0) this.readyUs = Math.max(this.readyUs, nowUs) + this.costUs;
   }

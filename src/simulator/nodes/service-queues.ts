@@ -1,8 +1,7 @@
 /**
- * Events for nodes that are not ready to serve them wait in two queues. `work` holds everything that
- * a paused or slow process has to handle. `inbox` comes before it and holds packets that the
- * application does not read yet. When a queue opens, its events are served at once, in their order.
- * Queues end with the process; their events then find no process. Events of a machine never wait: see `RunQueue`.
+ * Events for a paused or slow node wait in two queues. `inbox` holds packets that the process has not read yet, and
+ * feeds `work`, which holds all events that the process has to handle. When the fault ends, the events are served at
+ * once, in order. The queues end with the process. Programs use `RunQueue` instead.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
@@ -27,10 +26,11 @@ export class ServiceQueues {
   enqueue(node: SimNode, word: number, slot: number): void {
     const inbox = kindOf(word) === QueuedEvent.packet ? node.inbox : undefined;
     if (inbox === undefined) this.#enqueueWork(node, word, slot);
-    else this.#serveOrWait(inbox, word, slot, (first, its) => this.#serveInbox(node, inbox, first, its));
+    else
+      this.#serveOrWait(inbox, word, slot, (nextWord, nextSlot) => this.#serveInbox(node, inbox, nextWord, nextSlot));
   }
 
-  /** The process performs an operation, which takes its time like an event. */
+  /** Accounts for an operation of the workload, which takes as long as an event. */
   charge({ work }: SimNode): void {
     work?.charge(this.#queue.nowUs);
   }
@@ -80,7 +80,7 @@ export class ServiceQueues {
   #enqueueWork(node: SimNode, word: number, slot: number): void {
     const { work } = node;
     if (work === undefined) this.#handle(node, word, slot);
-    else this.#serveOrWait(work, word, slot, (first, its) => this.#serveWork(node, work, first, its));
+    else this.#serveOrWait(work, word, slot, (nextWord, nextSlot) => this.#serveWork(node, work, nextWord, nextSlot));
   }
 
   /** Only an event that is handled takes time; a stale timer does not. */

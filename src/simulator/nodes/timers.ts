@@ -28,7 +28,7 @@ export class Timer {
   queuedUs = -1;
   /** Events in the queue that refer to it, stale ones included. */
   queuedEntries = 0;
-  /** How often it is still deferred when due, where the order is drawn; -1 before that is decided. */
+  /** Remaining deferrals if the event order is random (see `EventQueue`); -1 until that is decided. */
   deferrals = -1;
 
   constructor(node: NodeId, name: string, slot: number) {
@@ -90,8 +90,8 @@ export class Timers {
   }
 
   /**
-   * Whether a timer whose event has come is due and deferred. It is then queued again. `eventId` names
-   * the event, and is asked once each time that the timer is armed and due.
+   * Whether a popped timer is due but deferred within its microsecond. If so, it is queued again. `eventId` gives the
+   * decision id, and is called once per expiry.
    */
   isDeferred(timer: Timer, eventId: () => string): boolean {
     const { nowUs } = this.#queue;
@@ -103,7 +103,7 @@ export class Timers {
     return true;
   }
 
-  /** Whether a timer whose event has come, perhaps late after a pause, is due. If its deadline has moved, it is queued again. */
+  /** Whether a popped timer is due; after a pause it may be overdue. If its deadline has moved, it is queued again. */
   takeIfDue(timer: Timer): boolean {
     const { nowUs } = this.#queue;
     timer.queuedEntries--;
@@ -118,7 +118,7 @@ export class Timers {
     return true;
   }
 
-  /** Frees the slot of a timer that is neither armed nor queued, once; says whether it did. */
+  /** Frees the slot of a timer that is neither armed nor queued; returns whether this call freed it. */
   release(timer: Timer): boolean {
     if (timer.isArmed || timer.queuedEntries > 0 || this.#timers[timer.slot] !== timer) return false;
     this.#timers[timer.slot] = undefined;
@@ -156,7 +156,7 @@ export class ProcessTimers {
   readonly #node: TimerOwner;
   readonly #timers: Timers;
   readonly #byName = new Map<string, Timer>();
-  /** How often each timer was due, where the order of events is drawn. */
+  /** How often each timer has expired; used in decision ids if the event order is random. */
   #dueCounts?: Map<string, number>;
 
   constructor(node: TimerOwner, timers: Timers) {

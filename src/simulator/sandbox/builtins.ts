@@ -1,18 +1,18 @@
 /**
- * Undoes what protocol code changes in objects that the whole program shares: functions such as
- * `Array.prototype.push`, listeners of `process`, the exit code. New functions, as polyfills add them, stay.
- * Left out: changes of properties that are not functions, and of modules such as `node:fs`.
+ * Reverts changes that protocol code makes to global state: built-in functions such as `Array.prototype.push`,
+ * listeners of `process`, the exit code. New functions, such as polyfills, stay. Left out: properties that are not
+ * functions, and modules such as `node:fs`.
  */
 
 interface SharedFunction {
   readonly name: string;
   readonly owner: object;
   readonly key: PropertyKey;
-  /** Of the owner itself; undefined if the function is inherited. */
+  /** The owner's own descriptor; undefined if the function is inherited. */
   readonly descriptor: PropertyDescriptor | undefined;
 }
 
-/** Those that this package uses while a run lasts. To compare them takes time in each run. */
+/** Only the constructors that tutti uses during a run, because each one adds time to every run. */
 const constructors = [
   'Object',
   'Function',
@@ -27,14 +27,14 @@ const constructors = [
   'Uint8Array',
 ];
 
-// Taken before protocol code runs. The code below calls no other functions after it.
+// Saved before protocol code can replace them.
 const { defineProperty, deleteProperty, get, getOwnPropertyDescriptor, ownKeys } = Reflect;
 const { keys: enumerableKeys } = Object;
 const { rawListeners: listenersOf, removeListener } = process;
 
-let inventory: readonly SharedFunction[] | undefined;
+let builtins: readonly SharedFunction[] | undefined;
 
-function takeInventory(): readonly SharedFunction[] {
+function listBuiltins(): readonly SharedFunction[] {
   const found: SharedFunction[] = [];
   const add = (name: string, owner: object, key: PropertyKey) =>
     found.push({ name: `${name}.${String(key)}`, owner, key, descriptor: getOwnPropertyDescriptor(owner, key) });
@@ -62,10 +62,10 @@ function takeInventory(): readonly SharedFunction[] {
 /** Events by which listeners could change how the program ends. */
 const processEvents = ['exit', 'beforeExit', 'uncaughtException', 'unhandledRejection', 'SIGINT', 'SIGTERM'];
 
-/** Begins to watch. Call the result after the protocol code: it undoes all changes and returns their names. */
+/** Takes a snapshot. Call the result after the protocol code: it reverts all changes and returns their names. */
 export function watchBuiltins(): () => readonly string[] {
-  inventory ??= takeInventory();
-  const functions = inventory;
+  builtins ??= listBuiltins();
+  const functions = builtins;
   const before: unknown[] = [];
   for (let nth = 0; nth < functions.length; nth++) before[nth] = read(functions[nth]!);
   const listeners = processEvents.map((event) => listenersOf.call(process, event));
@@ -81,7 +81,7 @@ export function watchBuiltins(): () => readonly string[] {
       restore(shared, before[nth]);
       changed[count++] = shared.name;
     }
-    // Every `for … in` loop would meet them.
+    // New enumerable properties of `Object.prototype` would show up in every `for … in` loop.
     for (const key of enumerableKeys(Object.prototype)) {
       if (enumerable.includes(key)) continue;
       defineProperty(Object.prototype, key, { enumerable: false });

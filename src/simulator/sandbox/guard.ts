@@ -1,8 +1,8 @@
 /**
- * Stops protocol code that calls what would make a run unrepeatable: the time of day, randomness, timers,
- * promises, files, sockets, the locale. Each banned function is replaced once per process by a trap, which
- * checks a flag. Calls by Node itself, module loaders and test runners pass. Left out: calls through a
- * reference that was taken before the traps were installed.
+ * The guard stops protocol code from calling sources of nondeterminism: the time of day, randomness, timers, promises,
+ * files, sockets, the locale. Each banned function is replaced once by a trap, which checks a flag and records a breach
+ * (contract violation). Calls by Node itself, module loaders and test runners pass. Left out: calls through a reference
+ * that was taken before the traps were installed.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import type { ContractBreach } from '../../contract/index.ts';
@@ -14,26 +14,26 @@ type Callable = (...args: readonly unknown[]) => unknown;
 export interface Guard {
   /** True exactly while protocol code runs. */
   isGuarding: boolean;
-  /** True while breaches can be reported. False for code that runs on after its run. */
+  /** True while breaches can be reported; false once the run has ended. */
   isRecording: boolean;
-  /** Breaches that the simulator has not reported yet: each place once, at most 100. */
+  /** Breaches that the simulator has not reported yet: without duplicates, at most 100. */
   readonly breaches: ContractBreach[];
 }
 
 export const guard: Guard = { isGuarding: false, isRecording: false, breaches: [] };
 
-/** Thrown at protocol code after the breach was recorded. */
+/** Thrown into protocol code after the breach was recorded. */
 export class BannedCall extends Error {
   override readonly name = 'BannedCall';
 }
 
-/** Thrown at protocol code that misuses its host. The breach is recorded before, so catching the error does not help. */
+/** Thrown into protocol code that misuses its host. The breach is recorded first, so catching does not hide it. */
 export class HostMisuse extends Error {
   override readonly name = 'MisusedHost';
 }
 
 /** Bounds the memory for code that catches the error in a loop. */
-const mostBreaches = 100;
+const maxBreaches = 100;
 
 /** Traps by original function, so that a function with two names has one trap. */
 const traps = new Map<Callable, Callable>();
@@ -72,7 +72,7 @@ export function runUnguarded<Result>(callback: () => Result): Result {
   }
 }
 
-/** The object at a path; undefined where this version of Node has none. */
+/** The object at a property path; undefined if this version of Node has none. */
 function ownerOf(path: string): object | undefined {
   const [first, ...rest] = path.split('.') as [string, ...string[]];
   let found: unknown = globalThis;
@@ -139,7 +139,7 @@ function callTrap(original: Callable, name: string, ban: Ban): Callable {
   const trap = new Proxy(original, handler);
   traps.set(original, trap);
   traps.set(trap, trap);
-  // Otherwise `new Date(0).constructor` would lead around the trap.
+  // Otherwise `new Date(0).constructor` would bypass the trap.
   const { prototype } = original as { prototype?: { constructor: unknown } };
   if (prototype && Object.getOwnPropertyDescriptor(prototype, 'constructor')?.writable) prototype.constructor = trap;
   return trap;
@@ -155,20 +155,20 @@ function readTrap(get: () => unknown, phrase: string, ban: Ban): () => unknown {
 /** Records the breach and throws, if user code called `trap`. */
 function rejectCall(phrase: string, ban: Ban, trap: Callable): void {
   const error = runUnguarded(() => {
-    const refusal = new BannedCall(`protocol code ${phrase}; ${ban.advice}`);
-    captureCaller(refusal, trap);
-    if (!isCalledByUser(refusal, ban.throughNode)) return undefined;
-    recordBreach('banned', phrase, refusal);
-    return refusal;
+    const banned = new BannedCall(`protocol code ${phrase}; ${ban.advice}`);
+    captureCaller(banned, trap);
+    if (!isCalledByUser(banned, ban.throughNode)) return undefined;
+    recordBreach('banned', phrase, banned);
+    return banned;
   });
   if (error) throw error;
 }
 
-/** Records a breach at the place in user code where the error was made. */
+/** Records a breach, with the location in user code where the error was created. */
 export function recordBreach(clause: ContractBreach['clause'], description: string, error: unknown): void {
   const where = callSite(error);
   const known = guard.breaches.some((breach) => breach.description === description && breach.where === where);
-  if (known || guard.breaches.length >= mostBreaches) return;
+  if (known || guard.breaches.length >= maxBreaches) return;
   const isUsersError = clause === 'threw' || clause === 'asserted';
   guard.breaches.push({
     clause,
@@ -214,16 +214,15 @@ function isDatedFile([, , options]: readonly unknown[]): boolean {
 }
 
 /**
- * Banned calls of one object. Bans cover everything by which two runs of one seed could differ, or by which
- * protocol code could act without its host. Left out: constants of the process and the machine
- * (`process.env`, `process.platform`), which most packages read when they load; the text of stacks; and the
- * transcendental functions of `Math`, which differ between engines. The self-check runs a seed twice to
- * find other differences.
+ * Banned calls of one object. Bans cover every source of nondeterminism, and all I/O that bypasses the host. Left out:
+ * constants of the process and the machine (`process.env`, `process.platform`), which most packages read when they
+ * load; the text of stack traces; and the transcendental functions of `Math`, which differ between engines. The
+ * self-check runs a seed twice to find other differences.
  */
 interface Ban {
   /**
    * The path to the object from the globals (the empty path) or from a module of Node
-   * (`node:timers/promises.scheduler`). Ignored where this version of Node has no such object.
+   * (`node:timers/promises.scheduler`). Ignored if this version of Node has no such object.
    */
   readonly owner: string;
   /** Names of functions and classes, or `all`. */
@@ -241,14 +240,14 @@ interface Ban {
 const clockAdvice = 'ask host.wallClockUs() or host.monotonicUs()';
 const randomAdvice = 'ask host.random(name)';
 const asyncAdvice = 'handlers are synchronous: use host.setTimer';
-const outsideAdvice = 'protocol code reaches the world through its host only';
-const machineAdvice = 'what depends on the machine cannot be replayed';
-const localeAdvice = 'what depends on the locale or the time zone cannot be replayed';
-const garbageAdvice = 'when garbage is collected cannot be replayed';
+const ioAdvice = 'all I/O must go through the host';
+const machineAdvice = 'the result depends on the machine, so the run cannot be replayed';
+const localeAdvice = 'the result depends on the locale or time zone, so the run cannot be replayed';
+const garbageAdvice = 'garbage collection is not deterministic';
 
-const activityAdvice = 'what else this process is doing cannot be replayed';
+const activityAdvice = 'the result depends on other activity in this process, so the run cannot be replayed';
 
-const webCryptoChance = ['getRandomValues', 'randomUUID', 'randomUUIDv7'];
+const webCryptoRandom = ['getRandomValues', 'randomUUID', 'randomUUIDv7'];
 
 const clockBans: readonly Ban[] = [
   { owner: '', calls: ['Date'], advice: clockAdvice, allows: isPureDate },
@@ -267,7 +266,7 @@ const clockBans: readonly Ban[] = [
 const randomBans: readonly Ban[] = [
   { owner: 'Math', calls: ['random'], advice: randomAdvice },
   { owner: 'URL', calls: ['createObjectURL'], advice: randomAdvice },
-  { owner: 'crypto.__proto__', calls: webCryptoChance, advice: randomAdvice, throughNode: true },
+  { owner: 'crypto.__proto__', calls: webCryptoRandom, advice: randomAdvice, throughNode: true },
   {
     owner: 'node:crypto',
     calls: [
@@ -416,16 +415,16 @@ const machineBans: readonly Ban[] = [
   { owner: 'node:async_hooks.AsyncResource.prototype', calls: ['asyncId', 'triggerAsyncId'], advice: activityAdvice },
 ];
 
-const outsideBans: readonly Ban[] = [
+const ioBans: readonly Ban[] = [
   {
     owner: '',
     calls: ['fetch', 'WebSocket', 'EventSource', 'BroadcastChannel', 'MessageChannel'],
-    advice: outsideAdvice,
+    advice: ioAdvice,
   },
   {
     owner: 'process',
     calls: ['abort', 'chdir', 'execve', 'exit', 'kill', 'loadEnvFile', 'reallyExit', 'send'],
-    advice: outsideAdvice,
+    advice: ioAdvice,
   },
   ...[
     'fs',
@@ -445,8 +444,8 @@ const outsideBans: readonly Ban[] = [
     'cluster',
     'worker_threads',
     'vm',
-  ].map((name): Ban => ({ owner: `node:${name}`, calls: 'all', advice: outsideAdvice })),
+  ].map((name): Ban => ({ owner: `node:${name}`, calls: 'all', advice: ioAdvice })),
 ];
 
-/** Where several bans cover a function, the first one names it. */
-const bans: readonly Ban[] = [...clockBans, ...randomBans, ...asyncBans, ...localeBans, ...machineBans, ...outsideBans];
+/** If several bans cover a function, the first one gives the error message. */
+const bans: readonly Ban[] = [...clockBans, ...randomBans, ...asyncBans, ...localeBans, ...machineBans, ...ioBans];

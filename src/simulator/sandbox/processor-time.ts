@@ -1,13 +1,13 @@
 /**
- * The processor time of this thread. It stands still while other programs keep the processors busy, while the process
- * is stopped and while the machine sleeps, so it tells a handler that never returns from a slow machine.
+ * The CPU time of this thread. It does not advance while other programs use the CPUs, the process is stopped or the
+ * machine sleeps. So it distinguishes a handler that never returns from a slow machine.
  */
 import { openSync, readSync } from 'node:fs';
 
 export interface ProcessorClock {
-  /** Milliseconds of processor time so far. */
+  /** Milliseconds of CPU time so far. */
   readonly read: () => number;
-  /** Milliseconds on this clock per millisecond that code may take. More than 1 if the clock also counts other threads. */
+  /** A factor for time limits. More than 1 if the clock also counts other threads. */
   readonly tolerance: number;
 }
 
@@ -16,7 +16,7 @@ interface Usage {
   readonly system: number;
 }
 
-/** Part of Node from 22.16 and 23.9. */
+/** Available from Node 22.16 and 23.9. */
 type ThreadUsage = { readonly threadCpuUsage?: () => Usage };
 
 const msOf = ({ user, system }: Usage): number => (user + system) / 1_000;

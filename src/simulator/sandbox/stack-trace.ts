@@ -1,7 +1,7 @@
 /**
- * Finds the place in user code that an error comes from, and describes thrown values in one line. It reads
- * the text of the stack, because test runners and `--enable-source-maps` translate only the text. Built-in
- * protocols count as user code. The rest of this package, Node and module loaders do not.
+ * Finds the location in user code that an error comes from, and describes thrown values in one line. It parses the text
+ * of the stack trace, because test runners and `--enable-source-maps` translate only the text. Built-in protocols count
+ * as user code. The rest of this package, Node and module loaders do not.
  */
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -30,8 +30,8 @@ export function translatePositions(file: string, toSource: PositionTranslator): 
 }
 
 /**
- * The first place in user code of an error's stack, as `file:line:column`; undefined where there is none.
- * The user's own files are preferred to packages that they call.
+ * The first location in user code on an error's stack, as `file:line:column`; undefined if there is none. The user's
+ * own files are preferred to packages that they call.
  */
 export function callSite(error: unknown): string | undefined {
   const frame = firstUserFrame(parseStack(error));
@@ -48,7 +48,7 @@ export function isCalledByUser(error: unknown, throughNode = false): boolean {
   return caller === undefined || isUserFrame(caller);
 }
 
-/** A path for messages: relative where it is inside the current folder, with forward slashes. */
+/** A path for messages: relative if it is inside the working directory, with forward slashes. */
 export function displayPath(file: string): string {
   const path = relative(process.cwd(), file);
   return withForwardSlashes(/^(?:\.\.(?:[\\/]|$)|$)/.test(path) || isAbsolute(path) ? file : path);
@@ -82,7 +82,7 @@ function formatFrame(frame: Frame): string {
   return `${displayPath(frame.file)}:${line}:${column}`;
 }
 
-/** User frames are together, above the frames of this package that called them. */
+/** User frames are contiguous, above the frames of this package that called them. */
 function firstUserFrame(frames: readonly Frame[]): Frame | undefined {
   let found: Frame | undefined;
   for (const frame of frames) {
@@ -107,7 +107,7 @@ function isPackageFrame(frame: Frame): boolean {
   return /^(?:src|dist)\/(?!protocols\/)/.test(inside);
 }
 
-/** The frames with a place, topmost first. Empty for a value without a readable stack. */
+/** The frames that have a location, topmost first. Empty for a value without a readable stack. */
 function parseStack(error: unknown): Frame[] {
   if (typeof error !== 'object' || error === null) return [];
   let stack: unknown;
@@ -122,7 +122,7 @@ function parseStack(error: unknown): Frame[] {
   const messageStart = typeof message === 'string' ? stack.indexOf(message) : -1;
   const text = messageStart < 0 ? stack : stack.slice(messageStart + (message as string).length);
   const frames: Frame[] = [];
-  // A syntax error has its place above the message, with a mark below the line.
+  // A syntax error has its location above the message, with a caret below the source line.
   const syntaxError = /^(\/.+|[A-Z]:\\.+):(\d+)\n.*\n( *)\^/.exec(stack);
   if (syntaxError) {
     frames.push({
@@ -141,11 +141,11 @@ function parseStack(error: unknown): Frame[] {
 function parseFrame(line: string): Frame | undefined {
   const call = /^\s+at (.*)$/.exec(line)?.[1];
   if (call === undefined) return undefined;
-  // For code from eval or Function: the place of that call.
+  // For code from eval or Function: the location of that call.
   const evaluated = /\beval at [^()]*\(([^()]+:\d+:\d+)\)/.exec(call)?.[1];
-  const place = /^(.*):(\d+):(\d+)$/.exec(evaluated ?? lastParenthesis(call) ?? call.replace(/^async /, ''));
-  if (!place) return undefined;
-  return { file: pathOf(place[1] as string), line: Number(place[2]), column: Number(place[3]) };
+  const location = /^(.*):(\d+):(\d+)$/.exec(evaluated ?? lastParenthesis(call) ?? call.replace(/^async /, ''));
+  if (!location) return undefined;
+  return { file: pathOf(location[1] as string), line: Number(location[2]), column: Number(location[3]) };
 }
 
 /** The content of the parentheses at the end of a text. Paths may contain parentheses. */

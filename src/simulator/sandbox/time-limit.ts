@@ -1,8 +1,8 @@
 /**
- * Ends protocol code that does not return. JavaScript cannot interrupt itself, but the engine can end a
- * script at a limit of real time. So events are handled in batches, each called from a script. Code that is ended
- * stops at once, without its `catch` and `finally`. If it had little processor time until then, the whole run is
- * repeated. SIGINT can end a whole run in the same way.
+ * Aborts protocol code that does not return. JavaScript cannot interrupt itself, but `node:vm` can abort a script after
+ * a wall-clock timeout. So events are handled in batches, each called from a script. Aborted code skips its `catch` and
+ * `finally`. If it got too little CPU time before the timeout, the whole run is retried. SIGINT can abort a whole run
+ * in the same way.
  */
 
 import { promiseHooks } from 'node:v8';
@@ -17,34 +17,36 @@ const batchSlot = Symbol.for('tutti.batch');
 const globals = new Script('globalThis').runInThisContext() as object;
 const batchScript = new Script(`globalThis[Symbol.for('tutti.batch')]()`, { filename: 'tutti-batch' });
 /** The same for code that SIGINT may end. Batches run within such code. */
-const interruptibleSlot = Symbol.for('tutti.act');
-const interruptibleScript = new Script(`globalThis[Symbol.for('tutti.act')]()`, { filename: 'tutti-act' });
+const interruptibleSlot = Symbol.for('tutti.interruptible');
+const interruptibleScript = new Script(`globalThis[Symbol.for('tutti.interruptible')]()`, {
+  filename: 'tutti-interruptible',
+});
 
 /** Whether batches run under the limit of `runWithSharedTimeLimit`. */
 let isLimitShared = false;
 /** Ends `watchPromises` for the running batch. */
 let stopWatchingPromises: (() => void) | undefined;
 
-/** Before the guard bans it. */
+/** Saved before the guard bans it. */
 const nowMs = performance.now.bind(performance);
 const processor = processorClock();
 
-/** A batch ends itself after this time, so the code that runs when the limit is reached has had the whole limit. */
+/** A batch starts no events after this time, so a handler that hits the timeout has had its full limit. */
 const batchMs = 50;
 
-/** How much more real time than processor time a batch gets: a little more, because no thread has a processor alone. */
-const leastPatience = 1.25;
-let patience = leastPatience;
+/** The timeout as a multiple of the CPU time limit. Above 1, because no thread has a CPU to itself. */
+const minTimeoutFactor = 1.25;
+let timeoutFactor = minTimeoutFactor;
 
 /**
- * A batch reads the clock after so many events, because that takes as long as half an event. Once the time was over,
- * it reads the clock after each event, to know whom to blame.
+ * A batch reads the clock only once per this many events, because a read costs half an event. After a timeout that
+ * several events shared, it reads the clock after each event, to find the slow handler.
  */
 let clockInterval = 64;
 
 /**
- * The real time of a batch is over, but nobody is to blame. Either the machine was busy, and the batch did not get
- * the processor time that it may take; or several events have shared that time.
+ * A batch timed out, but no handler is known to have exceeded its limit. Either the machine was busy and the batch got
+ * too little CPU time, or several events shared the time.
  */
 export class Starved extends Error {
   override readonly name = 'Starved';
@@ -60,21 +62,21 @@ export class Starved extends Error {
 let isRetrying = false;
 
 /**
- * Runs code that calls `runWithTimeLimit`. Begins again if the time was over and nobody was to blame: with more real
- * time, or with a time for each event alone. Of nested calls only the outermost begins again.
+ * Runs code that calls `runWithTimeLimit`, and retries on `Starved`: with a longer timeout, or with a timeout per
+ * event. If calls are nested, only the outermost retries.
  */
-export function retryIfStarved<Value>(act: () => Value): Value {
-  if (isRetrying) return act();
+export function retryIfStarved<Value>(callback: () => Value): Value {
+  if (isRetrying) return callback();
   isRetrying = true;
   try {
     // A busy machine stays busy for a while.
-    patience = Math.max(leastPatience, patience / 2);
+    timeoutFactor = Math.max(minTimeoutFactor, timeoutFactor / 2);
     for (;;) {
       try {
-        return act();
+        return callback();
       } catch (error) {
         if (!(error instanceof Starved)) throw error;
-        if (error.wasBusy) patience *= 2;
+        if (error.wasBusy) timeoutFactor *= 2;
         else clockInterval = 1;
       }
     }
@@ -84,8 +86,8 @@ export function retryIfStarved<Value>(act: () => Value): Value {
 }
 
 /**
- * Runs code whose batches share one limit of real time: for many short runs, where a limit for each would
- * cost too much. Returns whether the code has ended in time. If not, nobody is to blame yet.
+ * Runs code whose batches share one wall-clock timeout: for many short runs, where a timeout for each would cost too
+ * much. Returns whether the code finished in time. A timeout here does not identify a slow handler.
  */
 export function runWithSharedTimeLimit(callback: () => void, ms: number): boolean {
   return runInScript(() => {
@@ -97,23 +99,22 @@ export function runWithSharedTimeLimit(callback: () => void, ms: number): boolea
 /** The limit of the last batch. */
 let lastLimitMs = 0;
 
-/** Milliseconds of processor time that a handler may take, for handlers that wait for threads of their own. */
+/** Milliseconds of CPU time that a handler may take. For handlers that enforce the limit on their own threads. */
 export function handlerLimitMs(): number {
   return lastLimitMs;
 }
 
 /**
- * Runs a batch of handlers, of which none may take more than `ms` milliseconds of processor time, 1 or more. The batch
- * returns as soon as `isOver` does. Errors of the batch are thrown on. The guard is off afterwards. Costs about 50
- * microseconds. Must not be nested. With `keepsLimit` the handlers end by themselves at the limit: how long they wait for
- * their threads depends on the machine.
+ * Runs a batch of handlers. Each may take `ms` milliseconds of CPU time, at least 1. The batch must return as soon as
+ * `isOver()` is true. Its errors are rethrown, and the guard is off afterwards. Costs about 50 microseconds. Must not
+ * be nested. With `enforcesOwnLimit` there is no timeout: the handlers wait for other threads, and limit those.
  *
- * @throws Starved if nobody is to blame: call this within `retryIfStarved`.
+ * @throws Starved if a timeout cannot be attributed to one handler: call this within `retryIfStarved`.
  */
 export function runWithTimeLimit(
   batch: (isOver: () => boolean) => void,
   ms: number,
-  keepsLimit = false,
+  enforcesOwnLimit = false,
 ): 'done' | 'endless' {
   lastLimitMs = ms;
   const endMs = nowMs() + batchMs;
@@ -121,17 +122,17 @@ export function runWithTimeLimit(
   const usedMs = processor.read();
   let events = 0;
   const isOver = () => ++events % clockInterval === 0 && nowMs() >= endMs;
-  const isDone = runInScript(() => batch(isOver), keepsLimit ? longestMs : allowedMs * patience);
+  const isDone = runInScript(() => batch(isOver), enforcesOwnLimit ? longestMs : allowedMs * timeoutFactor);
   if (isDone) return 'done';
   const wasBusy = processor.read() - usedMs < allowedMs;
   if (wasBusy || (events > 0 && clockInterval > 1)) throw new Starved(wasBusy);
   return 'endless';
 }
 
-/** The longest time that a script can have: 24 days. */
+/** The longest timeout of a script: 24 days. */
 const longestMs = 2 ** 31 - 1;
 
-/** Returns whether the code has ended within this real time. */
+/** Returns whether the code finished within this wall-clock time. */
 function runInScript(callback: () => void, realMs: number): boolean {
   let ended: 'threw' | 'done' | undefined;
   let thrown: unknown;
@@ -166,8 +167,8 @@ function runInScript(callback: () => void, realMs: number): boolean {
 }
 
 /**
- * Runs code that SIGINT may end. Returns undefined if it did; objects that the code was using must then not
- * be used again. Listeners to SIGINT are not called meanwhile. Only for the main thread; must not be nested.
+ * Runs code that SIGINT may abort. Returns undefined if it did; objects that the code was using must then be discarded.
+ * SIGINT listeners are not called meanwhile. Only for the main thread; must not be nested.
  */
 export function runInterruptible<Value>(callback: () => Value): { readonly value: Value } | undefined {
   let returned: { readonly value: Value } | undefined;
@@ -204,10 +205,9 @@ function hasCode(error: unknown, code: string): boolean {
 }
 
 /**
- * Reports promises that protocol code begins by `async`, `await` or `new Promise`, which no trap can catch.
- * The engine reports each promise when it is made, so the breach names the right handler. Rejections are
- * handled, because they would end the whole program later. Call the result to end this. Costs about ten
- * microseconds.
+ * Reports promises that protocol code creates by `async`, `await` or `new Promise`, which no trap can catch. V8 calls
+ * the hook at creation, so the report names the right handler. Rejections are handled, because they would end the Node
+ * process later. Call the result to stop watching. Costs about ten microseconds.
  */
 function watchPromises(): () => void {
   const stop = promiseHooks.onInit(onPromise);

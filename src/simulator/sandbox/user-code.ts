@@ -1,4 +1,4 @@
-/** Protocol code that runs outside any handler: a module as it loads, or a layout. */
+/** Sandboxes protocol code that runs outside any handler: a module's top level, or `Protocol.layout`. */
 import type { ContractBreach } from '../../contract/index.ts';
 import { watchBuiltins } from './builtins.ts';
 import { guard, installGuard, runGuarded } from './guard.ts';
@@ -11,11 +11,11 @@ export interface UserCodeResult<Value> {
   readonly value: Value | undefined;
   /** Defined when it threw. */
   readonly thrown: unknown;
-  /** Banned calls, swallowed ones included. */
+  /** Calls of banned functions, even if the code caught the error. */
   readonly breaches: readonly ContractBreach[];
 }
 
-/** Runs protocol code under the guard, and ends it after `limitMs` milliseconds of processor time. */
+/** Runs protocol code under the guard, and aborts it after `limitMs` milliseconds of CPU time. */
 export function runUserCode<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
   return retryIfStarved(() => runOnce(callback, limitMs));
 }
@@ -38,7 +38,7 @@ function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<
       }
     }, limitMs);
   } finally {
-    // Not a breach: packages replace functions when they load, for old engines.
+    // No contract violation: packages install polyfills when they load.
     undoChanges();
   }
   return { ended, value, thrown, breaches: guard.breaches.splice(0) };

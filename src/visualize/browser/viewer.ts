@@ -1,6 +1,6 @@
 /**
- * The script of a report. The browser scrolls an empty box as large as the diagram, and a canvas of the window's size
- * shows the visible part. Text from a run reaches the page only as `textContent`, or as pixels.
+ * The browser script of an HTML report. The browser scrolls an empty box as large as the diagram, and a canvas of the
+ * window's size shows the visible part. Text from a run reaches the page only as `textContent` or as pixels.
  */
 import { type Color, Diagram, font, formatTime, headerHeight, type Pen, rowHeight, selectRows } from '../diagram.ts';
 import type { Row, Timeline } from '../timeline.ts';
@@ -102,7 +102,7 @@ class Viewer {
     actions[event.key]?.();
   }
 
-  /** Following the same thing again shows everything. */
+  /** Filters by a message or a node. Choosing the same one again clears the filter. */
   #follow(select: HTMLSelectElement, value: string | number = ''): void {
     select.value = select.value === String(value) ? '' : String(value);
     this.#layOut();

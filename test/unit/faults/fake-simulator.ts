@@ -93,7 +93,7 @@ export class FakeSimulator implements SimulatorControl {
   readonly clocks: SimulatorControl['clocks'] = {
     step: (id, byUs) => this.#note(`step by ${byUs}`, [id]),
     freeze: (id, clock) => this.#note(`freeze ${clock}`, [id]),
-    thaw: (id, clock) => this.#note(`thaw ${clock}`, [id]),
+    unfreeze: (id, clock) => this.#note(`thaw ${clock}`, [id]),
     setDrift: (id, extraPpm) => this.#note(`hurry by ${extraPpm}`, [id]),
   };
 
@@ -101,7 +101,7 @@ export class FakeSimulator implements SimulatorControl {
     cut: (...ends) => ({ kind: 'cut', ...this.#trouble('cut', ...ends) }),
     clog: (...ends) => ({ kind: 'clog', held: [], ...this.#trouble('clog', ...ends) }),
     grey: (from, to, strength) => ({ kind: 'grey', ...strength, ...this.#trouble('grey', from, to) }),
-    mend: ({ from, to }) => {
+    end: ({ from, to }) => {
       this.log.push(`${this.nowUs} mend ${this.#names([...from])} > ${this.#names([...to])}`);
     },
   };

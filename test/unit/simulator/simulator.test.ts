@@ -77,7 +77,7 @@ describe('packets', () => {
     const { simulator } = testSimulator([ping(2), ping(1)]);
     simulator.schedule(50, () => {
       const cut = simulator.links.cut([1], [2]);
-      simulator.schedule(150, () => simulator.links.mend(cut));
+      simulator.schedule(150, () => simulator.links.end(cut));
     });
     simulator.run();
     expect(log).toEqual(['110 1<2 ping']);

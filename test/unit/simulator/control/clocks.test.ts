@@ -63,7 +63,7 @@ describe('a frozen wall clock', () => {
   it('is behind afterwards, while timers fire, and degrades nobody', () => {
     const freeze = (world: Simulator) => {
       world.schedule(150, () => world.clocks.freeze(1, 'wall'));
-      world.schedule(350, () => world.clocks.thaw(1, 'wall'));
+      world.schedule(350, () => world.clocks.unfreeze(1, 'wall'));
     };
     const { shown, facts } = watch(400, freeze);
     expect(shown).toEqual(['100/100', '150/200', '150/300', '200/400']);
@@ -75,7 +75,7 @@ describe('a frozen wall clock', () => {
 describe('a frozen monotonic clock', () => {
   const freeze = (world: Simulator) => {
     world.schedule(150, () => world.clocks.freeze(1, 'monotonic'));
-    world.schedule(350, () => world.clocks.thaw(1, 'monotonic'));
+    world.schedule(350, () => world.clocks.unfreeze(1, 'monotonic'));
   };
 
   it('continues from its frozen value, and degrades its node until then', () => {
@@ -147,7 +147,7 @@ describe('a changed clock rate', () => {
     const { shown } = watch(400, (world) => {
       world.schedule(100, () => world.clocks.freeze(1, 'monotonic'));
       world.schedule(200, () => world.clocks.setDrift(1, 400_000));
-      world.schedule(300, () => world.clocks.thaw(1, 'monotonic'));
+      world.schedule(300, () => world.clocks.unfreeze(1, 'monotonic'));
     });
     expect(shown).toEqual(['100/100', '200/100', '340/100', '480/240']);
   });

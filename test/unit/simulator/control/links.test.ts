@@ -36,7 +36,7 @@ describe('a clog', () => {
     const { simulator, heard } = pair(6);
     simulator.schedule(5, () => {
       const clog = simulator.links.clog([1], [2]);
-      simulator.schedule(42, () => simulator.links.mend(clog));
+      simulator.schedule(42, () => simulator.links.end(clog));
     });
     simulator.run();
     // Sent at 0, 10, … 50, each 10 us before it lands: that of 40 is still on its way at 42.
@@ -49,8 +49,8 @@ describe('a clog', () => {
     simulator.schedule(1, () => {
       const first = simulator.links.clog([1], [2]);
       const second = simulator.links.clog([1], [2]);
-      simulator.schedule(50, () => simulator.links.mend(first));
-      simulator.schedule(90, () => simulator.links.mend(second));
+      simulator.schedule(50, () => simulator.links.end(first));
+      simulator.schedule(90, () => simulator.links.end(second));
     });
     simulator.run();
     expect(heard).toEqual(['10 0', '90 1', '90 2']);
@@ -62,7 +62,7 @@ describe('a clog', () => {
       simulator.links.clog([2], [1]);
       simulator.links.clog([1], [2]);
       const cut = simulator.links.cut([1], [2]);
-      simulator.schedule(25, () => simulator.links.mend(cut));
+      simulator.schedule(25, () => simulator.links.end(cut));
       simulator.schedule(35, () => simulator.heal());
     });
     simulator.run();
@@ -105,7 +105,7 @@ describe('a grey link', () => {
     simulator.schedule(0, () => {
       simulator.links.grey([2], [1], { lossPpm: 1_000_000, delayUs: { min: 1, max: 1 } });
       const grey = simulator.links.grey([1], [2], { lossPpm: 0, delayUs: { min: 500, max: 500 } });
-      simulator.schedule(15, () => simulator.links.mend(grey));
+      simulator.schedule(15, () => simulator.links.end(grey));
     });
     simulator.run();
     expect(heard).toEqual(['10 0', '30 2', '40 3', '520 1']);
@@ -142,7 +142,7 @@ describe('the run observer', () => {
     simulator.schedule(1, () => {
       const clog = simulator.links.clog([1], [2]);
       simulator.links.grey([2], [1], { lossPpm: 1, delayUs: { min: 1, max: 1 } });
-      simulator.links.mend(clog);
+      simulator.links.end(clog);
       simulator.heal();
     });
     simulator.run();

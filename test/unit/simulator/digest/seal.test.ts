@@ -255,7 +255,8 @@ describe('a value that is not plain data', () => {
 
   it('bytes that cannot be replaced are refused', () => {
     const frozen = Object.freeze({ kind: 'append', bytes: Uint8Array.of(1) });
-    const message = 'append.bytes: bytes that cannot be replaced by a copy, because what holds them is frozen';
+    const message =
+      'append.bytes: bytes that cannot be replaced by a copy, because the object that holds them is frozen';
     expect(() => seal(frozen)).toThrow(new SealError(message));
     expect(() => new Sealer().sealStrictly(frozen)).toThrow(new SealError(message));
     expect(() => digestOf(Object.freeze([Uint8Array.of(1)]))).toThrow(/^append\.body\[0\]: bytes that cannot/);

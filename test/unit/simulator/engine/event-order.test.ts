@@ -138,7 +138,7 @@ describe('the order of events with equal times', () => {
       const { links } = simulator;
       simulator.schedule(0, () => undefined);
       const clog = links.clog([1, 2], [3]);
-      simulator.schedule(500, () => links.mend(clog));
+      simulator.schedule(500, () => links.end(clog));
       simulator.run();
       return happened;
     };

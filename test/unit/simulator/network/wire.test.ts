@@ -60,7 +60,7 @@ describe('an encoded wire', () => {
     };
     expect(run(naked, 0).notes.breaches).toEqual([]);
     const { notes } = run(naked, 300_000);
-    expect(notes.breaches[0]).toEqual({ clause: 'misread', description: 'n2 takes a garbled say for a whole one' });
+    expect(notes.breaches[0]).toEqual({ clause: 'misread', description: 'n2 accepts a corrupted say as valid' });
   });
 
   it('reports a codec that cannot decode its own bytes', () => {
@@ -81,7 +81,9 @@ describe('an encoded wire', () => {
     expect(writer).toMatchObject([{ clause: 'threw', description: 'n1 throws Error: full encoding say' }]);
     const mute = run({ ...framed, encode: (() => 'text') as unknown as Codec<AnyPacket>['encode'] }, 0, 1).notes
       .breaches;
-    expect(mute).toMatchObject([{ clause: 'misread', description: 'n1 encodes say as something that is no bytes' }]);
+    expect(mute).toMatchObject([
+      { clause: 'misread', description: 'n1 encodes say as something other than a Uint8Array' },
+    ]);
   });
 
   it('flips one to three bits, as the word says', () => {

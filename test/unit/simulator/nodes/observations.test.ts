@@ -28,16 +28,16 @@ function untyped(observe: Observer): Record<keyof Observer, (...values: unknown[
 
 type Report = readonly [role: NodeSpec['role'], name: keyof Observer, values: readonly unknown[], fault: string];
 
-const position = 'where a position (an integer from 1 on) is due';
-const prefix = 'where a position or 0 is due';
-const message = 'where a message ({ token, bytes }) is due';
+const position = 'expected a position (an integer from 1 on)';
+const prefix = 'expected a position or 0';
+const message = 'expected a message ({ token, bytes })';
 
 const unfit: readonly Report[] = [
-  ['client', 'broadcast', [7, 'a'], 'room 7, where a text is due'],
-  ['client', 'broadcast', ['general', undefined], 'token undefined, where a text is due'],
-  ['client', 'outcome', ['general', 'a', 'maybe'], 'outcome "maybe", where accepted, refused or unknown is due'],
-  ['client', 'outcome', ['general', 'a', 'refused', 7], 'reason 7, where a text or nothing is due'],
-  ['client', 'delivered', [undefined, 1, hello], 'room undefined, where a text is due'],
+  ['client', 'broadcast', [7, 'a'], 'room 7, expected a string'],
+  ['client', 'broadcast', ['general', undefined], 'token undefined, expected a string'],
+  ['client', 'outcome', ['general', 'a', 'maybe'], 'outcome "maybe", expected accepted, refused or unknown'],
+  ['client', 'outcome', ['general', 'a', 'refused', 7], 'reason 7, expected a string or undefined'],
+  ['client', 'delivered', [undefined, 1, hello], 'room undefined, expected a string'],
   ['client', 'delivered', ['general', Number.NaN, hello], `position NaN, ${position}`],
   ['client', 'delivered', ['general', 0, hello], `position 0, ${position}`],
   ['client', 'delivered', ['general', 1.5, hello], `position 1.5, ${position}`],
@@ -49,22 +49,22 @@ const unfit: readonly Report[] = [
   ['client', 'resumed', ['general', -1], `cursor -1, ${prefix}`],
   ['client', 'truncated', ['general', 0, 3], `from 0, ${position}`],
   ['client', 'truncated', ['general', 1, Number.POSITIVE_INFINITY], `to Infinity, ${position}`],
-  ['client', 'connected', [99], 'gateway 99, where the id of a node that is no client is due'],
-  ['client', 'connected', [2], 'gateway 2, where the id of a node that is no client is due'],
-  ['client', 'readStarted', [undefined, 'general'], 'read undefined, where an integer from 0 on is due'],
-  ['client', 'readReturned', [1, 1, [{}], 1, 1], 'items [{}], where a list of messages is due'],
+  ['client', 'connected', [99], 'gateway 99, expected the id of a node that is not a client'],
+  ['client', 'connected', [2], 'gateway 2, expected the id of a node that is not a client'],
+  ['client', 'readStarted', [undefined, 'general'], 'read undefined, expected an integer from 0 on'],
+  ['client', 'readReturned', [1, 1, [{}], 1, 1], 'items [{}], expected a list of messages'],
   ['client', 'readReturned', [1, Number.NaN, [], 1, 1], `from NaN, ${position}`],
   ['client', 'readReturned', [1, 1, [], Number.NaN, 1], `head NaN, ${prefix}`],
   ['client', 'readReturned', [1, 1, [], 0, 0], `oldest 0, ${position}`],
   ['replica', 'applied', ['general', -1, hello], `position -1, ${position}`],
   ['replica', 'applied', ['general', 1, null], `message null, ${message}`],
   ['replica', 'restored', ['general', Number.NaN], `position NaN, ${prefix}`],
-  ['replica', 'memberJoined', ['general', 1, 'j', 0], 'client 1, where the id of a client is due'],
-  ['replica', 'memberJoined', ['general', 77, 'j', 0], 'client 77, where the id of a client is due'],
-  ['replica', 'memberLeft', ['general', undefined, 'l', 0], 'client undefined, where the id of a client is due'],
+  ['replica', 'memberJoined', ['general', 1, 'j', 0], 'client 1, expected the id of a client'],
+  ['replica', 'memberJoined', ['general', 77, 'j', 0], 'client 77, expected the id of a client'],
+  ['replica', 'memberLeft', ['general', undefined, 'l', 0], 'client undefined, expected the id of a client'],
   ['replica', 'roomDeleted', ['general', -1], `position -1, ${prefix}`],
-  ['replica', 'becameLeader', [1, Number.NaN], 'epoch NaN, where an integer from 0 on is due'],
-  ['replica', 'becameLeader', [0, 1], 'shard 0, where the shard of the node is due'],
+  ['replica', 'becameLeader', [1, Number.NaN], 'epoch NaN, expected an integer from 0 on'],
+  ['replica', 'becameLeader', [0, 1], 'shard 0, expected the shard of the node'],
 ];
 
 const strangers: readonly Report[] = [
@@ -110,7 +110,7 @@ describe('an observation', () => {
     };
     const { breaches, reported } = reporting('gateway', act, declared);
     expect(breaches).toEqual([
-      'misused: n1 reports sometimes with name "rarer", where one of the `sometimes` that the protocol declares is due',
+      'misused: n1 reports sometimes with name "rarer", expected one of the `sometimes` that the protocol declares',
     ]);
     expect(reported).toEqual(['sometimes 1 rare']);
   });

@@ -20,8 +20,8 @@ describe('the run observer', () => {
     simulator.schedule(1, () => {
       const first = simulator.links.cut([1], [2]);
       simulator.links.cut([2], [1]);
-      simulator.links.mend(first);
-      simulator.links.mend(first);
+      simulator.links.end(first);
+      simulator.links.end(first);
       simulator.heal();
     });
     simulator.run();
