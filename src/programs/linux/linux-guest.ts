@@ -29,17 +29,11 @@ const timerSlackNs = 1e6;
 /** A later deadline means "never". */
 const maxDeadlineNs = 2 ** 52;
 
-/**
- * Computation takes no virtual time. Time advances after this many ptrace stops, so that a polling thread sees packets
- * and timers.
- */
+/** Time advances after this many ptrace stops, so that a polling thread sees packets and timers. */
 const stopsPerStep = 4096;
 const stopsPerCheck = 256;
 
-/**
- * A busy wait advances only the program's clock. When that clock is this far ahead, the program pauses until the
- * machine catches up.
- */
+/** A busy wait advances only the program's clock. This far ahead, it pauses until the machine catches up. */
 const maxLeadUs = 10_000;
 
 export class LinuxGuest implements Guest {

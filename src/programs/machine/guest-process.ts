@@ -1,7 +1,4 @@
-/**
- * One process of a machine. Queues events for the guest (the running program), sets a timer for its deadline, and
- * reports its exit.
- */
+/** Drives one process: queues events for its guest (the program), times its deadline, and reports its exit. */
 import type { MachineHost } from '../../simulator/index.ts';
 import type { Guest, GuestEvent, GuestState } from './guest.ts';
 

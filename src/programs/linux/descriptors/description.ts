@@ -1,6 +1,4 @@
-/**
- * An open file description, as in open(2): the object behind one or more descriptors. Each kind of file is a subclass.
- */
+/** An open file description (open(2)): the object behind descriptors. Each kind of file is a subclass. */
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Process } from '../kernel/kernel.ts';

@@ -1,6 +1,4 @@
-/**
- * epoll(7). Each wait examines the whole interest list. `EPOLLEXCLUSIVE` wakes all waiters, which the manual allows.
- */
+/** epoll(7). Each wait scans the whole interest list. `EPOLLEXCLUSIVE` wakes all waiters, as the manual allows. */
 
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';

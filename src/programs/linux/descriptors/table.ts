@@ -51,10 +51,7 @@ class DescriptorTable {
     return this.#entries[descriptor] ?? fail('EBADF');
   }
 
-  /**
-   * Returns the lowest free descriptor. Only `O_CLOEXEC` is read from `flags`. On `EMFILE`, an unreferenced description
-   * is closed.
-   */
+  /** Returns the lowest free descriptor. `flags` may set `O_CLOEXEC`. `EMFILE` closes a new description. */
   add(description: OpenDescription, flags = 0, lowest = 0): number {
     let descriptor = lowest;
     while (this.#entries[descriptor] !== undefined) descriptor++;

@@ -30,9 +30,7 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
   return { file: outer.file, firstArgs: [...command, ...(argument === undefined ? [] : [argument]), path] };
 }
 
-/**
- * Copies the binary into a memfd of the traced process. Returns the real descriptor for execveat(2), which closes it.
- */
+/** Copies the binary into a memfd of the tracee. Returns the real descriptor, which execveat(2) closes. */
 export function copyIntoGuest({ tracee, process }: Thread, file: Inode): number {
   if (file.status.size > MAX_RW_COUNT) fail('ENOMEM');
   const descriptor = tracee.inject('memfd_create', file.name, MFD_CLOEXEC);

@@ -69,9 +69,7 @@ export class PageCache implements Subsystem {
     return start;
   }
 
-  /**
-   * The files with a shared mapping in a range of addresses. The real kernel keeps that list across forks and unmaps.
-   */
+  /** The files with a shared mapping in an address range. The real kernel keeps that list across forks and unmaps. */
   sharedFiles(thread: Thread, from: number, to: number): ReadonlySet<Inode> {
     const inRange = memoryMap(thread).filter(({ start, end }) => start < to && from < end);
     const shared = inRange.filter(({ name, permissions }) => name.includes(memoryName) && permissions.endsWith('s'));

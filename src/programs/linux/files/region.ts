@@ -1,7 +1,4 @@
-/**
- * The part of a real memfd that holds one mapped file. Databases map gigabytes that they never touch, so holes cost
- * nothing.
- */
+/** The part of a real memfd that holds one mapped file. It is sparse: databases map gigabytes of holes. */
 import { readSync, writeSync } from 'node:fs';
 import type { MappedMemory } from '../../machine/files/mappings.ts';
 import { checked, libc } from '../tracer/libc.ts';

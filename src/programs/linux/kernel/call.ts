@@ -9,9 +9,7 @@ export type Result = number;
 
 export type Handler = (call: Call) => Result | Blocking<Result>;
 
-/**
- * The real kernel runs the call without a ptrace stop if an argument has one of `bits` set. Otherwise `handler` runs.
- */
+/** If an argument has one of `bits` set, the real kernel runs the call. Otherwise `handler` runs. */
 export interface PassedIf {
   readonly argument: number;
   readonly bits: number;

@@ -10,10 +10,7 @@ export interface Timer {
 const bootNs = 1e9;
 
 export class Clock {
-  /**
-   * The monotonic time and the wall clock's offset. Traced processes map these words, and each clock read advances the
-   * first.
-   */
+  /** The monotonic time and the wall clock's offset, shared with tracees. Each clock read advances the first. */
   readonly #words: BigInt64Array;
   /** Sorted by time, then by age. */
   readonly #timers: Timer[] = [];

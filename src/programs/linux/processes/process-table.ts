@@ -1,7 +1,4 @@
-/**
- * The live processes of a machine. Each start, execve(2) and exit goes through this table, which calls the hooks of the
- * subsystems.
- */
+/** The live processes of a machine. Calls the hooks of the subsystems at each start, execve(2) and exit. */
 import { ProgramViolation } from '../kernel/errno.ts';
 import { type ExitStatus, type Kernel, Process, Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';

@@ -39,10 +39,7 @@ export class ProcessTree implements Subsystem {
     return this.#processes.get(process)!;
   }
 
-  /**
-   * Selects by the `pid` argument of kill(2) and waitpid(2): one process, the caller's group (0), all others (-1), or a
-   * group.
-   */
+  /** `pid` is as in kill(2): one process, the caller's group (0), all others (-1), or a group. */
   select(caller: Process, pid: number): Process[] {
     const all = [...this.#processes.keys()];
     if (pid > 0) return all.filter((process) => process.pid === pid);

@@ -118,10 +118,7 @@ export function readName({ memory }: Call, address: number, length: number): Buf
   return length < 0 || length > sockaddrStorageBytes ? fail('EINVAL') : memory.read(address, length);
 }
 
-/**
- * Stores a name in the argument at `index`. The next argument points to the buffer's size, and receives the name's full
- * length.
- */
+/** Stores a name at argument `index`. The next argument is its value-result length, as in accept(2). */
 export function writeName(call: Call, index: number, name: Uint8Array): Result {
   const capacityBytes = call.memory.get(call.pointer(index + 1), i32);
   if (capacityBytes < 0) fail('EINVAL');

@@ -29,10 +29,7 @@ export class TcpSocket extends Socket {
   /** No call of connect(2) has returned the result of the attempt yet. */
   #isConnecting = false;
   #isLoopback = false;
-  /**
-   * Bytes from another machine become visible only with their `readable` event, because the slow-reader fault delays
-   * that event.
-   */
+  /** Remote bytes are visible only after their `readable` event, which the slow-reader fault delays. */
   #hasReadableEvent = false;
   /** The state of a loopback connection at its latest poll. */
   #seen = { progress: 0, isWritable: false };
@@ -175,10 +172,7 @@ export class TcpSocket extends Socket {
     return output | (isReadable && this.#isInputVisible ? POLLIN : 0);
   }
 
-  /**
-   * A change on loopback is visible before its event arrives. The first poll that sees it causes the only `EPOLLET`
-   * edge.
-   */
+  /** A loopback change is visible before its event. The first poll that sees it causes the only epoll edge. */
   #notifyEdges(events: number): void {
     const { progress, isWritable } = this.#status;
     const seen = this.#seen;
@@ -193,10 +187,7 @@ export class TcpSocket extends Socket {
     return id;
   }
 
-  /**
-   * The simulated TCP may return short reads. After a FIN, programs treat a short read as the last one, so read
-   * everything.
-   */
+  /** Avoids the simulated short reads after a FIN, because programs then treat a short read as the last one. */
   #read(length: number): Uint8Array | Failure {
     const { hasEnded, unreadBytes } = this.#status;
     if (!hasEnded || unreadBytes === 0) return this.#machine.read(this.#id, length);

@@ -1,6 +1,4 @@
-/**
- * UDP within a machine, as in udp(7). A datagram to the DNS port is answered at once. Other machines are unreachable.
- */
+/** UDP within a machine, as in udp(7). DNS queries are answered at once. Other machines are unreachable. */
 import {
   covers,
   isIpv6,

@@ -39,9 +39,7 @@ export const clockCalls: CallTable = {
   clock_adjtime: 'EPERM',
 };
 
-/**
- * Computation takes no CPU time. Only reading a CPU clock advances it, so that a loop that waits on that clock ends.
- */
+/** Only reading a CPU clock advances it, so that a loop that waits on that clock ends. Computation is free. */
 class CpuTime {
   usedNs = 0;
 }

@@ -1,6 +1,4 @@
-/**
- * The memory of a real thread, through process_vm_readv(2). Unlike /proc/PID/mem, it respects the protection of pages.
- */
+/** The memory of a real thread, through process_vm_readv(2). Unlike /proc/PID/mem, it respects page protections. */
 import { fail } from '../kernel/errno.ts';
 import { MAX_RW_COUNT, Memory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';

@@ -18,9 +18,7 @@ const SECCOMP_RET_ERRNO = 0x0005_0000;
 const SECCOMP_RET_TRACE = 0x7ff0_0000;
 const SECCOMP_RET_ALLOW = 0x7fff_0000;
 
-/**
- * A program can jump into the tracer's code. So an injected call stops for a check, unless it is harmless and frequent.
- */
+/** A program can jump into the tracer's code, so injected calls stop for a check. These are harmless. */
 const uncheckedCalls: CallTable = { mmap: 'passed', close: 'passed' };
 
 const load = (operand: number) => encode(sockFilter, { code: BPF_LD_W_ABS, operand });

@@ -1,6 +1,4 @@
-/**
- * The memory that the tracer shares with all processes of a machine: code, the clock, and arguments of injected calls.
- */
+/** The memory shared by the tracer and its tracees: code, the clock, and arguments of injected calls. */
 import { ftruncateSync } from 'node:fs';
 import { fail } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';

@@ -1,6 +1,4 @@
-/**
- * Measures the cost of a guest for the benchmark. getrusage(2) misses guests, because no real parent waits for them.
- */
+/** Measures a program's cost for the benchmark. getrusage(2) misses it, because no real parent waits for it. */
 import { channel } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';

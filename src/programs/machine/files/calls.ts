@@ -69,9 +69,7 @@ export interface DirectoryEntry {
 /** An open file or a path. `follows` says whether a final symbolic link is followed. */
 export type FileTarget = number | { readonly path: string; readonly follows: boolean };
 
-/**
- * `file` names an open file description; the guest keeps the descriptors. Without `offset` the file's position is used.
- */
+/** `file` is an open file description, not a descriptor. Without `offset` the file position is used. */
 export interface FileCalls {
   open(path: string, flags: number, mode: number): Answer<number>;
   close(file: number): void;

@@ -97,10 +97,7 @@ export class FileContent implements StoredFile {
     return offset + length <= cache.size && cache.sectorsOf(offset, length).every((each) => cache.sectors.has(each));
   }
 
-  /**
-   * `targetSector` is set for a misdirected write, which is correct in the cache and lands in the wrong sector of the
-   * disk.
-   */
+  /** `targetSector` is set for a misdirected write: correct in the cache, but in the wrong sector on the disk. */
   write(offset: number, bytes: Uint8Array, operationId: string, targetSector?: number): void {
     this.#cache.write(offset, bytes);
     this.mirror?.write(offset, bytes);

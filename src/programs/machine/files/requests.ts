@@ -28,10 +28,7 @@ export class DiskWork<Value> {
 /** The outcome of a call's checks: its result, or the work that is left. */
 export type Plan<Value> = Value | Failure | DiskWork<Value>;
 
-/**
- * Directories may change while the call waits for the disk, so its paths are resolved and checked again when it
- * completes.
- */
+/** Directories may change while a call waits for the disk, so its paths are resolved again at completion. */
 export function replanned<Value>(plan: () => Plan<Value>): Plan<Value> {
   const first = plan();
   if (!(first instanceof DiskWork)) return first;
@@ -67,9 +64,7 @@ export class Requests {
     this.#cancelled.add(pending);
   }
 
-  /**
-   * The process has ended: each of its calls takes effect now or never, so that none completes during the next process.
-   */
+  /** Each call of the ended process takes effect now or never, so none completes during the next process. */
   abandon(): void {
     this.#overlay.device.operations.crash();
   }

@@ -1,7 +1,4 @@
-/**
- * The bytes of a file in sectors. Holes cost nothing. A sector is replaced and never changed, so copies share their
- * sectors.
- */
+/** The bytes of a sparse file, in sectors. Sectors are immutable, so copies share them. */
 export class SparseBytes {
   /** Invariant: each sector begins below `size`, and is zero from `size` on. */
   readonly sectors: Map<number, Uint8Array>;

@@ -1,6 +1,4 @@
-/**
- * A section of a byte stream: bytes are appended at the end and dropped at the start. Offsets are those of the stream.
- */
+/** A window of a byte stream: append at the end, drop at the start. Offsets count from the stream's start. */
 export class ByteQueue {
   start = 0;
   end = 0;

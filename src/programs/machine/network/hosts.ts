@@ -47,10 +47,7 @@ export class Hosts {
     return this.#routes.get(address)?.name;
   }
 
-  /**
-   * The machine that gets a new connection. A client's first copy follows from its id, so other clients do not affect
-   * it.
-   */
+  /** The machine that gets a new connection. A client's first copy depends only on the client's id. */
   route(client: NodeId, address: string, port: number): NodeId | undefined {
     const route = this.#routes.get(address);
     if (route === undefined) return undefined;
@@ -75,9 +72,7 @@ export class Hosts {
     this.#earlyTargets.delete(client);
   }
 
-  /**
-   * The host of the client's latest attempt to connect, if the attempt failed and that host had never listened by then.
-   */
+  /** The target of the client's latest connect, if that failed before the target had ever listened. */
   earlyTargetOf(client: NodeId): string | undefined {
     return this.#earlyTargets.get(client);
   }

@@ -1,6 +1,4 @@
-/**
- * TCP segments as packets of the simulator. Sequence numbers count bytes from 0 and never wrap; a FIN counts as one.
- */
+/** TCP segments as simulated packets. Sequence numbers count bytes from 0 and never wrap; a FIN counts as one. */
 import { format } from '../../../bytes/index.ts';
 import type { Codec } from '../../../contract/index.ts';
 

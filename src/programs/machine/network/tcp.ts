@@ -163,10 +163,7 @@ export class TcpConnection {
     else this.#receiveSegment(packet);
   }
 
-  /**
-   * Sends everything that is due, and sets the timer. An acknowledgement waits for this call, so that a reply can carry
-   * it.
-   */
+  /** Sends all due segments, and sets the timer. An ACK waits for this call, so that it can ride on a reply. */
   flush(): void {
     if (this.state === 'established') {
       this.#transmit();
@@ -224,10 +221,7 @@ export class TcpConnection {
     return keepAlive ? ['keep-alive', this.#unanswered === 0 ? keepAlive.idleUs : keepAlive.intervalUs] : [];
   }
 
-  /**
-   * RFC 5961, 3.2: an old RST is ignored. One that has overtaken data gets an ACK, which the peer answers with a new
-   * RST.
-   */
+  /** RFC 5961, 3.2: an old RST is ignored. An early one gets a challenge ACK, so the peer sends a new RST. */
   #receiveReset(sequence: number): void {
     const { next, hasEnded } = this.#receiver;
     if (this.state === 'syn-sent') this.#end('ECONNREFUSED');

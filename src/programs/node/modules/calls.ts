@@ -1,6 +1,4 @@
-/**
- * Calls from the module loader of a process to the simulator's thread, which caches the results for later processes.
- */
+/** Calls from a process's module loader to the simulator's thread, which caches results across processes. */
 
 export type ModuleFormat = 'module' | 'commonjs';
 

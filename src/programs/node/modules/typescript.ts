@@ -1,6 +1,4 @@
-/**
- * Compiles TypeScript with swc, one file at a time and without checking types. The WebAssembly build runs everywhere.
- */
+/** Compiles TypeScript with swc, file by file and without type checks. The WebAssembly build runs everywhere. */
 import { createRequire, SourceMap } from 'node:module';
 import { compileFunction } from 'node:vm';
 import type { Options } from '@swc/wasm';

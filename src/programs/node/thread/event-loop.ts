@@ -20,9 +20,7 @@ const { memoryUsage } = process;
 
 const turnsPerCheck = 64;
 
-/**
- * A busy turn of the loop costs 1 µs, plus 1 µs for each this many in a row. So long polling takes little real time.
- */
+/** A busy turn costs 1 µs, and 1 µs more after each run of this many. So long polling takes little real time. */
 const turnsPerSlowdown = 10_000;
 
 /** A busy loop is legal and may still end, so these bounds only cause a warning. */
@@ -86,10 +84,7 @@ export function queueTask(task: Task, delayUs = 0): void {
   pending.splice(index, 0, { dueUs, task: withContext(task) });
 }
 
-/**
- * Like `queueTask`, after a seeded delay: work in the thread pool completes in any order. `name` identifies the random
- * decision.
- */
+/** Like `queueTask`, after a random delay (derived from `name`): thread pool work completes in any order. */
 export function queueWork(name: string, task: Task, extraUs = 0): void {
   const draw = system.process.random(name);
   queueTask(task, extraUs + minWorkUs + Math.floor(draw * draw * draw * draw * (maxWorkUs - minWorkUs)));

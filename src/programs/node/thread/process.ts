@@ -7,10 +7,7 @@ const { process } = globalThis;
 
 const signalNumbers: Readonly<Record<string, number>> = binding('constants').os.signals;
 
-/**
- * These signals do not end a process that has no listener: see signal(7). Node itself handles SIGPIPE, SIGUSR1 and
- * SIGXFSZ.
- */
+/** Not fatal without a listener: see signal(7). Node itself handles SIGPIPE, SIGUSR1 and SIGXFSZ. */
 const harmlessSignals = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGPIPE', 'SIGUSR1', 'SIGXFSZ']);
 
 /** Node documents these under "Exit codes" of `process`. */

@@ -1,7 +1,4 @@
-/**
- * The file descriptors of the process. Like Linux it reuses the lowest free number, so a double close can hit another
- * file.
- */
+/** The file descriptors. As on Linux, the lowest free number is reused, so a double close can hit another file. */
 
 import type { Failure } from '../../../machine/failure.ts';
 import { type Answer, type FileStatus, openFlags } from '../../../machine/files/calls.ts';
@@ -30,10 +27,7 @@ const devices = new Map(['stdin', 'stdout', 'stderr'].entries());
 
 const tables = [machineFiles, sourceFiles, devices];
 
-/**
- * Makes a system call that may change paths. Open `LocalFile`s are reopened on the machine first, so that they see the
- * change.
- */
+/** Makes a system call that may change paths. First reopens each `LocalFile` on the machine, to see the change. */
 export function* change<Value>(call: () => Answer<Value>): Work<Value | Failure> {
   for (const fd of sourceFiles.keys()) machineFile(fd);
   return yield* whileChanging(completed(call()));

@@ -1,7 +1,4 @@
-/**
- * The native handle behind a `FileHandle` of `fs/promises`. Garbage collection never closes it, since that would differ
- * between runs.
- */
+/** The native handle of a `FileHandle`. Garbage collection is nondeterministic, so it never closes the file. */
 import { binding, type Internal } from '../system.ts';
 import { close, read } from './descriptors.ts';
 import { computed, runAsPromise, runInPool } from './work.ts';

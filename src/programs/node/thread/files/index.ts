@@ -1,6 +1,4 @@
-/**
- * Replaces the bindings of Node's `fs` with the simulated file system. Unknown functions of the bindings are refused.
- */
+/** Replaces the bindings of Node's `fs` with the simulated file system. Unknown functions are refused. */
 import { binding, refuse, replace } from '../system.ts';
 import { copyOperations } from './copies.ts';
 import { close, linuxFlags, open } from './descriptors.ts';

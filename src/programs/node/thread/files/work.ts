@@ -110,9 +110,7 @@ export function runAsPromise<Value>(name: string, work: Work<Value>): Promise<Va
 
 export type Operation = (...args: Internal[]) => Work<unknown>;
 
-/**
- * A request among the arguments makes the call asynchronous. `operation` may reject its arguments before it returns.
- */
+/** A request argument makes the call asynchronous. `operation` may throw at once for invalid arguments. */
 export function asBindingFunction(name: string, operation: Operation): (...args: Internal[]) => unknown {
   const { FSReqCallback, kUsePromises } = binding('fs');
   const bindingFunction = (...args: Internal[]) => {

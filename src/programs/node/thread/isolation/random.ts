@@ -6,9 +6,7 @@ import { queueWork } from '../event-loop.ts';
 import { beforeBinding, binding, type Internal, image, internal, post, replace, whenLoaded } from '../system.ts';
 import { warnOnUse } from './warnings.ts';
 
-/**
- * 32 bits at a time, by sfc32 of PractRand. With its 128 bits of state, the sequences of two processes do not overlap.
- */
+/** PractRand's sfc32. With its 128 bits of state, the sequences of two processes do not overlap. */
 function generator(stream: number): () => number {
   let [a, b, c, counter] = [stream, image.seed | 0, (image.seed / 2 ** 32) | 0, 1];
   const next = () => {

@@ -16,9 +16,7 @@ function isInstalled(path: string): boolean {
   return listChangedPaths().every((changed) => !changed.includes('/node_modules') && !path.startsWith(`${changed}/`));
 }
 
-/**
- * `compute` must depend only on installed packages. Its result is valid while the real file at `path` stays the same.
- */
+/** `compute` must depend only on installed packages. The result holds while the real file at `path` is unchanged. */
 export function memoize<Value>(path: string, lookup: string, compute: () => Value): Value {
   if (!isInstalled(path)) return compute();
   cache ??= system.modules.loadLookups();

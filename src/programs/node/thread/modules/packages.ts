@@ -77,10 +77,7 @@ export function packageTypeOf(location: string): string | undefined {
 const indexFiles = ['/index.js', '/index.json', '/index.node'];
 const mainSuffixes = ['', '.js', '.json', '.node', ...indexFiles];
 
-/**
- * Returns the index of the first candidate that exists. Node 20 passes the URL of `package.json`, later ones its
- * directory.
- */
+/** The index of the first existing candidate. Node 20 passes the URL of `package.json`, later ones its folder. */
 function legacyMainResolve(location: string, main: string | undefined, base: string | undefined): number {
   const directory = location.startsWith('file:') ? dirname(pathOf(location)) : location;
   const candidates = [

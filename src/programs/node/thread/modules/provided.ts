@@ -1,6 +1,4 @@
-/**
- * Modules that tutti provides, whether or not the project has installed them. The loaders see them as CommonJS files.
- */
+/** Modules that tutti provides, even if the project has not installed them. The loaders see them as CommonJS files. */
 import * as user from '../../../../user.ts';
 import { ThreadStream } from './thread-stream.ts';
 

@@ -1,7 +1,4 @@
-/**
- * Replaces the bindings of Node's `net`, `dns`, `tls` and `http` with simulated sockets. `fetch` and `WebSocket` build
- * on these.
- */
+/** Replaces the bindings of `net`, `dns`, `tls` and `http` with simulated sockets. `fetch` builds on these. */
 import { subscribe } from '../event-loop.ts';
 import { BuiltinModule, beforeLoad, binding, internal, replace } from '../system.ts';
 import { installDns } from './dns.ts';
