@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 const [, , reportFile, ...majors] = process.argv;
 const protocols = ['chat-server', 'disk/power-loss-after-sync', 'everything'].map((name) => `scenarios/${name}.yaml`);
 /** Their packages use most of what differs between versions of Node. */
-const services = ['express', 'socket.io'].map((name) => `test/e2e/services/${name}/chat.yaml`);
+const services = ['express', 'socket.io'].map((name) => `test/fixtures/services/${name}/chat.yaml`);
 
 const here = identities([process.execPath], [...protocols, ...services]);
 const results = majors.flatMap((major) => {

@@ -3,7 +3,7 @@
  * the other faults still happen and hit the same target. `-- --runs 1000` for more. Exits 1 when it is less
  * than nine in ten at the median, or a decision that is still asked for has another value.
  */
-import { medianOf, type Remains, remainsOf } from '../support/identity.ts';
+import { medianOf, type Remains, remainsOf } from '../support/decision-stability.ts';
 
 const at = process.argv.indexOf('--runs');
 const runs = at < 0 ? 200 : Number(process.argv[at + 1]);

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { expect } from 'vitest';
-import { type LoneOptions, linesOf, runAlone } from '../support/lone-program.ts';
+import { type LoneOptions, linesOf, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 interface CompareOptions extends Pick<LoneOptions, 'within'> {

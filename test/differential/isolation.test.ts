@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../support/command.ts';
-import { runAlone } from '../support/lone-program.ts';
+import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const fixture = (name: string) => readFileSync(`test/fixtures/programs/${name}.cjs`, 'utf8');

@@ -1,7 +1,7 @@
 /** Programs of somebody who has tutti installed, where worker threads are to be had. */
 import { describe, it } from 'vitest';
 import { protocolTemplate, scenarioTemplate } from '../../src/cli/commands/init.ts';
-import { project, runProgram } from '../support/project.ts';
+import { project, runProgram } from '../support/user-project.ts';
 
 const program = `
 import { explore, loadProtocol, loadScenario } from 'tutti';

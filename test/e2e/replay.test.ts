@@ -9,8 +9,8 @@ import type { Failure } from '../../src/failures/failure.ts';
 import { failureText } from '../../src/failures/file.ts';
 import { failing, forgets, type PrepareOptions, resends, twoPeople } from '../support/failures.ts';
 import { pins } from '../support/mutants.ts';
-import { runProgram } from '../support/project.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { runProgram } from '../support/user-project.ts';
 
 /** A mutant where it is pinned. */
 function pinned(mutant: string): readonly [string, string, PrepareOptions] {

@@ -1,44 +1,22 @@
-/**
- * Shrunk failures are minimal, and this is not taken from the shrinker: every act, operation and
- * decision that a story still has is taken out of it by hand, and the run then fails no more, or
- * by something else.
- */
 import { describe, expect, it } from 'vitest';
 import { isProbe } from '../../src/contract/index.ts';
 import { shrink } from '../../src/explore/shrink/index.ts';
 import { asFound, type Failure, newFailure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
-import { type Protocol, run, type Schedule, scheduleOfSeed } from '../../src/index.ts';
-import { type PreparedScenario, prepare, prepareWith, runOptionsOf } from '../../src/loader/prepare.ts';
+import type { Protocol } from '../../src/index.ts';
+import { type PreparedScenario, prepare, prepareWith } from '../../src/loader/prepare.ts';
 import { relay } from '../fixtures/protocols/relay.ts';
-import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, prepareText, resends } from '../support/failures.ts';
-import { testsAll } from '../support/runs.ts';
+import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, resends } from '../support/failures.ts';
+import { expectMinimal } from '../support/minimality.ts';
 
-/** Scenario, mutant and seed; and how many elements the story has at most. `npm run bench shrink` tries many more. */
+/** Scenario, mutant and seed; and how many elements the counterexample has at most. `npm run bench shrink` tries many more. */
 const cases = [
   [forgets, undefined, '1', 4],
   [resends, undefined, '3', 2],
   ['newsfeed', undefined, '1', 2],
   ['lying-sync', undefined, '1', 2],
   ['rot-of-last-batch', undefined, '7', 4],
-  // An election among thousands of events takes longer than all others together.
-  ...(testsAll ? [['leader-isolated', 'state-kept-over-election', '2', 6] as const] : []),
 ] as const;
-
-/** Every schedule that has one thing less. */
-function less({ faults = [], operations = [], overrides, ...rest }: Schedule): readonly Schedule[] {
-  const gone = <Item>(items: readonly Item[], place: number) => items.filter((_, nth) => nth !== place);
-  return [
-    ...faults.map(({ fault }, nth) => {
-      const others = overrides.filter(({ decision }) => !decision.startsWith(`fault ${fault} `));
-      return { ...rest, faults: gone(faults, nth), operations, overrides: others };
-    }),
-    ...operations.map((_, nth) => ({ ...rest, faults, operations: gone(operations, nth), overrides })),
-    ...overrides.flatMap(({ decision }, nth) =>
-      decision.startsWith('fault ') ? [] : [{ ...rest, faults, operations, overrides: gone(overrides, nth) }],
-    ),
-  ];
-}
 
 function preparedWith(protocol: Protocol, text: string): PreparedScenario {
   const chosen = { protocolSpecifier: protocol.name, protocol, breaches: [], fingerprint: '' };
@@ -49,33 +27,7 @@ function preparedWith(protocol: Protocol, text: string): PreparedScenario {
 
 describe('a shrunk failure', () => {
   it.each(cases)('is minimal: %s %s seed %s', (name, mutant, seed, most) => {
-    const tried = mutant === undefined ? {} : { mutant };
-    const { prepared, failure } = failing(name, seed, tried);
-    const small = shrink(prepared, failure) as Failure;
-    expect(small.violation.signature).toBe(failure.violation.signature);
-    expect(small.counterexample?.isMinimal).toBe(true);
-    expect(small.counterexample?.elements.length).toBeLessThanOrEqual(most);
-
-    // From its file alone it fails again, with the digest that it had.
-    const read = readFailure(failureText(small), 'story.json') as Failure;
-    expect(failureText(read)).toBe(failureText(small));
-    const { prepared: again } = prepareText({ file: 'story.json', text: JSON.stringify(read.scenario) }, tried);
-    const signatureOf = (schedule: Schedule) => {
-      const { violations, undecidedClause, verdict, digest } = run({
-        ...runOptionsOf(again, schedule),
-        keepGoing: false,
-      });
-      const violation = violations[0] ?? undecidedClause;
-      return { digest, signature: violation ? `${violation.property}/${violation.clause}` : verdict };
-    };
-    const { signature, digest } = signatureOf(read.schedule);
-    expect([signature, digest]).toEqual([failure.violation.signature, small.digest]);
-
-    for (const schedule of less(read.schedule)) {
-      expect(signatureOf(schedule).signature).not.toBe(failure.violation.signature);
-    }
-    for (const { resultWithout } of small.counterexample?.elements ?? [])
-      expect(resultWithout).not.toBe(failure.violation.signature);
+    expectMinimal(name, mutant, seed, most);
   });
 
   it('is deterministic', () => {
@@ -147,20 +99,6 @@ describe('a shrunk failure', () => {
     const small = shrink(prepared, { ...failure, violation: { ...failure.violation, event: 5_000_000 } }) as Failure;
     expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
     expect(small.counterexample?.isMinimal).toBe(true);
-  });
-
-  it.runIf(testsAll)('has a few clients even if the original has a hundred thousand', () => {
-    const prepared = preparedOf('room-100k', { mutant: 'drop-when-full', set: ['settings.window=64'] });
-    // As it is found there, which takes a minute; it is not run again.
-    const { failure } = failing(forgets, '1');
-    const { related: _, ...overwritten } = failure.violation;
-    const kind = { signature: 'all-or-nothing/undelivered', kind: 'not-delivered', nodes: ['c1'] } as const;
-    const violation = { ...overwritten, ...kind, event: 5_000_000 };
-    const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
-    expect(small.violation.signature).toBe(violation.signature);
-    expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
-    expect(small.counterexample?.isMinimal).toBe(true);
-    expect(small.counterexample?.elements.length).toBeLessThanOrEqual(12);
   });
 
   it('is undefined if the run does not fail any more', () => {

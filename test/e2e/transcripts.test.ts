@@ -1,17 +1,16 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'vitest';
-import { testsAll } from '../support/runs.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { rendered } from '../support/transcripts.ts';
 
 const isUpdate = process.env.UPDATE_STORIES === '1';
 
-/** Every README.md of the repository, and the stories of this folder. `npm test` tries one of these: each command takes a second. */
+/** Every README.md of the repository, and the stories of this folder. */
 const stories = [
   'README.md',
   ...filesIn('scenarios', 'README.md'),
   ...filesIn('src', 'README.md'),
-  ...filesIn('test/e2e/transcripts', '.txt').filter((path) => testsAll || isUpdate || /init\.txt$/.test(path)),
+  ...filesIn('test/e2e/transcripts', '.txt'),
 ];
 
 function filesIn(folder: string, ending: string): string[] {

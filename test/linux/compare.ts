@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { findBinary } from '../../src/programs/binaries.ts';
 import { linuxObstacle } from '../../src/programs/index.ts';
-import { type LoneOptions, linesOf, runAlone } from '../support/lone-program.ts';
+import { type LoneOptions, linesOf, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 /** Skips the tests, with the reason, if this machine cannot run them. With `TUTTI_REQUIRE_LINUX=1` they fail instead. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { libc } from '../../src/programs/linux/tracer/libc.ts';
 import { injection } from '../../src/programs/linux/x86-64.ts';
-import { runAlone } from '../support/lone-program.ts';
+import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Simulator } from '../../src/simulator/index.ts';
-import { type LoneOptions, runAlone } from '../support/lone-program.ts';
 import { simulatedProgram } from '../support/simulated-program.ts';
+import { type LoneOptions, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 

@@ -1,12 +1,12 @@
 /**
  * Replays a failure that another machine has recorded. To record it again, delete the file and run
- * `tutti shrink scenarios/linux/redis/redis-everysec.yaml --out test/linux/redis-everysec.json`.
+ * `tutti shrink scenarios/linux/redis/redis-everysec.yaml --out test/fixtures/failures/redis-everysec.json`.
  */
 import { expect, it } from 'vitest';
 import { replay } from '../../src/index.ts';
 import { describeLinux } from './compare.ts';
 
-const file = 'test/linux/redis-everysec.json';
+const file = 'test/fixtures/failures/redis-everysec.json';
 
 describeLinux('a shrunk failure of Redis', ['redis-server'], () => {
   it('loses the same message on this machine', async ({ annotate }) => {

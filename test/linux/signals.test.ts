@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runAlone } from '../support/lone-program.ts';
+import { runAlone } from '../support/single-program.ts';
 import { compile, describeLinux, expectSameOutput } from './compare.ts';
 
 describeLinux('signals, time and process state behave as on Linux', ['gcc'], () => {

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { runAlone } from '../support/lone-program.ts';
+import { runAlone } from '../support/single-program.ts';
 import { describeLinux, expectSameOutput } from './compare.ts';
 
 describeLinux('descriptors and sockets behave as on the real kernel', ['gcc'], () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { packetAspects } from '../../src/random/decision-id.ts';
 import { Aspect, Decisions, type Schedule, scheduleOfSeed } from '../../src/random/index.ts';
 import { OccurrenceCounter } from '../../src/random/packet-decisions.ts';
-import { runs } from '../support/runs.ts';
+import { runs } from './runs.ts';
 
 const nameOf = (node: number) => `n${node}`;
 

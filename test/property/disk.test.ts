@@ -6,8 +6,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hashText } from '../../src/random/index.ts';
-import { runs } from '../support/runs.ts';
 import { bytes, FakeDiskContext, text } from '../unit/simulator/fake-disk-context.ts';
+import { runs } from './runs.ts';
 
 type Step =
   | { readonly act: 'write'; readonly file: string; readonly offset: number; readonly content: string }

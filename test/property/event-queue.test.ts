@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TimingWheel } from '../../src/simulator/engine/event-queue.ts';
 import { BinaryHeap } from '../support/binary-heap.ts';
-import { runs } from '../support/runs.ts';
+import { runs } from './runs.ts';
 
 /** How far ahead an event is pushed: every magnitude, and the edges of each digit. */
 const ahead = fc.oneof(

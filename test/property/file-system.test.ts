@@ -1,8 +1,8 @@
 /** Laws of a machine's file system at a power loss. The differential tests compare its behaviour with power to Linux. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { runs } from '../support/runs.ts';
 import { TestFileSystem } from '../support/test-file-system.ts';
+import { runs } from './runs.ts';
 
 const stepsOf = <Verb extends string>(...verbs: Verb[]) =>
   fc.array(fc.tuple(fc.constantFrom(...verbs), fc.nat(20), fc.nat(20)), { maxLength: 30, size: 'max' });

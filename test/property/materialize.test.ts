@@ -5,17 +5,17 @@
 import { describe, expect, it } from 'vitest';
 import { materialize, type RunOptions, registry, run, type Schedule, scheduleOfSeed } from '../../src/index.ts';
 import { prepareText } from '../support/failures.ts';
-import { testsAll } from '../support/runs.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
+import { isThorough } from './runs.ts';
 
 /** Explicit schedules do not depend on the protocol. So programs do not run, and of `rooms` only `everything`, which has every fault. */
 const names = [...portableFiles.keys()].filter((name) => {
   const { protocol, large } = shipped(name);
-  return large !== true && protocol !== 'programs' && (protocol !== 'rooms' || (testsAll && name === 'everything'));
+  return large !== true && protocol !== 'programs' && (protocol !== 'rooms' || (isThorough && name === 'everything'));
 });
 
 /** A scenario says the same in fewer words. */
-const mostBroadcasts = testsAll ? 50 : 20;
+const mostBroadcasts = isThorough ? 50 : 20;
 
 function optionsOf(name: string, seed: string, set: readonly string[] = []): RunOptions {
   const scenario = shipped(name, set, seed);

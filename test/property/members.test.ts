@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RoomMembers } from '../../src/checker/history/members.ts';
 import { noEnd } from '../../src/checker/history/membership.ts';
-import { runs } from '../support/runs.ts';
+import { runs } from './runs.ts';
 
 const farthest = 9;
 

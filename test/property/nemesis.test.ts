@@ -6,8 +6,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type RunOptions, recordedDecisions, registry, run, type Schedule, scheduleOfSeed } from '../../src/index.ts';
-import { runs } from '../support/runs.ts';
 import { shipped } from '../support/shipped.ts';
+import { runs } from './runs.ts';
 
 /** Clocks, storms, and nodes and readers that are late, all at once in a short run. */
 const faults = [

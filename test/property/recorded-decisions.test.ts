@@ -9,8 +9,8 @@ import {
   type Schedule,
   scheduleOfSeed,
 } from '../../src/index.ts';
-import { runs } from '../support/runs.ts';
 import { shipped } from '../support/shipped.ts';
+import { runs } from './runs.ts';
 
 /** Scenarios of every kind of fault, cut down so that hundreds of runs take seconds. */
 const small = ['workload.broadcasts=25', 'workload.reads=2', 'heal.within=3s'];

@@ -8,9 +8,9 @@ import { describe, expect, it } from 'vitest';
 import type { Entry, EntryBody } from '../../src/protocols/rooms/state/entry.ts';
 import { segmentNumber } from '../../src/protocols/rooms/storage/files.ts';
 import type { Log } from '../../src/protocols/rooms/storage/log.ts';
-import { runs } from '../support/runs.ts';
 import { answers, anyDisk, WatchedDisk } from '../unit/protocols/rooms/disk-with-reader.ts';
 import { said, voting } from '../unit/protocols/rooms/entries.ts';
+import { runs } from './runs.ts';
 
 function kindOf<Kind extends string>(kind: Kind) {
   return { kind: fc.constant(kind) };

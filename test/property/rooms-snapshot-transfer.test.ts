@@ -9,9 +9,9 @@ import {
   trailerFrame,
 } from '../../src/protocols/rooms/storage/snapshot.ts';
 import type { PacketOf, ReplicaFields } from '../../src/protocols/rooms/wire/packets.ts';
-import { runs } from '../support/runs.ts';
 import { WatchedDisk } from '../unit/protocols/rooms/disk-with-reader.ts';
 import { entry } from '../unit/protocols/rooms/entries.ts';
+import { runs } from './runs.ts';
 
 /** A snapshot of a log in which each second entry is kept. */
 function snapshotOf(index: number): Uint8Array {

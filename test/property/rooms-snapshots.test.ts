@@ -10,10 +10,10 @@ import { correctRules } from '../../src/protocols/rooms/state/rules.ts';
 import { initialState, readState, type State, writeState } from '../../src/protocols/rooms/state/state.ts';
 import { SnapshotTaker } from '../../src/protocols/rooms/storage/snapshots.ts';
 import type { Packet } from '../../src/protocols/rooms/wire/packets.ts';
-import { runs } from '../support/runs.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
 import { answers, anyDisk, WatchedDisk } from '../unit/protocols/rooms/disk-with-reader.ts';
 import { said } from '../unit/protocols/rooms/entries.ts';
+import { runs } from './runs.ts';
 
 const { observe } = new FakeHost<Packet>(1);
 const members = new Map([['general', [7]]]);

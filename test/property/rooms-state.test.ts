@@ -16,9 +16,9 @@ import { correctRules } from '../../src/protocols/rooms/state/rules.ts';
 import { initialState, readState, type State, writeState } from '../../src/protocols/rooms/state/state.ts';
 import type { Packet } from '../../src/protocols/rooms/wire/packets.ts';
 import { hashText } from '../../src/random/index.ts';
-import { runs } from '../support/runs.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
 import { FakeDiskContext } from '../unit/simulator/fake-disk-context.ts';
+import { runs } from './runs.ts';
 
 const room = fc.constantFrom('general', 'random');
 const client = fc.integer({ min: 8, max: 10 });

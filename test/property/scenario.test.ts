@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { duration, type QuantityKind, readQuantity, readRange, share, size } from '../../src/scenario/units.ts';
 import { nearest } from '../../src/scenario/wording.ts';
-import { runs } from '../support/runs.ts';
 import { head, names } from '../unit/scenario/known-names.ts';
+import { runs } from './runs.ts';
 
 const measures: readonly QuantityKind[] = [duration, share, size];
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Sealable, Sealer } from '../../src/simulator/digest/seal.ts';
-import { runs } from '../support/runs.ts';
+import { runs } from './runs.ts';
 
 type Packet = Sealable & Record<string, unknown>;
 

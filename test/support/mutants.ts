@@ -1,5 +1,6 @@
 /** All mutants, where each is caught and by what. */
-import { registry, type Scenario } from '../../src/index.ts';
+import { type Protocol, registry, type Scenario, scheduleOfSeed } from '../../src/index.ts';
+import { shipped } from './shipped.ts';
 
 /** Where a mutant is caught, and by what. A run that is stuck objects by what it leaves open. */
 export interface Pin {
@@ -283,3 +284,10 @@ export const pins: Readonly<Record<string, Pin>> = {
 export const mutants = [...registry.values()].flatMap((protocol) =>
   Object.entries(protocol.mutants ?? {}).map(([name, mutant]) => ({ protocol, name, mutant })),
 );
+
+/** The pin of a mutant, and the options that run the sound protocol there. */
+export function pinnedRun(protocol: Protocol, mutant: string) {
+  const pin = pins[`${protocol.name} ${mutant}`];
+  if (pin === undefined) throw new Error(`${protocol.name} ${mutant} has no pin`);
+  return { pin, options: { scenario: shipped(pin.in, pin.set), protocol, schedule: scheduleOfSeed(String(pin.seed)) } };
+}

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 
 /** Services as their users write them, with packages of the registry: each with its scenario. */
-export const services = readdirSync('test/e2e/services', { withFileTypes: true })
+export const services = readdirSync('test/fixtures/services', { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
-  .map(({ name }) => [name, `test/e2e/services/${name}/chat.yaml`] as const);
+  .map(({ name }) => [name, `test/fixtures/services/${name}/chat.yaml`] as const);

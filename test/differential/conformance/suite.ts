@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { linesOf, runAlone } from '../../support/lone-program.ts';
+import { linesOf, runAlone } from '../../support/single-program.ts';
 
 const standIn = 'test/differential/conformance/common';
 const hashOf = (text: string) => createHash('sha256').update(text).digest('hex');

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { chromium } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { chromiumPath } from '../../support/installed.ts';
+import { chromiumPath } from '../../support/executables.ts';
 import { newCluster, tokenOf, until } from './cluster.ts';
 
 const script = (url: string) => `import { connect } from '/runtime/client/index.js';

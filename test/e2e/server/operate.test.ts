@@ -10,7 +10,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Protocol } from '../../../src/contract/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
-import { opensslPath } from '../../support/installed.ts';
+import { opensslPath } from '../../support/executables.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { newCluster, secret, spawnTutti, tokenOf, until } from './cluster.ts';
 

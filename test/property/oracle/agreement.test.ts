@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { commonProperties } from '../../../src/checker/index.ts';
-import { runs } from '../../support/runs.ts';
+import { runs } from '../runs.ts';
 import { compare, describeDisagreement } from './agreement.ts';
 import { cases, sample, validCases } from './cases.ts';
 import { Choices } from './choices.ts';

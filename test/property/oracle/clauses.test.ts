@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { commonProperties } from '../../../src/checker/index.ts';
 import type { PropertyFactory } from '../../../src/contract/index.ts';
-import { runs } from '../../support/runs.ts';
+import { runs } from '../runs.ts';
 import { cases, sample } from './cases.ts';
 import { checkHistory } from './check-history.ts';
 import type { History } from './facts.ts';

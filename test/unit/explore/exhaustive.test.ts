@@ -9,7 +9,6 @@ import { endOfRun, withFaultsFor } from '../../../src/explore/exhaustive/deviati
 import { defaultOrder, exhaust, type SearchOptions, type SearchResult } from '../../../src/explore/exhaustive/index.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { type PreparedScenario, prepare } from '../../../src/loader/prepare.ts';
-import { testsAll } from '../../support/runs.ts';
 
 const tiny = 'topology: { replicas: 1, clients: 1, rooms: 1 }\nworkload: { broadcasts: 1 }';
 
@@ -49,7 +48,7 @@ describe('an exhaustive search', () => {
     expect([isComplete, found]).toEqual([true, []]);
   });
 
-  it.runIf(testsAll)('finds the same if it stops runs at known states', async () => {
+  it('finds the same if it stops runs at known states', async () => {
     const prepared = world('chat-server', { mutant: 'ack-before-sync' });
     const options = { deviations: 2, keepsGoing: true };
     const pruned = await exhausted(prepared, options);

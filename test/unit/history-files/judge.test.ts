@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgeLogs } from '../../support/recorded.ts';
+import { judgeLogs } from '../../support/history-shorthand.ts';
 
 function found(...texts: string[]): string[] {
   return judgeLogs(texts).violations.map(({ kind, description }) => `${kind}: ${description}`);

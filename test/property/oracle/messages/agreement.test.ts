@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { type HistoryEvent, MessageChecker } from '../../../../src/checker/index.ts';
 import { findContradiction, type Guarantees, guaranteeValues } from '../../../../src/contract/index.ts';
-import { runs } from '../../../support/runs.ts';
+import { runs } from '../../runs.ts';
 import { Choices } from '../choices.ts';
 import { anomalies, type Delivery, plant } from './anomalies.ts';
 import { expectedFindings } from './oracle.ts';

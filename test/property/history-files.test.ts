@@ -5,10 +5,17 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { judgeLogs } from '../support/history-shorthand.ts';
 import { hasCorrectOrder } from '../support/log-orders.ts';
-import { judgeLogs } from '../support/recorded.ts';
-import { chats, filesOf, filesOfMovingClients, type Line, linesOf, machineCounts } from '../support/recorded-chat.ts';
-import { runs } from '../support/runs.ts';
+import {
+  chats,
+  filesOf,
+  filesOfMovingClients,
+  type Line,
+  linesOf,
+  machineCounts,
+} from '../support/random-chat-history.ts';
+import { runs } from './runs.ts';
 
 describe('a recorded chat whose clients come and go', () => {
   it('holds if it is correct', () => {

@@ -8,7 +8,6 @@ import { describe, expect, it } from 'vitest';
 import { readFailure } from '../../src/failures/file.ts';
 import { type Report, reportSchema } from '../../src/report/index.ts';
 import { type CommandResult, tutti } from '../support/command.ts';
-import { testsAll } from '../support/runs.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const relay = resolve('test/fixtures/protocols/relay.ts');
@@ -86,8 +85,8 @@ describe('an exploration with worker threads', () => {
       tutti(folder, ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', `./${protocol}.ts`, ...words]);
     const hanging = await explore('hangs', '--patience', '1s');
     // Slow, because a thread collects garbage for long before it gives up.
-    const hoarding = testsAll ? [await explore('hoards', '--memory', '64')] : [];
-    for (const ended of [hanging, ...hoarding]) {
+    const hoarding = await explore('hoards', '--memory', '64');
+    for (const ended of [hanging, hoarding]) {
       const { runs, lost, exitCode } = reportOf(ended);
       const why = exitCode === 1 && lost?.map(({ seed, why }) => [seed, why]);
       expect(why).toEqual([
@@ -97,25 +96,22 @@ describe('an exploration with worker threads', () => {
     }
   });
 
-  it.each(testsAll ? (['SIGINT', 'SIGTERM'] as const) : (['SIGTERM'] as const))(
-    'leaves complete reports and failure files at %s',
-    async (signal) => {
-      const folder = temporaryFolder({ 'a.yaml': `${small}network: { loss: 40% }` });
-      const words = ['explore', 'a.yaml', '-n', '100000', '-w', '2', '--json', '--reporter', 'junit,json,ndjson,blob'];
-      const found = () => existsSync(join(folder, 'failures')) && names().some((name) => name.startsWith('a-'));
-      const names = () => readdirSync(join(folder, 'failures'));
-      const ended = await tutti(folder, words, { interruptAt: found, signal });
-      expect(ended.code).toBe(130);
-      const report = reportOf(ended);
-      expect(report).toMatchObject({ interrupted: true, exitCode: 130 });
-      expect(names()).toEqual(expect.arrayContaining(['junit.xml', 'report.json', 'runs.ndjson', 'shard-1-of-1.json']));
-      for (const { file } of report.failures ?? []) {
-        expect(readFailure(readFileSync(join(folder, file ?? ''), 'utf8'), 'f')).toHaveProperty('schedule');
-      }
-      expect(report.failures?.length).toBeGreaterThan(0);
-      const lines = readFileSync(join(folder, 'failures/runs.ndjson'), 'utf8').trimEnd().split('\n');
-      expect(lines).toHaveLength(report.runs.length);
-      expect(names().filter((name) => name.endsWith('.part'))).toEqual([]);
-    },
-  );
+  it.each(['SIGINT', 'SIGTERM'] as const)('leaves complete reports and failure files at %s', async (signal) => {
+    const folder = temporaryFolder({ 'a.yaml': `${small}network: { loss: 40% }` });
+    const words = ['explore', 'a.yaml', '-n', '100000', '-w', '2', '--json', '--reporter', 'junit,json,ndjson,blob'];
+    const found = () => existsSync(join(folder, 'failures')) && names().some((name) => name.startsWith('a-'));
+    const names = () => readdirSync(join(folder, 'failures'));
+    const ended = await tutti(folder, words, { interruptAt: found, signal });
+    expect(ended.code).toBe(130);
+    const report = reportOf(ended);
+    expect(report).toMatchObject({ interrupted: true, exitCode: 130 });
+    expect(names()).toEqual(expect.arrayContaining(['junit.xml', 'report.json', 'runs.ndjson', 'shard-1-of-1.json']));
+    for (const { file } of report.failures ?? []) {
+      expect(readFailure(readFileSync(join(folder, file ?? ''), 'utf8'), 'f')).toHaveProperty('schedule');
+    }
+    expect(report.failures?.length).toBeGreaterThan(0);
+    const lines = readFileSync(join(folder, 'failures/runs.ndjson'), 'utf8').trimEnd().split('\n');
+    expect(lines).toHaveLength(report.runs.length);
+    expect(names().filter((name) => name.endsWith('.part'))).toEqual([]);
+  });
 });

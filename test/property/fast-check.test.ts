@@ -11,7 +11,7 @@ import {
   simulate,
 } from '../../src/index.ts';
 import soundRelay from '../fixtures/protocols/sound-relay.ts';
-import { runs } from '../support/runs.ts';
+import { runs } from './runs.ts';
 
 const fixed = { seed: 20_26 };
 

@@ -3,11 +3,10 @@
  * other faults also hit the same target. `npm run identity` measures 200 runs.
  */
 import { expect, it } from 'vitest';
-import { medianOf, remainsOf } from '../support/identity.ts';
-import { runs } from '../support/runs.ts';
+import { medianOf, remainsOf } from '../support/decision-stability.ts';
 
 it('other faults keep their decisions, and most of them their targets, if one fault is removed', () => {
-  const all = remainsOf(runs(20, 3));
+  const all = remainsOf(20);
   for (const { taken, moved } of all) expect([taken, moved]).toEqual([taken, []]);
   const median = medianOf(all.map(({ share }) => share));
   const packets = medianOf(all.map(({ packetShare }) => packetShare));

@@ -1,11 +1,11 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { keepFailure } from '../../src/api/failures.ts';
-import { loadFailure, replay, simulate } from '../../src/index.ts';
-import '../../src/vitest.ts';
-import { portableFiles, shipped } from '../support/shipped.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
+import { keepFailure } from '../../../src/api/failures.ts';
+import { loadFailure, replay, simulate } from '../../../src/index.ts';
+import '../../../src/vitest.ts';
+import { portableFiles, shipped } from '../../support/shipped.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const scenarios = [...portableFiles].filter(([name]) => shipped(name).programs !== undefined);
 

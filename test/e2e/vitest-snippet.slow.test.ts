@@ -10,7 +10,7 @@ import { protocolTemplate, scenarioTemplate } from '../../src/cli/commands/init.
 import { failureText } from '../../src/failures/file.ts';
 import { loadProtocol, shrink, simulate } from '../../src/index.ts';
 import { ackBeforeSync, failing, forgets, powerLoss } from '../support/failures.ts';
-import { compile, project, runTests, runTutti } from '../support/project.ts';
+import { compile, project, runTests, runTutti } from '../support/user-project.ts';
 
 /** The tests in the documentation, by the file name in their first line. */
 function examples(): Record<string, string> {

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
-import { twoPeople } from '../../support/failures.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { tutti } from '../support/command.ts';
+import { twoPeople } from '../support/failures.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const tooLarge = 'cannot be written: the file would be larger than the system allows';
 

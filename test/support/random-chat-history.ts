@@ -1,4 +1,4 @@
-/** Logs of a correct chat, in the short form of `recorded.ts`. A script of numbers decides what happens next. */
+/** Logs of a correct chat, in the short form of `history-shorthand.ts`. A script of numbers decides what happens next. */
 import fc from 'fast-check';
 
 /** A line of a log. */

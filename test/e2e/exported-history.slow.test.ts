@@ -9,8 +9,7 @@ import { Recording } from '../../src/history-files/recording.ts';
 import { scheduleOfSeed } from '../../src/index.ts';
 import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
-import { mutants, pins } from '../support/mutants.ts';
-import { testsAll } from '../support/runs.ts';
+import { mutants, pinnedRun } from '../support/mutants.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 
 const essence = ({ kind, token, affected }: Omit<Finding, 'nodes'>) => ({ kind, token, affected });
@@ -34,30 +33,19 @@ function runAndJudge(options: RunOptions) {
   };
 }
 
-const few = ['chat-server', 'http-chat'];
 const small = [...portableFiles].filter(
   ([name]) => shipped(name).large !== true && shipped(name).topology.clients <= 50,
 );
 
-it.each(small.filter(([name]) => (testsAll ? !/^postgres/.test(name) : few.includes(name))))('%s', (_name, file) => {
+it.each(small.filter(([name]) => !/^postgres/.test(name)))('%s', (_name, file) => {
   const prepared = prepare({ file, text: readFileSync(file, 'utf8') });
   if ('errors' in prepared) expect.fail('the scenario is invalid');
   expectSameFindings(runOptionsOf(prepared, scheduleOfSeed(prepared.scenario.seed)));
 });
 
-it.each(mutants.filter(({ protocol }) => testsAll || protocol.name === 'chat-server'))(
-  '$protocol.name with $name',
-  ({ protocol, name }) => {
-    const pin = pins[`${protocol.name} ${name}`]!;
-    expectSameFindings({
-      scenario: shipped(pin.in, pin.set),
-      protocol,
-      schedule: scheduleOfSeed(String(pin.seed)),
-      mutant: name,
-      keepGoing: false,
-    });
-  },
-);
+it.each(mutants)('$protocol.name with $name', ({ protocol, name }) => {
+  expectSameFindings({ ...pinnedRun(protocol, name).options, mutant: name, keepGoing: false });
+});
 
 function expectSameFindings(options: RunOptions): void {
   const { result, execution, isFinished, judgement } = runAndJudge(options);

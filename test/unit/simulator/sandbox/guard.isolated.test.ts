@@ -71,10 +71,10 @@ describe('a watching guard', () => {
 
   it('points at the line and column of the call', () => {
     expect(() => runGuarded(() => Math.random())).toThrow(); // the marked line
-    const lines = readFileSync('test/unit/simulator/sandbox/guard.test.ts', 'utf8').split('\n');
+    const lines = readFileSync('test/unit/simulator/sandbox/guard.isolated.test.ts', 'utf8').split('\n');
     const line = lines.findIndex((text) => text.includes('// the marked') && !text.includes('includes'));
     const column = (lines[line] as string).indexOf('random') + 1;
-    expect(guard.breaches[0]?.where).toBe(`test/unit/simulator/sandbox/guard.test.ts:${line + 1}:${column}`);
+    expect(guard.breaches[0]?.where).toBe(`test/unit/simulator/sandbox/guard.isolated.test.ts:${line + 1}:${column}`);
   });
 
   it('points there however short stacks are', () => {

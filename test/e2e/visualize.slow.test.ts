@@ -7,7 +7,7 @@ import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { protocolTemplate } from '../../src/cli/commands/init.ts';
 import { tutti } from '../support/command.ts';
-import { chromiumPath } from '../support/installed.ts';
+import { chromiumPath } from '../support/executables.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -9,7 +9,6 @@ import { makeMessage } from '../../../src/contract/index.ts';
 import { codec } from '../../../src/protocols/rooms/wire/codec.ts';
 import type { Packet, PacketOf } from '../../../src/protocols/rooms/wire/packets.ts';
 import { closeCodes, subprotocol } from '../../../src/server/client/login.ts';
-import { runs } from '../../support/runs.ts';
 import { newCluster, numbered, type TestCluster, tokenOf, until } from './cluster.ts';
 
 const room = 'general';
@@ -128,7 +127,7 @@ describe('strangers', () => {
       await closed;
       expect(await rejected()).toBe(before + 1);
     });
-    await fc.assert(greetings, { numRuns: runs(100, 20) });
+    await fc.assert(greetings, { numRuns: 100 });
     const upgrade = `GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${'A'.repeat(22)}==\r\n`;
     const starts = fc.constantFrom('', 'POST /commands/', `${upgrade}Sec-WebSocket-Protocol: `, `${upgrade}\r\n`);
     const garbage = fc.asyncProperty(
@@ -141,7 +140,7 @@ describe('strangers', () => {
         await closed;
       },
     );
-    await fc.assert(garbage, { numRuns: runs(300, 50) });
+    await fc.assert(garbage, { numRuns: 300 });
     await expectServing(world);
   });
 
@@ -223,7 +222,7 @@ describe('a user', () => {
       expect(await state()).toBe('open');
       await ann.say(said[said.push(`${said.length}`) - 1]!);
     });
-    await fc.assert(property, { numRuns: runs(60, 15), endOnFailure: true });
+    await fc.assert(property, { numRuns: 60, endOnFailure: true });
     const { messages } = await cluster.join('bob');
     await until(() => expect(messages.flatMap(({ sender, text }) => (sender === 'eve' ? [] : text))).toEqual(said));
   });

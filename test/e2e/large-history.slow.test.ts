@@ -3,7 +3,7 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../support/command.ts';
-import { judgeLogs } from '../support/recorded.ts';
+import { judgeLogs } from '../support/history-shorthand.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 /** Prints the most memory that the process had, in KiB. */

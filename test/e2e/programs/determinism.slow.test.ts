@@ -1,8 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
-import { runAlone } from '../../support/lone-program.ts';
-import { runs } from '../../support/runs.ts';
+import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** Everything that it observes goes over the network, and so into the digest. It leaves traces for a later process. */
@@ -48,7 +47,7 @@ async function digestsOf(words: readonly string[], environment = {}): Promise<Re
 }
 
 it('a seed has one digest: alone, after other runs, with two workers, in any folder, time zone and locale', async () => {
-  const last = String(runs(51, 3));
+  const last = '51';
   const explore = ['explore', '--self-check', '0%', '--seeds', last, '--no-shrink', '--workers'];
   const inSequence = await digestsOf([...explore, '1']);
   expect(new Set(Object.values(inSequence)).size).toBe(Number(last));

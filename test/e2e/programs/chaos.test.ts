@@ -2,13 +2,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { prepareScenario } from '../../src/api/inputs.ts';
-import { classesOfSeed, classOfFault, seedsPerRound } from '../../src/chaos/index.ts';
-import { type Scenario, scheduleOfSeed, simulate } from '../../src/index.ts';
-import { drawnFor } from '../../src/loader/prepare.ts';
-import { targetsOf } from '../../src/scenario/index.ts';
-import { tutti } from '../support/command.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/chaos/index.ts';
+import { type Scenario, scheduleOfSeed, simulate } from '../../../src/index.ts';
+import { drawnFor } from '../../../src/loader/prepare.ts';
+import { targetsOf } from '../../../src/scenario/index.ts';
+import { tutti } from '../../support/command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** A folder with `chat.yaml`: the chat of the fixtures with these traits. */
 function chat(traits: string, keys: object = {}, serverKeys: object = {}): string {

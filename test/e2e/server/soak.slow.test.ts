@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { tutti } from '../support/command.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
+import { tutti } from '../../support/command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** A file of the only soak in the folder. Empty until it exists. */
 function read(folder: string, name: string): string {

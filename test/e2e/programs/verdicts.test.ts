@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../src/index.ts';
-import { evaluateBatch } from '../../src/run/batch.ts';
-import { type RunResult, signatureOf } from '../../src/run/result.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
+import { simulate } from '../../../src/index.ts';
+import { evaluateBatch } from '../../../src/run/batch.ts';
+import { type RunResult, signatureOf } from '../../../src/run/result.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** Runs the chat of the fixtures with these traits. `keys` replace those of the scenario. */
 function runChat(traits: string, keys: object = {}): RunResult {

@@ -1,12 +1,12 @@
 /** Working directories, start order, signals and rolling deploys, from the scenario file to the result. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { prepareScenario } from '../../src/api/inputs.ts';
-import { scheduleOfSeed } from '../../src/index.ts';
-import { runOptionsOf, runPrepared } from '../../src/loader/prepare.ts';
-import { materialize } from '../../src/run/materialize.ts';
-import type { TraceEntry } from '../../src/simulator/index.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { scheduleOfSeed } from '../../../src/index.ts';
+import { runOptionsOf, runPrepared } from '../../../src/loader/prepare.ts';
+import { materialize } from '../../../src/run/materialize.ts';
+import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const sources = {
   'late.cjs': `setTimeout(() => require('net').createServer().listen(80, () => console.log('listens')), 2000);

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { shrink } from '../../src/explore/shrink/index.ts';
+import { type Failure, scheduleOfSeed } from '../../src/index.ts';
+import { prepareWith } from '../../src/loader/prepare.ts';
+import { failing, forgets, preparedOf } from '../support/failures.ts';
+import { expectMinimal } from '../support/minimality.ts';
+
+it('a failure in an election among thousands of events shrinks to a minimal one', () => {
+  expectMinimal('leader-isolated', 'state-kept-over-election', '2', 6);
+});
+
+it('a shrunk failure has a few clients even if the original has a hundred thousand', () => {
+  const prepared = preparedOf('room-100k', { mutant: 'drop-when-full', set: ['settings.window=64'] });
+  // As it is found there, which takes a minute; it is not run again.
+  const { failure } = failing(forgets, '1');
+  const { related: _, ...overwritten } = failure.violation;
+  const kind = { signature: 'all-or-nothing/undelivered', kind: 'not-delivered', nodes: ['c1'] } as const;
+  const violation = { ...overwritten, ...kind, event: 5_000_000 };
+  const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
+  expect(small.violation.signature).toBe(violation.signature);
+  expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
+  expect(small.counterexample?.isMinimal).toBe(true);
+  expect(small.counterexample?.elements.length).toBeLessThanOrEqual(12);
+});

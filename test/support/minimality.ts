@@ -1,0 +1,56 @@
+import { expect } from 'vitest';
+import { shrink } from '../../src/explore/shrink/index.ts';
+import type { Failure } from '../../src/failures/failure.ts';
+import { failureText, readFailure } from '../../src/failures/file.ts';
+import { run, type Schedule } from '../../src/index.ts';
+import { runOptionsOf } from '../../src/loader/prepare.ts';
+import { failing, prepareText } from './failures.ts';
+
+/**
+ * Shrinks the failure of a seed to at most `most` elements, and checks minimality without trusting the shrinker:
+ * removing any one fault, operation or decision makes the run pass, or fail in another way.
+ */
+export function expectMinimal(name: string, mutant: string | undefined, seed: string, most: number): void {
+  const tried = mutant === undefined ? {} : { mutant };
+  const { prepared, failure } = failing(name, seed, tried);
+  const small = shrink(prepared, failure) as Failure;
+  expect(small.violation.signature).toBe(failure.violation.signature);
+  expect(small.counterexample?.isMinimal).toBe(true);
+  expect(small.counterexample?.elements.length).toBeLessThanOrEqual(most);
+
+  // From its file alone it fails again, with the digest that it had.
+  const read = readFailure(failureText(small), 'failure.json') as Failure;
+  expect(failureText(read)).toBe(failureText(small));
+  const { prepared: again } = prepareText({ file: 'failure.json', text: JSON.stringify(read.scenario) }, tried);
+  const signatureOf = (schedule: Schedule) => {
+    const { violations, undecidedClause, verdict, digest } = run({
+      ...runOptionsOf(again, schedule),
+      keepGoing: false,
+    });
+    const violation = violations[0] ?? undecidedClause;
+    return { digest, signature: violation ? `${violation.property}/${violation.clause}` : verdict };
+  };
+  const { signature, digest } = signatureOf(read.schedule);
+  expect([signature, digest]).toEqual([failure.violation.signature, small.digest]);
+
+  for (const schedule of less(read.schedule)) {
+    expect(signatureOf(schedule).signature).not.toBe(failure.violation.signature);
+  }
+  for (const { resultWithout } of small.counterexample?.elements ?? [])
+    expect(resultWithout).not.toBe(failure.violation.signature);
+}
+
+/** Every schedule that has one thing less. */
+function less({ faults = [], operations = [], overrides, ...rest }: Schedule): readonly Schedule[] {
+  const gone = <Item>(items: readonly Item[], place: number) => items.filter((_, nth) => nth !== place);
+  return [
+    ...faults.map(({ fault }, nth) => {
+      const others = overrides.filter(({ decision }) => !decision.startsWith(`fault ${fault} `));
+      return { ...rest, faults: gone(faults, nth), operations, overrides: others };
+    }),
+    ...operations.map((_, nth) => ({ ...rest, faults, operations: gone(operations, nth), overrides })),
+    ...overrides.flatMap(({ decision }, nth) =>
+      decision.startsWith('fault ') ? [] : [{ ...rest, faults, operations, overrides: gone(overrides, nth) }],
+    ),
+  ];
+}
