@@ -329,7 +329,7 @@ describe('a fault', () => {
       '{ after: { synced: it }, crash: leader }',
       '4:24: "it" means the node of this same event, so it matches every node',
     ],
-    ['{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { synced: c99 } }', '4:65: there is no client c99'],
+    ['{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { synced: c99 } }', '4:69: there is no client c99'],
     [
       '{ every: 1s, between: [{ observed: becameLeader, of: c99 }, { observed: becameLeader }], crash: q1 }',
       '4:58: there is no client c99',
@@ -341,7 +341,7 @@ describe('a fault', () => {
     ],
     [
       '{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { sometimes: gap-filed } }',
-      '4:68: unknown "sometimes" name "gap-filed"; did you mean "gap-filled"?',
+      '4:72: unknown "sometimes" name "gap-filed"; did you mean "gap-filled"?',
     ],
     ['{ at: 31m, crash: leader }', '4:11: 31m is past the end: limits.virtual is 30m'],
     ['{ every: 1s, crash: leadr }', '4:25: unknown target "leadr"; did you mean "leader"?'],
@@ -370,7 +370,7 @@ describe('a fault', () => {
     ['{ every: 1s, partition: { ring: leader } }', '4:37: expected at least 3 nodes'],
     [
       '{ every: 1s, clog: { isolate: q1 }, for: 10us..1s }',
-      '4:50: expected at least 1ms, the shortest time that a link keeps its state',
+      '4:46: expected at least 1ms, the shortest time that a link keeps its state',
     ],
     [
       '{ every: 1s, flap: { isolate: q1 }, down: 0s }',
