@@ -1,6 +1,7 @@
 /**
- * The classes of faults that a seed draws from. Seeds come in rounds. Each round has a run without faults, then each
- * class alone from mild to harsh, then mixes and more runs of the classes in which most bugs hide.
+ * Assigns classes of faults, such as `network` or `crashes`, to each seed. Seeds come in rounds. Each round has a run
+ * without faults, then each class alone from mild to harsh, then mixes and more runs of the classes that find most
+ * bugs.
  */
 import { hashText } from '../random/index.ts';
 import { type FaultClass, faultClasses } from '../scenario/index.ts';
@@ -47,7 +48,7 @@ const round: readonly (FaultClass | 'none' | 'mixed')[] = [
 
 export const seedsPerRound = round.length;
 
-/** The first seeds of a round, which mix nothing and repeat nothing. */
+/** The number of seeds at the start of a round: one without faults, and one for each class. */
 export const singleClassSeeds = 1 + faultClasses.length;
 
 /** The first fault of each pair leaves a state that only the second one exposes, or slows the recovery from it. */
@@ -87,7 +88,9 @@ function mixOf(turn: number, draws: Draws): readonly FaultClass[] {
   return faultClasses.filter((name) => chosen.has(name));
 }
 
-/** A seed whose classes are all allowed keeps its run. Any other seed gets allowed classes, so that it is not wasted. */
+/**
+ * A seed whose classes are all allowed keeps its run. Any other seed gets allowed classes, so that it is not wasted.
+ */
 export function allowedClassesOfSeed(seed: string, allowed: readonly FaultClass[]): SeedClasses {
   const own = classesOfSeed(seed);
   const classes = own.classes.filter((name) => allowed.includes(name));

@@ -1,4 +1,4 @@
-/** `chaos`: a seed becomes an ordinary scenario. Every value that the scenario states is kept. */
+/** Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. */
 import { randomFaultShares } from '../faults/index.ts';
 import { allowedClasses, type FaultClass } from '../scenario/index.ts';
 import { allowedClassesOfSeed, classOfFault } from './classes.ts';
@@ -21,7 +21,7 @@ export function drawScenario(subject: ChaosSubject, seed: string): Section {
   return chaos === 'everything' ? drawn : withoutOtherClasses(drawn, subject.data, allowed);
 }
 
-/** A calm run costs as much as a seed. */
+/** Caches the profiles: a profiling run costs as much as a seed. */
 const profiles = new WeakMap<Section, ProgramProfile>();
 
 function drawForPrograms(subject: ChaosSubject, seed: string, allowed: readonly FaultClass[]): Section {
@@ -43,7 +43,7 @@ const faultKeys: readonly (readonly [FaultClass, section: string, keys: readonly
   ['clocks', 'clocks', ['skew', 'drift']],
 ];
 
-/** The generator for protocols mixes all classes in each run. */
+/** The generator for protocols mixes all classes in each run, so this removes those that are not allowed. */
 function withoutOtherClasses(drawn: Section, stated: Section, allowed: readonly FaultClass[]): Section {
   const statedRules = (stated.faults ?? []) as readonly Section[];
   const isAllowed = (rule: Section, index: number) =>

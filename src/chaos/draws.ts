@@ -1,6 +1,6 @@
 /**
  * Random values for one part of a scenario. Each part has its own key, so a change in one part leaves the others as
- * they are. The arithmetic is exact: engines differ in the last digit of logarithms.
+ * they are. The arithmetic is exact, because JavaScript engines differ in the last digit of logarithms.
  */
 import { deriveKey, hashText, mix32, uniformBelow } from '../random/hash.ts';
 import { formatDuration, formatShare } from '../scenario/index.ts';
@@ -20,7 +20,7 @@ export class Draws {
     return new Draws(deriveKey(seed, 'chaos').a);
   }
 
-  /** Depends on the name, and not on the values drawn so far. */
+  /** An independent stream. It depends on the name, and not on the values drawn so far. */
   part(name: string): Draws {
     return new Draws(mix32(this.#key ^ hashText(name)));
   }

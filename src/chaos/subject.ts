@@ -1,4 +1,4 @@
-/** The scenario that a user has stated, and how drawn values are added to it. */
+/** The scenario that a user has written, and how generated values are merged into it. */
 import type { RunOptions } from '../run/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Section } from './draws.ts';

@@ -58,7 +58,10 @@ export function isMissingKind(kind: FindingKind | undefined): boolean {
   return kind === 'lost' || kind === 'not-delivered';
 }
 
-/** After a violation about a message, positions and deadlines mean nothing. Violations of these properties follow from it. */
+/**
+ * After a violation about a message, positions and deadlines mean nothing. Violations of these properties follow from
+ * it.
+ */
 const dependentProperties = [
   'ordered',
   'exactly-once',

@@ -518,7 +518,7 @@ const nodeFaults = entriesOf('node', [
   {
     name: 'retire',
     summary:
-      'A node stays as broken as it is: nothing restarts or mends it. Nothing is due to it any more, or from it.',
+      'A node stays as broken as it is: nothing restarts or repairs it. Nothing is due to it any more, or from it.',
     setting:
       'heal: { mode: core }, for all replicas but a quorum; faults: [{ at: 1s, crash: replica, restart: never }]',
     default: 'mode: all, which heals every node',

@@ -11,7 +11,9 @@ export interface EvidenceLine {
 const maxMessageLines = 10;
 const maxFaultLines = 3;
 
-/** In the order of the files: the messages at the nodes of the finding and at one other node, and faults on their way. */
+/**
+ * In the order of the files: the messages at the nodes of the finding and at one other node, and faults on their way.
+ */
 export function findEvidence(
   recording: Recording,
   { token, related = token, nodes, at }: MessageFinding,

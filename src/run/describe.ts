@@ -59,7 +59,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'wipe':
       return `the disk of ${node} is wiped, and ${node} never comes back`;
     case 'retire':
-      return `${node} is retired: nothing restarts or mends it`;
+      return `${node} is retired: nothing restarts or repairs it`;
     case 'clock':
       return describeClockChange(entry.detail as ClockChange, node);
     case 'cut':

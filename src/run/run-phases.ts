@@ -220,8 +220,8 @@ export class RunPhases {
   }
 
   /**
-   * Whether more waiting cannot change the verdict: everything works again, and each message that is still owed has been
-   * skipped. If such a message came later, it would be out of order.
+   * Whether more waiting cannot change the verdict: everything works again, and each message that is still owed has
+   * been skipped. If such a message came later, it would be out of order.
    */
   #isSettled(stalledUs: number): boolean {
     const { messages, usesCursors } = this.#options.checker;

@@ -3,7 +3,7 @@
  *
  *     messages   silence   in flight │ outage: messages during it │ reconnect: burst, second fault │ recovery
  *
- * The focus of the seed decides which parts there are.
+ * The seed's focus (its boosted features, see `focus.ts`) decides which parts occur.
  */
 import { formatDuration, type Range } from '../../scenario/index.ts';
 import { formatSize } from '../../scenario/units.ts';
@@ -20,7 +20,7 @@ export interface Sender {
 export interface EpisodeOptions {
   readonly profile: ProgramProfile;
   readonly focus: Focus;
-  /** The kinds of each class of the seed. */
+  /** For each fault class of the seed, its kinds of outages. */
   readonly kinds: readonly (readonly OutageKind[])[];
   readonly senders: readonly Sender[];
   readonly sizeBytes: Range;
@@ -49,7 +49,7 @@ export class Episodes {
   readonly #draws: Draws;
   readonly #options: EpisodeOptions;
   /** From a broadcast to its delivery and its confirmation. */
-  readonly #tripUs: number;
+  readonly #messageLatencyUs: number;
   readonly #clients: readonly string[];
   /** Most outages of a run hit the same client, because damage adds up. */
   readonly #victim: string | undefined;
@@ -62,7 +62,7 @@ export class Episodes {
     this.#options = options;
     this.nowUs = options.startUs;
     const syncUs = options.focus.has('slow-disks') ? 50_000 : 0;
-    this.#tripUs = options.profile.broadcastUs + options.roundTripUs + syncUs;
+    this.#messageLatencyUs = options.profile.broadcastUs + options.roundTripUs + syncUs;
     this.#clients = nodesHitBy({ hits: 'client' }, options.profile).map(({ name }) => name);
     this.#victim = draws.oneOf(this.#clients);
     const others = options.senders.filter(({ client }) => client !== this.#victim);
@@ -90,10 +90,10 @@ export class Episodes {
     this.#addFault(this.nowUs, { at: formatDuration(this.nowUs), ...this.#ruleOf(kind, target, 100_000) });
   }
 
-  /** The client is offline from the start, and comes after the first messages. */
+  /** The client is offline from the start, and connects after the first messages. */
   addLateStart(): void {
     if (this.#victim === undefined) return;
-    const durationUs = this.nowUs + this.#draws.logUniform(this.#tripUs, 3 * secondUs);
+    const durationUs = this.nowUs + this.#draws.logUniform(this.#messageLatencyUs, 3 * secondUs);
     this.#addFault(durationUs, { at: '0s', disconnect: this.#victim, for: formatLength(durationUs) });
   }
 
@@ -106,10 +106,11 @@ export class Episodes {
     const draws = this.#draws;
     const isBurst = this.#has('bursts', 50);
     const count = isBurst ? draws.logUniform(3, 20) : draws.integer(1, 2);
-    const everyUs = isBurst && draws.chance(70) ? 0 : draws.logUniform(this.#tripUs / 10, this.#tripUs);
+    const everyUs =
+      isBurst && draws.chance(70) ? 0 : draws.logUniform(this.#messageLatencyUs / 10, this.#messageLatencyUs);
     this.#send(this.#drawSender(), this.nowUs, count, everyUs);
     if (draws.chance(isBurst ? 70 : 40)) this.#send(this.#drawSender(), this.nowUs, count, everyUs);
-    this.nowUs += count * everyUs + 4 * this.#tripUs + draws.logUniform(20_000, secondUs);
+    this.nowUs += count * everyUs + 4 * this.#messageLatencyUs + draws.logUniform(20_000, secondUs);
   }
 
   #addOutage(kind: OutageKind, hasSecond: boolean): void {
@@ -141,7 +142,7 @@ export class Episodes {
     } else this.nowUs += recoveryUs;
   }
 
-  /** A short fault of another class begins while the outage lasts, and after the client has sent a message. */
+  /** A short fault of another class begins during the outage, and after the client has sent a message. */
   #addOverlap(first: OutageKind, client: string | undefined, durationUs: number): void {
     const draws = this.#draws;
     const kind = draws.oneOf(draws.oneOf(this.#options.kinds.filter((own) => !own.includes(first))));
@@ -151,14 +152,14 @@ export class Episodes {
     this.#addFault(this.nowUs + afterUs + durationUs, { at: formatDuration(this.nowUs + afterUs), ...rule });
   }
 
-  /** When the outage begins, some message is at each stage of its way. */
+  /** When the outage begins, some message is at each stage of its path. */
   #addMessagesInFlight(client: string | undefined): void {
     const count = this.#draws.integer(2, 4);
-    const everyUs = Math.ceil(this.#tripUs / count);
+    const everyUs = Math.ceil(this.#messageLatencyUs / count);
     const factor = this.#has('bursts', 70) ? 5 : 1;
     this.#send(this.#drawSender(client), this.nowUs, count * factor, Math.floor(everyUs / factor));
     this.#send(this.#drawOtherSender(client), this.nowUs, count, everyUs);
-    this.nowUs += this.#draws.integer(everyUs, Math.ceil(1.3 * this.#tripUs));
+    this.nowUs += this.#draws.integer(everyUs, Math.ceil(1.3 * this.#messageLatencyUs));
   }
 
   #addMessagesDuring(client: string | undefined, durationUs: number): void {
@@ -242,16 +243,16 @@ export class Episodes {
       draws,
       target,
       clients: this.#clients,
-      lasts: formatLength(durationUs),
+      length: formatLength(durationUs),
       timerUs: this.#drawTimer(),
     });
   }
 
-  /** Most outages are short. Some end at the edge of a timer, and some outlast several. */
+  /** Most outages are short. Some end just when a timer of the programs expires, and some outlast several. */
   #drawLength({ needsBacklog }: OutageKind): number {
     const draws = this.#draws;
-    if (this.#has('timers', 70)) return this.#drawTimerEdge();
-    // A retry then meets the first attempt.
+    if (this.#has('timers', 70)) return this.#drawNearTimer();
+    // After a short outage, a retry races with the first attempt.
     if (!needsBacklog && this.#has('in-flight', 40)) return draws.logUniform(2_000, 200_000);
     const isLong = draws.chance(needsBacklog && !this.#hasBacklog ? 65 : 10);
     const [minUs, maxUs] = isLong ? [8 * secondUs, 60 * secondUs] : [draws.chance(25) ? 2_000 : 100_000, 3 * secondUs];
@@ -260,14 +261,17 @@ export class Episodes {
 
   /** Long enough for sessions to expire and for the cleanup that follows. */
   #drawSilence(): number {
-    if (this.#has('timers', 80)) return this.#drawTimerEdge();
+    if (this.#has('timers', 80)) return this.#drawNearTimer();
     const longestUs = Math.max(writeBackUs, ...this.#options.profile.timersUs);
     return Math.min(writeBackUs + this.#draws.integer(0, 5 * longestUs), this.#leftUs);
   }
 
-  #drawTimerEdge(): number {
+  #drawNearTimer(): number {
     const timerUs = this.#drawTimer();
-    const marginUs = Math.min(Math.floor(timerUs / 2), this.#draws.oneOf([this.#tripUs, Math.floor(timerUs / 10)]));
+    const marginUs = Math.min(
+      Math.floor(timerUs / 2),
+      this.#draws.oneOf([this.#messageLatencyUs, Math.floor(timerUs / 10)]),
+    );
     return timerUs + this.#draws.integer(-marginUs, marginUs);
   }
 

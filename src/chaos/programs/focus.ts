@@ -1,20 +1,20 @@
 /**
- * The focus of a seed: a few features, each turned up for the whole run (swarm testing: Groce et al., ISSTA 2012). A bug
- * that needs three independent features is seldom met, so related features come together, one set after the other.
+ * The focus of a seed: a few features, each boosted for the whole run (swarm testing: Groce et al., ISSTA 2012). A bug
+ * that needs three independent features is rarely hit, so related features form sets, and seeds cycle through the sets.
  */
 import type { Draws } from '../draws.ts';
 
 /** Each with the percentage of seeds that get it in addition to their set. */
 const extraPercent = {
-  /** Messages are on their way when a fault begins. */
+  /** Messages are in flight when a fault begins. */
   'in-flight': 25,
-  /** Clients send while a fault lasts. */
+  /** Clients send during a fault. */
   during: 40,
   /** A burst comes right when a client connects again. */
   'at-reconnect': 10,
   /** A second fault hits the recovery from the first. */
   again: 15,
-  /** Nobody sends for long, before a fault. */
+  /** A long idle period precedes a fault. */
   silences: 10,
   /** Faults, silences and latencies end close to a timer of the programs. */
   timers: 15,
@@ -55,7 +55,7 @@ const withoutFaults: readonly (readonly Feature[])[] = [
   ['bursts', 'rooms', 'late-joiner', 'slow-links'],
 ];
 
-/** Consecutive turns go through all sets. */
+/** `turn` counts the earlier seeds of the same fault class, so consecutive turns cycle through all sets. */
 export function drawFocus(draws: Draws, turn: number, hasFaults: boolean): Focus {
   const sets = hasFaults ? withFaults : withoutFaults;
   const features = Object.keys(extraPercent).sort() as Feature[];

@@ -1,4 +1,7 @@
-/** The faults of each class that begin at a time and end by themselves. Each is a rule of `faults:` without its time. */
+/**
+ * The outages of each fault class: faults with a start and a duration. Each is a rule of `faults:` without its start
+ * time.
+ */
 import { type FaultClass, formatDuration } from '../../scenario/index.ts';
 import { type Draws, duration, type Section } from '../draws.ts';
 import type { ProgramProfile } from './profile.ts';
@@ -9,7 +12,7 @@ export interface Outage {
   readonly target: string | readonly string[];
   /** All clients that faults may hit. */
   readonly clients: readonly string[];
-  readonly lasts: string;
+  readonly length: string;
   /** One of the programs' timers, or a shorter time. */
   readonly timerUs: number;
 }
@@ -25,18 +28,18 @@ export interface OutageKind {
   rule(outage: Outage): Section;
 }
 
-const isolate = ({ target, lasts }: Outage) => ({ partition: { isolate: target }, for: lasts });
+const isolate = ({ target, length }: Outage) => ({ partition: { isolate: target }, for: length });
 
 /** A round trip then takes about as long as the timer. */
-const delay = ({ draws, target, lasts, timerUs }: Outage) => ({
+const delay = ({ draws, target, length, timerUs }: Outage) => ({
   grey: target,
   loss: draws.oneOf(['0%', '0%', '20%']),
   delay: `${duration(timerUs / 3)}..${duration((2 * timerUs) / 3)}`,
-  for: lasts,
+  for: length,
 });
 
-const crash = ({ target, lasts }: Outage) => ({ crash: target, restart: lasts });
-const pause = ({ target, lasts }: Outage) => ({ pause: target, for: lasts });
+const crash = ({ target, length }: Outage) => ({ crash: target, restart: length });
+const pause = ({ target, length }: Outage) => ({ pause: target, for: length });
 
 const step = ({ draws, target, timerUs }: Outage) => ({
   'clock-step': target,
@@ -49,25 +52,25 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 5,
       hits: 'client',
       needsBacklog: true,
-      rule: ({ target, lasts }) => ({ 'stop-reading': target, for: lasts }),
+      rule: ({ target, length }) => ({ 'stop-reading': target, for: length }),
     },
     { weight: 3, hits: 'client', rule: isolate },
     { weight: 3, hits: 'server', rule: isolate },
-    { weight: 2, hits: 'client', rule: ({ target, lasts }) => ({ 'half-open': target, for: lasts }) },
-    { weight: 1, hits: 'server', rule: ({ target, lasts }) => ({ clog: { isolate: target }, for: lasts }) },
+    { weight: 2, hits: 'client', rule: ({ target, length }) => ({ 'half-open': target, for: length }) },
+    { weight: 1, hits: 'server', rule: ({ target, length }) => ({ clog: { isolate: target }, for: length }) },
     { weight: 2, hits: 'client', rule: delay },
     { weight: 1, hits: 'server', rule: delay },
     {
       weight: 1,
       hits: 'client',
       needsBacklog: true,
-      rule: ({ target, lasts }) => ({ 'slow-reader': target, cost: '20ms..200ms', for: lasts }),
+      rule: ({ target, length }) => ({ 'slow-reader': target, cost: '20ms..200ms', for: length }),
     },
   ],
   disconnects: [
-    { weight: 8, hits: 'client', rule: ({ target, lasts }) => ({ disconnect: target, for: lasts }) },
-    { weight: 2, hits: 'client', rule: ({ target, lasts }) => ({ disconnect: target, silent: true, for: lasts }) },
-    { weight: 1, hits: 'client', rule: ({ clients, lasts }) => ({ storm: clients, for: lasts }) },
+    { weight: 8, hits: 'client', rule: ({ target, length }) => ({ disconnect: target, for: length }) },
+    { weight: 2, hits: 'client', rule: ({ target, length }) => ({ disconnect: target, silent: true, for: length }) },
+    { weight: 1, hits: 'client', rule: ({ clients, length }) => ({ storm: clients, for: length }) },
   ],
   // A bare signal is never drawn: a correct program may wait for its connections without end.
   deploys: [
@@ -75,7 +78,7 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 1,
       hits: 'server',
       restarts: true,
-      rule: ({ draws, target, lasts }) => ({ deploy: target, grace: draws.oneOf(['1s', '10s']), restart: lasts }),
+      rule: ({ draws, target, length }) => ({ deploy: target, grace: draws.oneOf(['1s', '10s']), restart: length }),
     },
   ],
   crashes: [
@@ -87,12 +90,12 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 1,
       hits: 'server',
       restarts: true,
-      rule: ({ target, lasts }) => ({ 'power-loss': target, restart: lasts }),
+      rule: ({ target, length }) => ({ 'power-loss': target, restart: length }),
     },
   ],
   'disk-errors': [
-    { weight: 1, hits: 'disk', rule: ({ target, lasts }) => ({ 'disk-stall': target, for: lasts }) },
-    { weight: 1, hits: 'disk', rule: ({ target, lasts }) => ({ 'disk-full': target, for: lasts }) },
+    { weight: 1, hits: 'disk', rule: ({ target, length }) => ({ 'disk-stall': target, for: length }) },
+    { weight: 1, hits: 'disk', rule: ({ target, length }) => ({ 'disk-full': target, for: length }) },
   ],
   clocks: [
     { weight: 3, hits: 'server', rule: step },
@@ -102,7 +105,7 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
     {
       weight: 1,
       hits: 'server',
-      rule: ({ target, lasts }) => ({ 'clock-rate': target, by: '5%..40%', for: lasts }),
+      rule: ({ target, length }) => ({ 'clock-rate': target, by: '5%..40%', for: length }),
     },
   ],
 };
@@ -116,7 +119,7 @@ export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: Progra
 
 /**
  * One or two kinds of the class, for the whole run. None if the class has nothing to hit. The first kind follows the
- * golden ratio, so that a few consecutive turns cover the kinds in proportion to their weights.
+ * golden ratio, so that a few consecutive seeds of the class (`turn`) cover the kinds in proportion to their weights.
  */
 export function drawOutageKinds(
   draws: Draws,

@@ -1,6 +1,6 @@
 /**
- * Learns the pace of programs from one short calm run: a few messages, and one disconnect. The generator aims its times
- * by the result, so that it needs to know no package.
+ * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator scales
+ * its times by the result, so it needs no knowledge of the programs.
  */
 import type { Message, Operation } from '../../contract/index.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
@@ -39,7 +39,7 @@ const idle = { fromUs: 2 * secondUs, untilUs: 4 * secondUs };
 const offlineUs = 300_000;
 const endUs = 8 * secondUs;
 
-/** For programs that did not show the figure. */
+/** Defaults for values that the profiling run could not measure. */
 const guesses = { broadcastUs: 10_000, reconnectUs: secondUs, timersUs: [secondUs, 5 * secondUs, 30 * secondUs] };
 
 const maxTimers = 12;
@@ -47,17 +47,22 @@ const maxTimers = 12;
 /** @throws SetupError if the scenario does not fit its programs. */
 export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramProfile {
   const { scenario } = options;
-  const calm = new CalmRun();
+  const profiling = new ProfilingRun();
   let running: Simulator | undefined;
   let jobs: ReadonlySet<string> | undefined;
   const record = (entry: TraceEntry) => {
-    calm.record(entry);
+    profiling.record(entry);
     // A program that exits because of the disconnect is no job.
     if (entry.what === 'perform' && (entry.detail as Operation).kind === 'disconnect') jobs ??= finishedJobs(running!);
     if (entry.what === 'heal') running?.stop();
   };
   const { simulator } = execute(
-    { ...options, scenario: calmScenarioOf(scenario), schedule: { ...calmSchedule, healAtUs: endUs }, keepGoing: true },
+    {
+      ...options,
+      scenario: profilingScenarioOf(scenario),
+      schedule: { ...profilingSchedule, healAtUs: endUs },
+      keepGoing: true,
+    },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
   const programs = simulator.nodes.flatMap((node) => (node?.spec.program && !node.spec.isSpare ? [node] : []));
@@ -66,18 +71,18 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     nodes: programs.flatMap(({ id, name, spec: { role, program, isReliable = false } }) => {
       const { handles, name: programName } = program!;
       if ((jobs ?? finishedJobs(simulator)).has(name)) return [];
-      const [isClient, usesDisk] = [role === 'client', calm.writers.has(id)];
+      const [isClient, usesDisk] = [role === 'client', profiling.writers.has(id)];
       return [{ name, program: programName, isClient, isReliable, usesDisk, handles }];
     }),
-    rooms: calm.rooms,
-    broadcastUs: calm.broadcastUs ?? guesses.broadcastUs,
-    reconnectUs: calm.reconnectUs ?? guesses.reconnectUs,
+    rooms: profiling.rooms,
+    broadcastUs: profiling.broadcastUs ?? guesses.broadcastUs,
+    reconnectUs: profiling.reconnectUs ?? guesses.reconnectUs,
     timersUs: timersUs.length > 0 ? timersUs : guesses.timersUs,
-    idleEventGapUs: Math.floor((idle.untilUs - idle.fromUs) / Math.max(1, calm.idleEvents)),
+    idleEventGapUs: Math.floor((idle.untilUs - idle.fromUs) / Math.max(1, profiling.idleEvents)),
   };
 }
 
-const calmSchedule = scheduleOfSeed('calm');
+const profilingSchedule = scheduleOfSeed('calm');
 
 function finishedJobs({ nodes }: Simulator): ReadonlySet<string> {
   const isJob = ({ role, program }: SimNodeSpec) => role === 'server' && program?.isReady && !program.isRunning;
@@ -91,7 +96,7 @@ function roundest(durationsUs: readonly number[]): readonly number[] {
 }
 
 /** Further rooms come last, because a service with one stream of messages may fail on them. */
-function calmScenarioOf(scenario: Scenario): Scenario {
+function profilingScenarioOf(scenario: Scenario): Scenario {
   const { workload, topology, limits } = scenario;
   const operations = topology.rooms.slice(0, 3).flatMap(({ name: room, members }, roomIndex) =>
     members.slice(0, 5).map((client, nth): PlannedOperation => {
@@ -116,7 +121,7 @@ function calmScenarioOf(scenario: Scenario): Scenario {
   };
 }
 
-class CalmRun {
+class ProfilingRun {
   broadcastUs: number | undefined;
   reconnectUs: number | undefined;
   idleEvents = 0;

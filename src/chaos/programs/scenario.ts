@@ -1,4 +1,7 @@
-/** Draws a run of programs: the classes and the size come from the seed's number, the times from the profile. */
+/**
+ * Generates a random scenario for programs. The seed's number decides the fault classes and the size; the measured
+ * profile decides the times.
+ */
 import { type FaultClass, formatDuration, type Scenario } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
 import type { SeedClasses } from '../classes.ts';
@@ -20,7 +23,7 @@ const secondUs = 1_000_000;
 /** Unless the scenario states `workload.size`. Common frameworks accept 100 KiB. */
 const defaultSizeBytes = { min: 0, max: 100_000 };
 
-/** Runs begin small again after so many rounds, so a search may start at any multiple. */
+/** Runs begin small again after this many rounds, so a search may start at any multiple. */
 const roundsPerCycle = 100;
 
 /** Bounds the events of all silences and long outages of a run, for each episode. */
@@ -79,7 +82,7 @@ function isStated(data: Section, section: string, key: string): boolean {
 
 type Rooms = Scenario['topology']['rooms'];
 
-/** Unless the scenario states its rooms, one is enough. Further ones must have worked in the calm run. */
+/** Unless the scenario states its rooms, one is enough. Further ones must have worked in the profiling run. */
 function roomsOf({ scenario, profile, data }: ProgramSubject, focus: Focus): Rooms {
   const { rooms } = scenario.topology;
   const usesAll = focus.has('rooms') && rooms.every(({ name }) => profile.rooms.has(name));
@@ -90,9 +93,11 @@ function roomsOf({ scenario, profile, data }: ProgramSubject, focus: Focus): Roo
 /** If no client listens for `broadcast`, all are asked, and the run reports the mistake. */
 function sendersOf({ scenario, profile }: ProgramSubject, rooms: Rooms): readonly Sender[] {
   const { senders } = scenario.workload;
-  const willing = profile.nodes.filter(({ handles }) => handles.has('broadcast')).map(({ name }) => name);
+  const broadcasters = profile.nodes.filter(({ handles }) => handles.has('broadcast')).map(({ name }) => name);
   const canSend = (client: number) =>
-    typeof senders === 'string' ? willing.length === 0 || willing.includes(`c${client}`) : senders.includes(client);
+    typeof senders === 'string'
+      ? broadcasters.length === 0 || broadcasters.includes(`c${client}`)
+      : senders.includes(client);
   return rooms.flatMap(({ name, members }) => members.filter(canSend).map((n) => ({ client: `c${n}`, room: name })));
 }
 
@@ -105,11 +110,11 @@ function lateJoinerOf({ profile }: ProgramSubject, [room]: Rooms): string | unde
 /** The episodes bring their own messages, unless the scenario forbids operations or states a workload. */
 function workloadOf(data: Section, focus: Focus, hasSenders: boolean, durationUs: number): Section {
   const hasOperations = hasSenders && (data.operations as readonly unknown[] | undefined)?.length !== 0;
-  const hasPace = isStated(data, 'workload', 'broadcasts') || isStated(data, 'workload', 'every');
+  const hasStatedRate = isStated(data, 'workload', 'broadcasts') || isStated(data, 'workload', 'every');
   const broadcasts = hasOperations ? 0 : 30;
   return {
-    ...(!hasPace && { broadcasts }),
-    ...(!hasPace && broadcasts > 0 && { every: `0s..${duration((2 * durationUs) / broadcasts)}` }),
+    ...(!hasStatedRate && { broadcasts }),
+    ...(!hasStatedRate && broadcasts > 0 && { every: `0s..${duration((2 * durationUs) / broadcasts)}` }),
     ...(focus.has('unicode') && { alphabet: 'unicode' }),
     // A service may refuse messages during any outage.
     refused: '100%',
@@ -138,14 +143,14 @@ function drawNetwork(draws: Draws, { scenario, data }: ProgramSubject, classes: 
 function drawDisk(draws: Draws, { nodes }: ProgramProfile, classes: readonly FaultClass[], focus: Focus): Section {
   const canFail = classes.includes('disk-errors') && nodes.some(({ usesDisk, isReliable }) => usesDisk && !isReliable);
   // Only a power loss shows whether a program has ignored a failed sync.
-  const isAimed = classes.includes('power-loss');
+  const hasPowerLoss = classes.includes('power-loss');
   const failing = draws.weighted([
-    [isAimed ? 12 : 1, 'failSync'],
+    [hasPowerLoss ? 12 : 1, 'failSync'],
     [1, 'failWrite'],
     [1, 'failRead'],
   ]);
   return {
     ...(focus.has('slow-disks') && { latency: 'hdd' }),
-    ...(canFail && draws.chance(isAimed ? 100 : 70) && { [failing]: draws.share(40_000, 200_000) }),
+    ...(canFail && draws.chance(hasPowerLoss ? 100 : 70) && { [failing]: draws.share(40_000, 200_000) }),
   };
 }

@@ -7,10 +7,10 @@ import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { Draws, Section } from '../draws.ts';
 import type { Feature, Focus } from './focus.ts';
 
-/** These need elections, or other copies. */
+/** These features need elections, or a second copy of the data. */
 const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot', 'lost-nodes'];
 
-/** A cluster in which the focus matters, with only the parts that the protocol uses. */
+/** A cluster that exercises the seed's focus (its boosted features), with only the parts that the protocol uses. */
 export function drawTopology(draws: Draws, { topologyOptions, observes = [] }: SystemUnderTest, focus: Focus): Section {
   const { role, features, commands } = focus;
   const uses = (part: NonNullable<typeof topologyOptions>[number]) => topologyOptions?.includes(part) ?? true;

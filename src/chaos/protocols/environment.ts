@@ -1,12 +1,12 @@
 /**
- * Draws the quality of links, disks and clocks. A random fault is strong if it is in the focus, and otherwise mostly
- * off, because faults hide each other.
+ * Draws the quality of links, disks and clocks. A random fault is frequent if it is one of the seed's boosted features
+ * (its focus), and otherwise mostly off, because faults mask each other.
  */
 import { type Draws, duration, type Section } from '../draws.ts';
 import type { Feature, Focus } from './focus.ts';
 import type { Profile } from './profile.ts';
 
-/** Latencies come before the calm run, because they set the pace of the protocol. */
+/** Latencies are drawn before the profiling run, because they decide the timing of the protocol. */
 export function drawLatencies(draws: Draws): Section {
   return {
     network: { latency: draws.oneOf(['lan', 'zone', 'zone', 'zone', 'zone', metro, metro, metro, metro, 'wan']) },

@@ -1,6 +1,6 @@
 /**
- * Draws a fault plan within the protocol's fault budget: rules for each feature of the focus, and a few of any kind.
- * Most bugs need a second fault before the protocol has recovered from the first.
+ * Draws a fault plan that the protocol claims to survive: rules for each boosted feature of the seed (its focus), and a
+ * few of any kind. Most bugs need a second fault before the protocol has recovered from the first.
  */
 import type { Draws, Section } from '../draws.ts';
 import type { Feature } from './focus.ts';
@@ -17,7 +17,7 @@ const rulesOf: Partial<Record<Feature, (rules: RuleDraws) => readonly Section[]>
   'slow-links': (rules) => rules.slowLinks(),
   commands: (rules) => rules.duringCommands(),
   rot: (rules) => rules.rot(),
-  'lost-nodes': (rules) => rules.lossForGood(),
+  'lost-nodes': (rules) => rules.permanentLoss(),
 };
 
 export function drawFaults(draws: Draws, context: RuleContext): readonly Section[] {

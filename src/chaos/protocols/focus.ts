@@ -1,6 +1,7 @@
 /**
- * The focus of a seed: one role of nodes, and a few features that are all turned up against it. A bug that needs three
- * features is seldom met if each is drawn by itself, and other faults hide it (swarm testing: Groce et al., ISSTA 2012).
+ * The focus of a seed: one role of nodes, and a few features that are all boosted for that role. A bug that needs three
+ * features is rarely hit if each is drawn independently, and other faults mask it (swarm testing: Groce et al., ISSTA
+ * 2012).
  */
 import { type CommandSpec, roles } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
@@ -31,7 +32,7 @@ const weights = {
 
 export type Feature = keyof typeof weights;
 
-/** These show nothing by themselves. Each also brings one of its list, unless the focus has one. */
+/** These features find nothing alone. Each adds one feature of its list, unless the focus already has one. */
 const needs: Partial<Record<Feature, readonly Feature[]>> = {
   'disk-errors': ['restarts'],
   clocks: ['restarts', 'cuts'],
@@ -103,7 +104,7 @@ function drawCommands(draws: Draws, protocol: SystemUnderTest, role: FocusRole):
   return Array.from({ length: draws.integer(1, 2) }, () => draws.weighted(weighted));
 }
 
-/** Those that may be given at any time: not the ones that follow another. */
+/** The commands that may be given at any time, without those that only follow another command. */
 export function commandsOf({ commands }: SystemUnderTest, role: FocusRole): readonly CommandSpec[] {
   const specs = (commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
   return specs.filter(({ name }) => specs.every(({ followedBy }) => followedBy !== name));

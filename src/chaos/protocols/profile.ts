@@ -1,6 +1,6 @@
 /**
- * Learns the pace of a protocol from a short calm run: a few broadcasts, and one crash of a server. The generator
- * scales all times by it, so that it needs to know no protocol.
+ * Measures the timing of a protocol in a short profiling run: a few broadcasts, and one crash of a server. The
+ * generator scales all times by the result, so it needs no knowledge of the protocol.
  */
 import type { Message, Role } from '../../contract/index.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
@@ -9,7 +9,7 @@ import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import type { SimNodeSpec, Simulator, SystemUnderTest, TraceEntry } from '../../simulator/index.ts';
 import type { Section } from '../draws.ts';
 
-/** All that the generator knows of a protocol in one cluster. */
+/** Everything that the generator knows about a protocol in one cluster. */
 export interface Profile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without drawn faults. */
@@ -31,14 +31,14 @@ export interface Profile {
   readonly packets: ReadonlyMap<string, number>;
   /** Sending and receiving the kinds of packets that only start and recovery need. */
   readonly recoveryEvents: readonly RecoveryEvent[];
-  /** The names that the protocol declares. */
+  /** The names of the protocol's `sometimes` assertions. */
   readonly sometimes: readonly string[];
 }
 
 interface RecoveryEvent {
   /** As `after` in a fault plan. */
   readonly event: Section;
-  /** Of the node at which it happens, and of the other end. */
+  /** The roles of the node at which the event happens, and of the other end. */
   readonly role: Role | undefined;
   readonly peer: Role | undefined;
 }
@@ -54,19 +54,19 @@ const minFailoverUs = 20_000;
 /** @throws SetupError if the protocol rejects the cluster. */
 export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
   const { protocol, scenario } = options;
-  // A leader that is back at once may just go on. The others have to notice that it is gone.
+  // A leader that restarts at once may just continue. The others have to notice that it is gone.
   const downUs = scenario.topology.replicas > 1 && protocol.observes?.includes('becameLeader') ? 10_000_000 : 2_000;
-  const calm = new CalmRun();
+  const profiling = new ProfilingRun();
   let running: Simulator | undefined;
   const record = (entry: TraceEntry) => {
-    calm.record(entry);
-    if (calm.failoverUs !== undefined) running?.stop();
+    profiling.record(entry);
+    if (profiling.failoverUs !== undefined) running?.stop();
   };
   const { simulator } = execute(
-    { ...options, scenario: calmScenarioOf(scenario, downUs), schedule: scheduleOfSeed('calm'), keepGoing: true },
+    { ...options, scenario: profilingScenarioOf(scenario, downUs), schedule: scheduleOfSeed('calm'), keepGoing: true },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
-  const { broadcastUs = gapUs, failoverUs = gapUs, usesDisks, packets } = calm;
+  const { broadcastUs = gapUs, failoverUs = gapUs, usesDisks, packets } = profiling;
   return {
     protocol,
     scenario,
@@ -75,14 +75,14 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     packets,
     nodes: simulator.nodes.flatMap((node) => node?.spec ?? []).filter(({ isSpare }) => !isSpare),
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
-    recoveryEvents: recoveryEventsOf(calm, simulator),
-    hasRecovered: calm.failoverUs !== undefined,
+    recoveryEvents: recoveryEventsOf(profiling, simulator),
+    hasRecovered: profiling.failoverUs !== undefined,
     eventGapUs: Math.ceil(simulator.nowUs / Math.max(1, simulator.events)),
     sometimes: protocol.sometimes ?? [],
   };
 }
 
-function recoveryEventsOf({ links, steadyKinds }: CalmRun, { nodes }: Simulator): readonly RecoveryEvent[] {
+function recoveryEventsOf({ links, steadyKinds }: ProfilingRun, { nodes }: Simulator): readonly RecoveryEvent[] {
   return [...links].flatMap(([kind, ends]) => {
     const [from, to] = ends.map((id) => nodes[id]?.spec.role);
     const events = [
@@ -93,7 +93,7 @@ function recoveryEventsOf({ links, steadyKinds }: CalmRun, { nodes }: Simulator)
   });
 }
 
-function calmScenarioOf(scenario: Scenario, downUs: number): Scenario {
+function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
   const { workload, limits, topology } = scenario;
   const crash = (shard: number): FaultRule => ({
     verb: 'crash',
@@ -114,7 +114,7 @@ function calmScenarioOf(scenario: Scenario, downUs: number): Scenario {
   };
 }
 
-class CalmRun {
+class ProfilingRun {
   broadcastUs: number | undefined;
   failoverUs: number | undefined;
   usesDisks = false;
@@ -124,7 +124,7 @@ class CalmRun {
   /** The kinds of packets between the first delivery and the crash. */
   readonly steadyKinds = new Set<string>();
   #crashedUs = Number.POSITIVE_INFINITY;
-  /** By token. */
+  /** By message id. */
   readonly #sentAtUs = new Map<unknown, number>();
 
   record({ what, name, detail, atUs, node, other }: TraceEntry): void {

@@ -1,4 +1,7 @@
-/** Draws single rules of a fault plan. All times are multiples of the protocol's failover time. */
+/**
+ * Draws single rules of a fault plan, mostly aimed at one role of nodes (the seed's focus). All times are multiples of
+ * the protocol's failover time.
+ */
 import { type Draws, duration, type Section } from '../draws.ts';
 import type { Focus, FocusRole } from './focus.ts';
 import type { Profile } from './profile.ts';
@@ -56,70 +59,73 @@ export class RuleDraws {
   any(): Section {
     if (this.#draws.chance(45)) return this.#afterEvent();
     const gapUs = this.#gapUs(0.25, 4);
-    return { every: around(gapUs), ...this.#act(false, gapUs / 3) };
+    return { every: around(gapUs), ...this.#anyFault(false, gapUs / 3) };
   }
 
-  /** Mostly quick ones, so that the new process meets the packets and the peers of the old one. */
+  /** Mostly quick restarts, so that the new process meets the packets and the peers of the old one. */
   restarts(): readonly Section[] {
     const gapUs = this.#gapUs(this.#role === 'replica' ? 0.5 : 0.2, 2.5);
     const restart = this.#draws.durations(gapUs / 300, gapUs / 6);
-    return [{ every: around(gapUs), [this.#stop()]: this.#target(), restart }];
+    return [{ every: around(gapUs), [this.#crashVerb()]: this.#target(), restart }];
   }
 
   cuts(): readonly Section[] {
     const draws = this.#draws;
     const gapUs = this.#gapUs(0.5, 3);
-    const lasts = around(Math.max(2 * minLinkUs, draws.logUniform(gapUs / 3, 1.2 * gapUs)));
+    const length = around(Math.max(2 * minLinkUs, draws.logUniform(gapUs / 3, 1.2 * gapUs)));
     const isSplit = this.#role === 'replica' && this.#isReplicated && draws.chance(40);
     const cut = isSplit ? { split: 'replicas' } : this.#cut(this.#target());
-    const act = draws.weighted<Section>([
-      [6, { partition: cut, for: lasts }],
-      [2, { clog: cut, for: lasts }],
+    const fault = draws.weighted<Section>([
+      [6, { partition: cut, for: length }],
+      [2, { clog: cut, for: length }],
       [this.#role === 'replica' ? 0 : 4, { disconnect: 'client', for: around(gapUs / 3) }],
-      [this.#role === 'replica' ? 0 : 2, { 'half-open': 'client', for: lasts }],
+      [this.#role === 'replica' ? 0 : 2, { 'half-open': 'client', for: length }],
     ]);
-    return [{ every: around(gapUs), ...act }];
+    return [{ every: around(gapUs), ...fault }];
   }
 
   stalls(): readonly Section[] {
     const gapUs = this.#gapUs(0.5, 3);
     const target = this.#target();
-    const lasts = around(this.#draws.logUniform(gapUs / 4, 1.5 * gapUs));
-    const act = this.#draws.weighted<Section>([
-      [2, { pause: target, for: lasts }],
-      [this.#profile.usesDisks && this.#role === 'replica' ? 4 : 0, { 'disk-stall': target, for: lasts }],
-      [this.#role === 'client' ? 3 : 0, { 'stop-reading': target, for: lasts }],
+    const length = around(this.#draws.logUniform(gapUs / 4, 1.5 * gapUs));
+    const fault = this.#draws.weighted<Section>([
+      [2, { pause: target, for: length }],
+      [this.#profile.usesDisks && this.#role === 'replica' ? 4 : 0, { 'disk-stall': target, for: length }],
+      [this.#role === 'client' ? 3 : 0, { 'stop-reading': target, for: length }],
     ]);
-    return [{ every: around(gapUs), ...act }];
+    return [{ every: around(gapUs), ...fault }];
   }
 
-  /** A wall clock that stands still, or jumps by anything up to an hour; or timers that are off. */
+  /** A wall clock that freezes or jumps by up to an hour; or timers that freeze or drift. */
   clocks(): readonly Section[] {
     const draws = this.#draws;
     const gapUs = this.#gapUs(0.3, 2);
     const target = this.#target();
-    const act = draws.weighted<Section>([
+    const fault = draws.weighted<Section>([
       [3, { 'clock-freeze': target, clock: 'wall', for: around(5 * gapUs) }],
       [3, { 'clock-step': target, by: `1ms..${duration(draws.logUniform(gapUs, 3_600_000_000))}` }],
       [1, { 'clock-freeze': target, clock: 'monotonic', for: around(gapUs) }],
       [1, { 'clock-rate': target, by: '20%..40%', for: around(2 * gapUs) }],
     ]);
-    return [{ every: around(gapUs), ...act }];
+    return [{ every: around(gapUs), ...fault }];
   }
 
-  /** Round trips take nearly as long as the timeouts. It is a fault that heal ends, so deadlines need not allow for it. */
+  /**
+   * Round trips take nearly as long as the timeouts. The fault ends before the liveness checks, so deadlines need not
+   * allow for it.
+   */
   slowLinks(): readonly Section[] {
     const { failoverUs, scenario } = this.#profile;
     const delay = `0s..${duration(this.#draws.logUniform(failoverUs / 10, failoverUs / 2))}`;
     const length = duration(Math.max(1, Math.min(this.#durationUs, scenario.limits.virtualUs / 4)));
-    return [{ at: '0s', grey: this.#everyone(), loss: '0%', delay, for: length }];
+    return [{ at: '0s', grey: this.#allOfRole(), loss: '0%', delay, for: length }];
   }
 
   /** Hits a node at a step of the recovery from another fault: in an election, a reconnect, or a repair. */
   secondFault(): readonly Section[] {
     const draws = this.#draws;
     const { protocol, nodes, recoveryEvents, sometimes, usesDisks, failoverUs, broadcastUs } = this.#profile;
-    const of = this.#everyone();
+    const of = this.#allOfRole();
     const own = recoveryEvents.filter(({ role }) => role === this.#role);
     const amongPeers = own.filter(({ peer }) => peer === this.#role);
     const observed = recoveryObservations[this.#role].filter((name) => protocol.observes?.includes(name));
@@ -134,10 +140,10 @@ export class RuleDraws {
     const victim = draws.chance(60) ? draws.oneOf(nodes.filter(({ role }) => role === this.#role))?.name : undefined;
     const end = after && ('sent' in after ? 'from' : 'received' in after && 'to');
     const restart = draws.durations(failoverUs / 1_000, failoverUs / 30);
-    const act = draws.chance(60) ? { [this.#stop()]: 'it', restart } : this.#act(true, failoverUs);
+    const fault = draws.chance(60) ? { [this.#crashVerb()]: 'it', restart } : this.#anyFault(true, failoverUs);
     const wait = draws.chance(40) && { wait: `0s..${duration(draws.logUniform(broadcastUs / 10, failoverUs / 2))}` };
     const event = { ...after, ...(victim && end && { [end]: victim }) };
-    return [{ after: event, nth: draws.logUniform(1, 6), times: draws.logUniform(8, 80), ...wait, ...act }];
+    return [{ after: event, nth: draws.logUniform(1, 6), times: draws.logUniform(8, 80), ...wait, ...fault }];
   }
 
   /**
@@ -149,11 +155,11 @@ export class RuleDraws {
     const { failoverUs, broadcastUs } = this.#profile;
     const cutUs = draws.logUniform(failoverUs, 2 * failoverUs);
     const replicated = this.#isReplicated ? 1 : 0;
-    const act = draws.weighted<Section>([
+    const fault = draws.weighted<Section>([
       [4 * replicated, { partition: { between: ['leader', 'replicas'] }, for: around(cutUs) }],
       [2 * replicated, { partition: { split: 'replicas' }, for: around(cutUs) }],
-      [2, { [this.#stop()]: this.#target(), restart: draws.durations(failoverUs / 100, failoverUs / 2) }],
-      [1, this.#act(false, failoverUs)],
+      [2, { [this.#crashVerb()]: this.#target(), restart: draws.durations(failoverUs / 100, failoverUs / 2) }],
+      [1, this.#anyFault(false, failoverUs)],
     ]);
     const longestWaitUs = draws.logUniform(4 * broadcastUs, Math.max(8 * broadcastUs, failoverUs / 3));
     const cutsNamed = draws.chance(75) && this.#commands.some(({ minority }) => minority !== undefined);
@@ -163,7 +169,7 @@ export class RuleDraws {
       if (commandUs < recoveredUs || (cutsNamed && minority === undefined)) continue;
       const cut = { partition: { between: [minority, 'replicas'] }, for: around(cutUs) };
       const atUs = commandUs + draws.integer(0, longestWaitUs);
-      rules.push({ at: `${Math.ceil(atUs / 1_000)}ms`, ...(cutsNamed ? cut : act) });
+      rules.push({ at: `${Math.ceil(atUs / 1_000)}ms`, ...(cutsNamed ? cut : fault) });
       recoveredUs = atUs + 1.2 * cutUs;
     }
     return rules;
@@ -181,31 +187,34 @@ export class RuleDraws {
   }
 
   /**
-   * Forces one failover after another, with just enough time between them for some messages. Often a second fault keeps
-   * the same beat, so that the two always overlap.
+   * Forces one failover after another, with just enough time between them for some messages. Often a second fault has
+   * the same period, so that the two always overlap.
    */
   failovers(): readonly Section[] {
     const draws = this.#draws;
     const { failoverUs, usesDisks } = this.#profile;
     const gapUs = draws.logUniform(0.7 * failoverUs, 2.5 * failoverUs);
-    const lasts = around(draws.logUniform(0.7 * failoverUs, gapUs));
+    const length = around(draws.logUniform(0.7 * failoverUs, gapUs));
     const replicated = this.#isReplicated ? 1 : 0;
     const stop = { [usesDisks ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server' };
-    const act = draws.weighted<Section>([
+    const fault = draws.weighted<Section>([
       [2, { ...stop, restart: draws.durations(failoverUs / 100, gapUs / 3) }],
-      [3 * replicated, { partition: { between: ['leader', 'replicas'] }, for: lasts }],
-      [replicated, { partition: { from: 'leader', to: 'replicas' }, for: lasts }],
-      [3 * replicated, { partition: { split: draws.oneOf(['replicas', 'replicas', 'nodes']) }, for: lasts }],
+      [3 * replicated, { partition: { between: ['leader', 'replicas'] }, for: length }],
+      [replicated, { partition: { from: 'leader', to: 'replicas' }, for: length }],
+      [3 * replicated, { partition: { split: draws.oneOf(['replicas', 'replicas', 'nodes']) }, for: length }],
     ]);
     const stall = { 'disk-stall': this.#server(), for: around(2 * gapUs) };
-    const second = usesDisks && draws.chance(40) ? stall : this.#act(false, gapUs / 2);
-    const acts = draws.chance(50) ? [act] : [act, second];
-    if (acts.length === 1) return [{ every: around(gapUs), ...act }];
+    const second = usesDisks && draws.chance(40) ? stall : this.#anyFault(false, gapUs / 2);
+    const faults = draws.chance(50) ? [fault] : [fault, second];
+    if (faults.length === 1) return [{ every: around(gapUs), ...fault }];
     const every = duration(1.5 * gapUs);
-    return acts.map((one) => ({ every, from: this.#timeBefore(failoverUs / 2), ...one }));
+    return faults.map((one) => ({ every, from: this.#timeBefore(failoverUs / 2), ...one }));
   }
 
-  /** Each new leader is cut off soon, and leaves work undone: entries that few have, and syncs in progress. */
+  /**
+   * Each new leader is cut off soon, and leaves unfinished work: entries that only a minority has, and syncs in
+   * progress.
+   */
   shortTerms(): readonly Section[] {
     if (!this.#isReplicated) return this.failovers();
     const draws = this.#draws;
@@ -219,11 +228,11 @@ export class RuleDraws {
     ]);
     const others = draws.weighted<Section[]>([
       [1, []],
-      [1, [this.#act(false, failoverUs)]],
+      [1, [this.#anyFault(false, failoverUs)]],
       [usesDisks ? 3 : 0, [{ 'disk-stall': 'leader', for: around(2 * cutUs) }]],
     ]);
-    const acts = [{ partition, for: around(cutUs) }, ...others];
-    return acts.map((act) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...act }));
+    const faults = [{ partition, for: around(cutUs) }, ...others];
+    return faults.map((fault) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...fault }));
   }
 
   #afterEvent(): Section {
@@ -235,11 +244,11 @@ export class RuleDraws {
       ...(isFrequent && { nth: draws.logUniform(1, 100) }),
       times: isFrequent ? draws.logUniform(1, 20) : draws.logUniform(5, 60),
       ...(draws.chance(60) && { wait: `0s..${duration(draws.logUniform(broadcastUs / 10, failoverUs))}` }),
-      ...this.#act(draws.chance(70), failoverUs),
+      ...this.#anyFault(draws.chance(70), failoverUs),
     };
   }
 
-  lossForGood(): readonly Section[] {
+  permanentLoss(): readonly Section[] {
     const { protocol, nodes, scenario } = this.#profile;
     const canLoseReplica =
       (protocol.faultBudget?.lostNodes ?? 0) !== 0 &&
@@ -250,24 +259,24 @@ export class RuleDraws {
     return wipe === 'client' && scenario.topology.clients < 2 ? [] : [{ at: this.#timeBefore(this.#durationUs), wipe }];
   }
 
-  /** Between two faults of a rule, in failovers. */
+  /** The time between two faults of a rule. `min` and `max` are in failover times. */
   #gapUs(min: number, max: number): number {
     const { failoverUs } = this.#profile;
     return Math.max(this.#draws.logUniform(min * failoverUs, max * failoverUs), this.#durationUs / 1_000);
   }
 
-  #stop(): string {
+  #crashVerb(): string {
     return this.#profile.usesDisks && this.#draws.chance(this.#powerLossPercent) ? 'power-loss' : 'crash';
   }
 
   /** Some nodes of the role in the focus. */
   #target(): string {
-    if (this.#role !== 'replica') return this.#draws.chance(70) ? this.#role : this.#everyone();
-    if (!this.#isReplicated) return this.#everyone();
+    if (this.#role !== 'replica') return this.#draws.chance(70) ? this.#role : this.#allOfRole();
+    if (!this.#isReplicated) return this.#allOfRole();
     return this.#draws.oneOf(['leader', 'leader', 'replica', 'replica', 'majority', 'replicas']);
   }
 
-  #everyone(): string {
+  #allOfRole(): string {
     return this.#profile.nodes.some(({ role }) => role === this.#role) ? `${this.#role}s` : 'servers';
   }
 
@@ -285,8 +294,8 @@ export class RuleDraws {
     ]);
   }
 
-  /** `isAimed`: the fault hits the node of the event. It lasts up to four times `scaleUs`. */
-  #act(isAimed: boolean, scaleUs: number): Section {
+  /** `isAimed`: the fault hits the node of the event. It length up to four times `scaleUs`. */
+  #anyFault(isAimed: boolean, scaleUs: number): Section {
     const draws = this.#draws;
     const { usesDisks, failoverUs, broadcastUs } = this.#profile;
     const server = isAimed ? 'it' : this.#server();
@@ -338,7 +347,7 @@ export class RuleDraws {
 
   #cut(target: string): Section {
     const replicated = this.#isReplicated ? 1 : 0;
-    // These cuts leave a replica its clients.
+    // These partitions keep a replica connected to its clients.
     const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';
     return this.#draws.weighted<Section>([
       [4, { split: 'nodes' }],

@@ -1,5 +1,6 @@
 /**
- * Draws a run of a protocol: a focus and a cluster, which a calm run measures, and then workload and faults to fit.
+ * Generates a random scenario for a protocol. First it draws the focus (the features to boost) and a cluster. A
+ * profiling run measures that cluster, and workload and faults are scaled to fit.
  */
 import { randomFaultShares } from '../../faults/index.ts';
 import { layOut, SetupError, topologyOf } from '../../run/index.ts';
@@ -85,7 +86,7 @@ function drawCluster(draws: Draws, subject: ChaosSubject, focus: Focus): Cluster
   return { data: stated, profile: measureProfile(subject) };
 }
 
-/** A scenario that states its cluster has only a few, so their calm runs are kept. */
+/** A scenario that states its cluster has only a few, so their profiles are cached. */
 const knownClusters = new WeakMap<Section, Map<string, Cluster>>();
 const maxKnownClusters = 200;
 
@@ -110,7 +111,7 @@ function hasNamedNodes({ scenario, protocol, breaches = [] }: ChaosSubject): boo
     nodesByRegionOf(scenario, layout);
     return true;
   } catch (error) {
-    // An error without a place in the scenario is a mistake in the protocol.
+    // An error without a key path into the scenario is a mistake in the protocol.
     if (error instanceof SetupError && error.path.length > 0) return false;
     throw error;
   }

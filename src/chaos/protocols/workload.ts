@@ -4,10 +4,12 @@ import { type Draws, duration, type Section } from '../draws.ts';
 import { commandsOf, type Focus } from './focus.ts';
 import type { Profile } from './profile.ts';
 
-/** A protocol with many heartbeats gets a shorter run. */
-const maxCalmEvents = 4_000;
+/**
+ * Bounds the events of a run at the rate of the profiling run, so a protocol with many heartbeats gets a shorter run.
+ */
+const maxProfiledEvents = 4_000;
 
-/** The workload lasts 6 to 30 failovers, unless the scenario states its pace. */
+/** The workload takes 6 to 30 failover times, unless the scenario states its rate. */
 export function drawWorkload(
   draws: Draws,
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
@@ -17,7 +19,7 @@ export function drawWorkload(
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
   const wantedUs = Math.min(
     draws.logUniform(6, 30) * failoverUs,
-    Math.max(3 * failoverUs, maxCalmEvents * eventGapUs),
+    Math.max(3 * failoverUs, maxProfiledEvents * eventGapUs),
     scenario.limits.virtualUs / 4,
   );
   const drawnBroadcasts = draws.logUniform(30, 150);
@@ -53,7 +55,7 @@ export interface FocusedCommand {
   readonly minority: readonly string[] | undefined;
 }
 
-/** The commands of the focus, and seldom others, at any time and on any node that has them. */
+/** The commands that the seed boosts (its focus), and rarely others, at any time and on any node that has them. */
 export function drawOperations(
   draws: Draws,
   profile: Profile,

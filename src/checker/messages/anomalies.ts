@@ -1,4 +1,6 @@
-/** Collects the anomalies of single messages, and folds them into findings: one for each kind, without follow-up errors. */
+/**
+ * Collects the anomalies of single messages, and folds them into findings: one for each kind, without follow-up errors.
+ */
 import { type FindingKind, isProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { AnomalyCounts, MessageFinding } from './events.ts';

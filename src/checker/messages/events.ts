@@ -38,8 +38,8 @@ export type HistoryFact =
   /** A client begins a new incarnation. Unless it is durable, it may deliver old messages again. */
   | { readonly type: 'restarted'; readonly node: NodeId; readonly isDurable?: boolean | undefined }
   /**
-   * A fault begins or ends. `crash`: a server is down and loses its memory. `server`: any other fault of servers or between
-   * them. `client`: a fault of `node` or its links. `network`: a packet is lost or delayed. Faults may overlap.
+   * A fault begins or ends. `crash`: a server is down and loses its memory. `server`: any other fault of servers or
+   * between them. `client`: a fault of `node` or its links. `network`: a packet is lost or delayed. Faults may overlap.
    */
   | { readonly type: 'fault' | 'recovered'; readonly scope: FaultScope; readonly node?: NodeId | undefined }
   /** The message is not owed to the client, for a reason that only the system knows, such as retention. */
@@ -90,8 +90,8 @@ export interface MessageCounts {
 }
 
 /**
- * `not-exercised`: no server restarted after a message was confirmed or delivered. `untestable`: one did, and neither a read nor a
- * later delivery could show whether messages survive.
+ * `not-exercised`: no server restarted after a message was confirmed or delivered. `untestable`: one did, and neither a
+ * read nor a later delivery could show whether messages survive.
  */
 export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestable';
 

@@ -141,7 +141,9 @@ function rerank(from: MessageRecord, to: MessageRecord): boolean {
   }
 }
 
-/** The new ranks that move `moved` past `fixed`; undefined if `fixed` would have to move too. Yields after each message. */
+/**
+ * The new ranks that move `moved` past `fixed`; undefined if `fixed` would have to move too. Yields after each message.
+ */
 function* shiftedRanks(
   fixed: MessageRecord,
   moved: MessageRecord,

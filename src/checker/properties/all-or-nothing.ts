@@ -14,7 +14,7 @@ const clauses = {
   undelivered: 'if one client delivers a message, every member at its position does',
   unapplied: "if a client delivers a message, every voter of the room's shard applies it or covers it by a snapshot",
   'delivered-to-non-member':
-    'only members at a position deliver its message; behind the end of a deleted room there are none',
+    'only members at a position deliver its message; after the end of a deleted room there are none',
   'refused-yet-applied': 'refused messages are never applied',
   'refused-yet-delivered': 'refused messages are never delivered',
   'outcome-changed': 'accepted stays accepted, refused stays refused',

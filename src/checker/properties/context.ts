@@ -9,7 +9,10 @@ export interface CheckerContext<Clause extends string> extends Omit<PropertyCont
   reportViolation(clause: Clause, finding: Finding): void;
 }
 
-/** Base of the common properties. They get no events that are {@link HistoryRecorder.isRoutine}: these tell them nothing new. */
+/**
+ * Base of the common properties. They get no events that are {@link HistoryRecorder.isRoutine}: these tell them nothing
+ * new.
+ */
 export abstract class CommonProperty<Clause extends string> {
   protected readonly context: CheckerContext<Clause>;
   protected readonly appliedIsReported: boolean;

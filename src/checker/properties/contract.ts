@@ -10,7 +10,7 @@ const clauses: Record<ContractBreach['clause'], string> = {
   threw: 'protocol code does not throw',
   endless: 'protocol code does not run without end',
   flood: 'packets and timers do not lead to more and more of them',
-  'not-quiescent': 'while nothing is requested or broken, disks stop growing and packets fall to heartbeats',
+  'not-quiescent': 'while nothing is requested or broken, disks stop growing and only heartbeats are sent',
   asynchronous: 'protocol code returns no thenable and creates no promise',
   banned: 'protocol code calls nothing that makes a run depend on more than its seed',
   misused: 'protocol code uses its Host only within its own handlers, and as the contract says',

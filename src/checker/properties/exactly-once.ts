@@ -24,7 +24,7 @@ const clauses = {
     'a leave takes effect at a position that the room has reached, after earlier joins and leaves of the client, and not in a deleted room',
   'deleted-twice': 'a room is deleted once, and every replica reports the same end',
   'deleted-unasked': "a room is deleted only if an operator's command names it",
-  'deleted-out-of-place': 'a room is deleted behind its last message',
+  'deleted-out-of-place': 'a room is deleted after its last message',
 };
 
 class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
@@ -62,7 +62,7 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
     const { end, length } = history.room(name);
     if (end === position) return;
     const finding = { nodes: [node], room: name, position };
-    const action = `${this.nameOf(node)} has ${name} deleted behind #${position}`;
+    const action = `${this.nameOf(node)} has ${name} deleted after #${position}`;
     if (!history.requests.isNamedByCommand(name)) {
       this.context.reportViolation('deleted-unasked', {
         description: `${action}, which no operator requested`,
@@ -75,7 +75,7 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
       });
     } else {
       this.context.reportViolation('deleted-twice', {
-        description: `${action}, and it was behind #${end}`,
+        description: `${action}, and it was after #${end}`,
         ...finding,
       });
     }
@@ -114,22 +114,22 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
     const finding = { nodes: [node, client], room, position, token };
     const name = this.nameOf(client);
     if (request === undefined) {
-      const description = `${name}'s ${kind} ${token} took effect behind ${formatPosition(room, position)}; it never requested that`;
+      const description = `${name}'s ${kind} ${token} took effect after ${formatPosition(room, position)}; it never requested that`;
       this.context.reportViolation(kind === 'join' ? 'joined-unasked' : 'left-unasked', { description, ...finding });
     } else if (request.position === undefined) {
       const { members, length, end } = this.context.history.room(room);
       let why = `${room} ends at #${length}`;
-      if (end !== undefined) why = `${room} was deleted behind #${end}`;
+      if (end !== undefined) why = `${room} was deleted after #${end}`;
       else if (position < members.changedAt(client)) {
-        why = `it joined or left behind #${members.changedAt(client)} before`;
+        why = `it joined or left after #${members.changedAt(client)} before`;
       }
-      const description = `${name}'s ${kind} ${token} took effect behind ${formatPosition(room, position)}, but ${why}`;
+      const description = `${name}'s ${kind} ${token} took effect after ${formatPosition(room, position)}, but ${why}`;
       this.context.reportViolation(kind === 'join' ? 'joined-out-of-place' : 'left-out-of-place', {
         description,
         ...finding,
       });
     } else if (request.position !== position) {
-      const description = `${name}'s ${kind} ${token} took effect behind ${formatPosition(room, request.position)} and again behind #${position}`;
+      const description = `${name}'s ${kind} ${token} took effect after ${formatPosition(room, request.position)} and again after #${position}`;
       this.context.reportViolation(kind === 'join' ? 'joined-twice' : 'left-twice', { description, ...finding });
     }
   }

@@ -12,7 +12,7 @@ const clauses = {
   'applied-gap':
     'between two restarts, a replica applies consecutive positions, from 1 or from the position it restored',
   'restored-unapplied': 'a replica only restores positions that some replica has applied',
-  'applied-behind-end': 'nothing is applied behind the end of a deleted room',
+  'applied-behind-end': 'nothing is applied after the end of a deleted room',
   'applied-differs': 'all replicas apply the same message at the same position',
   gap: 'while a client is a member it delivers consecutive positions, except those lost to retention',
   differs: 'all clients deliver the same message at the same position',
@@ -44,7 +44,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     const finding = { nodes: [node], room, position, token: broadcast.token };
     const name = this.nameOf(node);
     if (position > end) {
-      const description = `${name} applied ${formatPosition(room, position)}, but ${room} was deleted behind #${end}`;
+      const description = `${name} applied ${formatPosition(room, position)}, but ${room} was deleted after #${end}`;
       this.context.reportViolation('applied-behind-end', { description, ...finding });
     }
     if (position !== expected) {
@@ -110,7 +110,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
       broadcast.acceptanceOrder <= acceptedCount &&
       latestStarted?.isBefore(room, position)
     ) {
-      const description = `${token} is at ${where}, behind ${latestStarted?.token}, which was broadcast after ${token} had been accepted`;
+      const description = `${token} is at ${where}, after ${latestStarted?.token}, which was broadcast after ${token} had been accepted`;
       this.context.reportViolation('real-time', { description, ...finding });
     }
     if (latestStarted === undefined || start.acceptedCount > acceptedCount) this.#latestStarted.set(room, broadcast);

@@ -1,4 +1,6 @@
-/** Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads. */
+/**
+ * Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads.
+ */
 import {
   isProbe,
   type Message,
@@ -42,7 +44,10 @@ export function messageLines(token: MessageId, subject: TimelineSubject): readon
   ];
 }
 
-/** The clients whose packets are shown. A message that nobody got may have ended at any client, as a job of a queue does. */
+/**
+ * The clients whose packets are shown. A message that nobody got may have ended at any client, as a job of a queue
+ * does.
+ */
 function victimsOf(about: readonly TraceEntry[], { finding, isClient }: TimelineSubject): readonly NodeId[] {
   if (finding.kind !== 'lost') return finding.nodes.slice(0, 1).filter(isClient);
   if (about.some(({ name }) => name === 'delivered')) return [];

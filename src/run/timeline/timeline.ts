@@ -55,7 +55,10 @@ function lateStart(subject: TimelineSubject, own: readonly Line[]): readonly Lin
   return [{ entry, text: `${nameOf(entry.node)} connects to ${nameOf(entry.other)} for the first time` }];
 }
 
-/** A stuck run names no message. Its timeline follows the first one that was sent after the stuck client's last delivery, while it was online. */
+/**
+ * A stuck run names no message. Its timeline follows the first one that was sent after the stuck client's last
+ * delivery, while it was online.
+ */
 function withMissedMessage(subject: TimelineSubject): TimelineSubject {
   const { entries, finding } = subject;
   if (finding.kind !== 'stuck' || finding.token !== undefined) return subject;
@@ -140,7 +143,10 @@ function causeChain({ entries, finding }: TimelineSubject): readonly TraceEntry[
 
 const connectionReports = ['connected', 'disconnected', 'subscribed', 'unsubscribed'];
 
-/** The latest output, the deletion of the room, and the latest connection and membership of the node that shows the violation. */
+/**
+ * The latest output, the deletion of the room, and the latest connection and membership of the node that shows the
+ * violation.
+ */
 function contextOf({ entries, finding }: TimelineSubject, involved: ReadonlySet<NodeId>): readonly TraceEntry[] {
   const reports = entries.filter(({ what }) => what === 'observe');
   const [victim] = finding.nodes;

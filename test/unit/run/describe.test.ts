@@ -52,7 +52,7 @@ it('describes every fault of nodes and clocks, and its end', () => {
 
 it('describes a retired node', () => {
   const retired = { event: 1, cause: 0, atUs: 0, node: 3, other: 0, what: 'retire' } as const;
-  expect(describeEvent(retired, (id) => `n${id}`)).toBe('n3 is retired: nothing restarts or mends it');
+  expect(describeEvent(retired, (id) => `n${id}`)).toBe('n3 is retired: nothing restarts or repairs it');
 });
 
 describe('packets and link faults', () => {
