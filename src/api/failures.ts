@@ -1,12 +1,12 @@
 /** Failures for programs and tests: load, replay, shrink and save them. */
 import { dirname, join } from 'node:path';
-import { type ShrinkOptions, shrink as shrunk } from '../explore/shrink/index.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { failureText, findFolder, readFailure } from '../failures/file.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
 import { createFolder, writeWhole } from '../files/write.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../loader/prepare.ts';
 import { registry } from '../loader/registry.ts';
+import { type ShrinkOptions, shrink as shrunk } from '../shrink/index.ts';
 import {
   InputError,
   type ProtocolSource,

@@ -4,8 +4,8 @@ import { getOrCreate } from '../contract/maps.ts';
 import { failureFileName } from '../failures/failure.ts';
 import { counterNames } from '../faults/index.ts';
 import { type Batch, evaluateBatch, type FailureReport, isFailure, signatureOf } from '../run/index.ts';
+import { elementsOf } from '../shrink/elements.ts';
 import type { CaughtFailure, Findings, RunRecord, Subject } from './findings.ts';
-import { elementsOf } from './shrink/elements.ts';
 import { type Cell, cellOf, resultsByFinding, rowsOf, type Survival, survivalOf } from './survival.ts';
 
 /** An unexpected failure. */

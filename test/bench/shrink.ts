@@ -4,8 +4,8 @@
  * take up to minutes each: `npm run mutants` has their counterexamples.
  */
 
-import { shrink } from '../../src/explore/shrink/index.ts';
 import type { Counterexample } from '../../src/failures/failure.ts';
+import { shrink } from '../../src/shrink/index.ts';
 import { contrasts, failing } from '../support/failures.ts';
 import { pins } from '../support/mutants.ts';
 import { cpuUs } from './cpu.ts';

@@ -4,8 +4,8 @@
  * and the replay says from which event on it is another run.
  */
 import { describe, expect, it } from 'vitest';
-import { shrink } from '../../src/explore/shrink/index.ts';
 import { type AnyPacket, type Boot, type Failure, type NodeId, type Protocol, replay } from '../../src/index.ts';
+import { shrink } from '../../src/shrink/index.ts';
 import {
   ackBeforeSync,
   failing,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { isProbe } from '../../src/contract/index.ts';
-import { shrink } from '../../src/explore/shrink/index.ts';
 import { asFound, type Failure, newFailure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import type { Protocol } from '../../src/index.ts';
 import { type PreparedScenario, prepare, prepareWith } from '../../src/loader/prepare.ts';
+import { shrink } from '../../src/shrink/index.ts';
 import { relay } from '../fixtures/protocols/relay.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, resends } from '../support/failures.ts';
 import { expectMinimal } from '../support/minimality.ts';

@@ -61,8 +61,9 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['files', []],
   ['loader', [...beforeRun, 'run', 'chaos', 'files', 'programs']],
   ['failures', [...beforeRun, 'run', 'loader']],
-  ['explore', [...beforeRun, 'run', 'chaos', 'files', 'programs', 'loader', 'failures']],
-  ['api', [...beforeRun, 'run', 'files', 'loader', 'failures', 'explore']],
+  ['shrink', [...beforeRun, 'run', 'loader', 'failures']],
+  ['explore', [...beforeRun, 'run', 'chaos', 'files', 'programs', 'loader', 'failures', 'shrink']],
+  ['api', [...beforeRun, 'run', 'files', 'loader', 'failures', 'shrink', 'explore']],
   [
     'report',
     [
@@ -85,6 +86,7 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
       'files',
       'loader',
       'failures',
+      'shrink',
       'explore',
       'api',
       'report',
@@ -112,7 +114,10 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['tutti', ['loader/load.ts']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],
-  ['node:', ['programs', 'files', 'loader', 'failures', 'explore', 'api', 'visualize/page.ts', 'server', 'cli']],
+  [
+    'node:',
+    ['programs', 'files', 'loader', 'failures', 'shrink', 'explore', 'api', 'visualize/page.ts', 'server', 'cli'],
+  ],
   // What watches over protocol code reaches around it: never for chance, time or the outside world.
   ['node:vm', ['simulator/sandbox/time-limit.ts']],
   ['node:module', ['simulator/sandbox/guard.ts']],

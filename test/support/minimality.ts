@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import { shrink } from '../../src/explore/shrink/index.ts';
 import type { Failure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import { run, type Schedule } from '../../src/index.ts';
 import { runOptionsOf } from '../../src/loader/prepare.ts';
+import { shrink } from '../../src/shrink/index.ts';
 import { failing, prepareText } from './failures.ts';
 
 /**

@@ -1,12 +1,12 @@
 import { resolve } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
-import { shrinkInWorker } from '../../explore/shrink/in-worker.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { prepareFailure, readFailure } from '../../failures/file.ts';
 import { replay } from '../../failures/replay.ts';
 import { requireWritable } from '../../files/write.ts';
 import { changesSection, commandLine, shortDuration, shrinkText } from '../../report/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
+import { shrinkInWorker } from '../../shrink/in-worker.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, runSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';

@@ -10,8 +10,8 @@ import { eventListOf } from '../../run/event-list.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import { type PathStep, runWithDetails, signatureOf, type Verdict } from '../../run/index.ts';
 import { divergenceView, type Execute } from '../../run/self-check.ts';
-import { type Element, elementsOf, withoutElements } from '../shrink/elements.ts';
-import { describeElements } from '../shrink/shrinker.ts';
+import { type Element, elementsOf, withoutElements } from '../../shrink/elements.ts';
+import { describeElements } from '../../shrink/shrinker.ts';
 
 /** Events of the two runs at the same time. */
 export interface ContrastRow {

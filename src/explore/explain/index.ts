@@ -6,7 +6,7 @@
 import type { Failure } from '../../failures/failure.ts';
 import { type PreparedScenario, prepareWith, runOptionsOf, withShortTimeLimit } from '../../loader/prepare.ts';
 import { causesOf, type RunResult, runWithDetails, signatureOf } from '../../run/index.ts';
-import { shrink } from '../shrink/index.ts';
+import { shrink } from '../../shrink/index.ts';
 import { type Contrast, contrastOf } from './contrast.ts';
 
 export type { Contrast } from './contrast.ts';

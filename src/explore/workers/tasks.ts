@@ -42,8 +42,8 @@ import {
 } from '../../run/index.ts';
 import type { CheckedResult, NonDeterminism } from '../../run/self-check.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
+import { type ShrinkProgress, shrink } from '../../shrink/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
-import { type ShrinkProgress, shrink } from '../shrink/index.ts';
 
 /** What to run. Worker threads load scenarios and protocols from text; only the main thread takes prepared ones. */
 export type SubjectSource =

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { contrastOf, sideBySide } from '../../../../src/explore/explain/contrast.ts';
-import { elementsOf } from '../../../../src/explore/shrink/elements.ts';
-import { shrink } from '../../../../src/explore/shrink/index.ts';
 import { scheduleOfSeed } from '../../../../src/index.ts';
 import { prepareWith } from '../../../../src/loader/prepare.ts';
 import type { PathStep } from '../../../../src/run/result.ts';
+import { elementsOf } from '../../../../src/shrink/elements.ts';
+import { shrink } from '../../../../src/shrink/index.ts';
 import { failing, forgets, preparedOf, resends } from '../../../support/failures.ts';
 
 /** `12 text`: a step at 12us; with `!` or `x` before it, a fault or what objects. */

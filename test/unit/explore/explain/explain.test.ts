@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { explain } from '../../../../src/explore/explain/index.ts';
-import { shrink } from '../../../../src/explore/shrink/index.ts';
 import { prepareWith } from '../../../../src/loader/prepare.ts';
+import { shrink } from '../../../../src/shrink/index.ts';
 import { failing, forgets } from '../../../support/failures.ts';
 
 const found = failing(forgets, '1');

@@ -1,12 +1,12 @@
 /** What a failure does not need is found although chance is never the same twice. */
 import { describe, expect, it } from 'vitest';
-import { elementsOf } from '../../../../src/explore/shrink/elements.ts';
-import { ResampledTrials, shrinkWithNewSeeds } from '../../../../src/explore/shrink/new-seeds.ts';
-import { type FailingCandidate, Trials } from '../../../../src/explore/shrink/trials.ts';
-import { failureOf } from '../../../../src/failures/failure.ts';
-import { prepare } from '../../../../src/loader/prepare.ts';
-import { type Schedule, scheduleOfSeed } from '../../../../src/random/index.ts';
-import { relay } from '../../../fixtures/protocols/relay.ts';
+import { failureOf } from '../../../src/failures/failure.ts';
+import { prepare } from '../../../src/loader/prepare.ts';
+import { type Schedule, scheduleOfSeed } from '../../../src/random/index.ts';
+import { elementsOf } from '../../../src/shrink/elements.ts';
+import { ResampledTrials, shrinkWithNewSeeds } from '../../../src/shrink/new-seeds.ts';
+import { type FailingCandidate, Trials } from '../../../src/shrink/trials.ts';
+import { relay } from '../../fixtures/protocols/relay.ts';
 
 /** A server that throws now and then, and how it did once: as that seed has it, or by what was decided. */
 function whimsical(share: number, schedule: Schedule): { start: FailingCandidate; trials: Trials } {

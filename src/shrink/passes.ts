@@ -1,8 +1,8 @@
 /** Passes of the shrinker that make a schedule simpler without removing elements. */
 
-import { makeMessage } from '../../contract/index.ts';
-import { EventNames } from '../../faults/index.ts';
-import { type Override, patternOf, type Schedule } from '../../random/index.ts';
+import { makeMessage } from '../contract/index.ts';
+import { EventNames } from '../faults/index.ts';
+import { type Override, patternOf, type Schedule } from '../random/index.ts';
 import { elementOf } from './elements.ts';
 import { type Shrinker, traceUntilHeal } from './shrinker.ts';
 

@@ -1,16 +1,16 @@
 import { expect, it, vi } from 'vitest';
-import { explain } from '../../../../src/explore/explain/index.ts';
-import { shrink } from '../../../../src/explore/shrink/index.ts';
-import { failureOf } from '../../../../src/failures/failure.ts';
-import { scheduleOfSeed } from '../../../../src/index.ts';
-import { loadProtocol } from '../../../../src/loader/load.ts';
-import { prepare } from '../../../../src/loader/prepare.ts';
+import { explain } from '../../../src/explore/explain/index.ts';
+import { failureOf } from '../../../src/failures/failure.ts';
+import { scheduleOfSeed } from '../../../src/index.ts';
+import { loadProtocol } from '../../../src/loader/load.ts';
+import { prepare } from '../../../src/loader/prepare.ts';
+import { shrink } from '../../../src/shrink/index.ts';
 
 /** Time limits that ended a handler, in milliseconds. The test waits for a tenth of each. */
 const limitsMs = vi.hoisted((): number[] => []);
 
-vi.mock('../../../../src/simulator/sandbox/time-limit.ts', async (original) => {
-  const actual = await original<typeof import('../../../../src/simulator/sandbox/time-limit.ts')>();
+vi.mock('../../../src/simulator/sandbox/time-limit.ts', async (original) => {
+  const actual = await original<typeof import('../../../src/simulator/sandbox/time-limit.ts')>();
   const runWithTimeLimit: typeof actual.runWithTimeLimit = (batch, ms) => {
     const ended = actual.runWithTimeLimit(batch, ms / 10);
     if (ended === 'endless') limitsMs.push(ms);

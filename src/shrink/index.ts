@@ -10,8 +10,8 @@ import {
   type FailureAsFound,
   failureOf,
   lastEventOf,
-} from '../../failures/failure.ts';
-import { aboutFinding, drawnFor, type PreparedScenario, withShortTimeLimit } from '../../loader/prepare.ts';
+} from '../failures/failure.ts';
+import { aboutFinding, drawnFor, type PreparedScenario, withShortTimeLimit } from '../loader/prepare.ts';
 import { classesOf, reduceCoarsely } from './coarse.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';

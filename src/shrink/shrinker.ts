@@ -1,11 +1,11 @@
 /** The smallest failing candidate so far, ways to reduce it further, and descriptions of its elements. */
 
-import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
-import type { Schedule } from '../../random/index.ts';
-import { execute } from '../../run/execution.ts';
-import { describeEvent, type Execution } from '../../run/index.ts';
-import { formatDuration } from '../../scenario/index.ts';
-import type { Simulator, TraceEntry } from '../../simulator/index.ts';
+import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
+import type { Schedule } from '../random/index.ts';
+import { execute } from '../run/execution.ts';
+import { describeEvent, type Execution } from '../run/index.ts';
+import { formatDuration } from '../scenario/index.ts';
+import type { Simulator, TraceEntry } from '../simulator/index.ts';
 import { type Element, elementOf, elementsOf, operationName, withoutElements } from './elements.ts';
 import type { Candidate, FailingCandidate, TrialRunner } from './trials.ts';
 

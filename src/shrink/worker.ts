@@ -1,6 +1,6 @@
 /** The worker thread of `shrinkInWorker`. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { failureText, prepareFailure, readFailure } from '../../failures/file.ts';
+import { failureText, prepareFailure, readFailure } from '../failures/file.ts';
 import type { ShrinkMessage, ShrinkTask } from './in-worker.ts';
 import { shrink } from './index.ts';
 

@@ -3,17 +3,11 @@
  * and servers. Functions return undefined if the smaller scenario is invalid.
  */
 
-import { nameOfRoom, type RoomSpec } from '../../contract/index.ts';
-import { type PreparedScenario, prepareWith } from '../../loader/prepare.ts';
-import { scheduleOfSeed } from '../../random/index.ts';
-import {
-  type LatencyPlan,
-  linkClasses,
-  type Range,
-  type TopologyPlan,
-  type WorkloadPlan,
-} from '../../scenario/index.ts';
-import { latencyDistribution } from '../../simulator/index.ts';
+import { nameOfRoom, type RoomSpec } from '../contract/index.ts';
+import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
+import { scheduleOfSeed } from '../random/index.ts';
+import { type LatencyPlan, linkClasses, type Range, type TopologyPlan, type WorkloadPlan } from '../scenario/index.ts';
+import { latencyDistribution } from '../simulator/index.ts';
 import type { Shrinker } from './shrinker.ts';
 import type { FailingCandidate, Trials } from './trials.ts';
 

@@ -3,7 +3,7 @@
  * decisions about packets, disks, clocks and random numbers. The random intensity of faults is not an element, because
  * it has no effect without the faults.
  */
-import type { Schedule } from '../../random/index.ts';
+import type { Schedule } from '../random/index.ts';
 
 export interface Element {
   readonly kind: 'fault' | 'operation' | 'random';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { prepareScenario } from '../../../../src/api/inputs.ts';
-import { shrink } from '../../../../src/explore/shrink/index.ts';
-import { type Failure, newFailure } from '../../../../src/failures/failure.ts';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { type Failure, newFailure } from '../../../src/failures/failure.ts';
+import { shrink } from '../../../src/shrink/index.ts';
 
 function shrunk(scenario: Parameters<typeof prepareScenario>[0], mutant?: string, runs = 100) {
   const prepared = { ...prepareScenario(scenario, {}), mutant };

@@ -2,7 +2,7 @@
  * The first passes of the shrinker remove whole classes of decisions, rules of the fault plan, and spans of time. A run
  * of programs takes up to seconds, so the passes that gain most from one run come first.
  */
-import { patternOf, type Schedule } from '../../random/index.ts';
+import { patternOf, type Schedule } from '../random/index.ts';
 import { type Element, withoutElements } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
 

@@ -5,8 +5,8 @@ import {
   fewerClients,
   noNetworkFaults,
   smallerWindows,
-} from '../../../../src/explore/shrink/smaller-scenario.ts';
-import { preparedOf } from '../../../support/failures.ts';
+} from '../../../src/shrink/smaller-scenario.ts';
+import { preparedOf } from '../../support/failures.ts';
 
 const crowd = preparedOf('room-100k', { set: ['settings.window=64'] });
 

@@ -4,9 +4,9 @@
  * that is another bug. Caches the results.
  */
 import { createHash } from 'node:crypto';
-import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../../failures/failure.ts';
-import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
-import type { Schedule } from '../../random/index.ts';
+import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failures/failure.ts';
+import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
+import type { Schedule } from '../random/index.ts';
 import {
   type Execution,
   materializeExecution,
@@ -14,7 +14,7 @@ import {
   runWithDetails,
   SetupError,
   signatureOf,
-} from '../../run/index.ts';
+} from '../run/index.ts';
 import { elementOf, operationName } from './elements.ts';
 import { causeOfWaiting, isAboutProbe, kindOfFailure } from './failure-kind.ts';
 

@@ -3,9 +3,9 @@
  * by another. Failures of one kind break the same clause on the same kind of node. Errors in the protocol's code also
  * have the same message and source location.
  */
-import { isProbe } from '../../contract/index.ts';
-import type { FailureViolation } from '../../failures/failure.ts';
-import type { Execution, RunResult } from '../../run/index.ts';
+import { isProbe } from '../contract/index.ts';
+import type { FailureViolation } from '../failures/failure.ts';
+import type { Execution, RunResult } from '../run/index.ts';
 
 /** Equal for failures of one kind. */
 export function kindOfFailure({ signature, kind, nodes, related, where, error = '' }: FailureViolation): string {

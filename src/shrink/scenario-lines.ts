@@ -1,6 +1,6 @@
 /** Removes the lines of a scenario that a failure does not need, so that its file shows what matters. */
-import { ruleLabels } from '../../faults/index.ts';
-import { type PreparedScenario, prepareWith } from '../../loader/prepare.ts';
+import { ruleLabels } from '../faults/index.ts';
+import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
 import type { Shrinker } from './shrinker.ts';
 
 /** The schedule lists all operations. Those of the scenario would only keep their nodes and rooms in the cluster. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { isAboutProbe, kindOfFailure } from '../../../../src/explore/shrink/failure-kind.ts';
-import type { FailureViolation } from '../../../../src/failures/failure.ts';
+import type { FailureViolation } from '../../../src/failures/failure.ts';
+import { isAboutProbe, kindOfFailure } from '../../../src/shrink/failure-kind.ts';
 
 const threw: FailureViolation = {
   property: 'contract',

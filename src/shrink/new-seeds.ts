@@ -3,8 +3,8 @@
  * has fewer elements, and they depend less on each other, so it shrinks better.
  */
 
-import type { PreparedScenario } from '../../loader/prepare.ts';
-import { scheduleOfSeed } from '../../random/index.ts';
+import type { PreparedScenario } from '../loader/prepare.ts';
+import { scheduleOfSeed } from '../random/index.ts';
 import { Shrinker } from './shrinker.ts';
 import { fewerBroadcasts, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
 import type { Candidate, FailingCandidate, TrialRunner, Trials } from './trials.ts';
