@@ -1,3 +1,5 @@
+// The asynchronous file API of a protocol, and the `DiskReader` with which the checker inspects durable data.
+
 import type { MessageId, NodeId, RoomId, Slot } from './values.ts';
 
 /**
@@ -10,16 +12,15 @@ export interface DiskError {
   readonly message: string;
 }
 
-/** Called once, with an error or a value; never after a crash. With an error the value means nothing. */
+/** Called once, with an error or a value; never after a crash. The value is meaningless if there is an error. */
 export type DiskCallback<Value = undefined> = (error: DiskError | undefined, value: Value) => void;
 
 /**
- * A node's files, by name, without folders. A name has 1 to 255 characters of printable ASCII without spaces
- * and slashes. Invalid arguments throw a TypeError or a RangeError.
+ * A node's files, in one flat directory. A name has 1 to 255 characters of printable ASCII without spaces and slashes.
+ * Invalid arguments throw a TypeError or a RangeError.
  *
- * Operations complete later and in any order, also those on one file: if the order matters, wait for the
- * callback. Bytes are copied at the call. A power loss may take any subset of the unsynced sectors, and half
- * of a sector.
+ * Operations complete later and in any order, even on the same file: if the order matters, wait for the callback. Bytes
+ * are copied at the call. A power loss may destroy any subset of the unsynced sectors, or half of a sector.
  */
 export interface Disk {
   /** Names of all files, sorted. */
@@ -30,7 +31,7 @@ export interface Disk {
   read(file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void;
   /** Creates the file if needed. A gap before `offset` reads as zeros. Durable after `sync`. */
   write(file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void;
-  /** Cuts the file, or extends it with zeros, to `size` bytes. Durable after `sync`. Fails with `missing`. */
+  /** Truncates the file, or extends it with zeros, to `size` bytes. Durable after `sync`. Fails with `missing`. */
   truncate(file: string, size: number, done: DiskCallback): void;
   /** Makes everything durable that was written before the call, but not the file's name: see `syncDirectory`. */
   sync(file: string, done: DiskCallback): void;
@@ -51,11 +52,10 @@ export interface DurableMessage {
 }
 
 /**
- * Reads a node's log from its durable bytes. Written by the protocol's author, for the checker. It sees no
- * cache, no memory and no other node.
+ * Parses a node's log from its durable bytes. The protocol's author writes it for the checker. It sees no cache, no
+ * memory and no other node.
  *
- * It is given each durable change, and must give the same answers as a reader that is given the whole disk at
- * once.
+ * It receives each durable change, and must return the same results as a reader that gets the whole disk at once.
  */
 export interface DiskReader {
   /**
@@ -70,9 +70,9 @@ export interface DiskReader {
   head(): Slot | undefined;
   /** Whether the log, or the snapshot before it, covers `slot`. */
   holds(slot: Slot): boolean;
-  /** The sets of voters at `slot`: one, or two during a joint change. A commit needs a majority of each. */
+  /** The sets of voters at `slot`: one, or two during joint consensus. A commit needs a majority of each. */
   votersAt(slot: Slot): readonly (readonly NodeId[])[];
-  /** The slot of a message; undefined where the log does not have it. */
+  /** The slot of a message; undefined if the log does not have it. */
   slotOf(room: RoomId, token: MessageId): Slot | undefined;
   /** The messages of the log in order: all, or those after a slot of the log. */
   contents(after?: Slot): Iterable<DurableMessage>;

@@ -14,7 +14,7 @@ export const guaranteeValues = {
 export interface Guarantees {
   /** `at-least-once` tolerates duplicates. `at-most-once` tolerates losses that a fault can explain. */
   readonly delivery: (typeof guaranteeValues.delivery)[number];
-  /** Judged on first deliveries. `total` includes the order of each sender, and real time. */
+  /** Checked on first deliveries. `total` implies FIFO order per sender, and real-time order. */
   readonly order: (typeof guaranteeValues.order)[number];
   /** All members of the room, those that are subscribed at the time (pub/sub), or any one (a work queue). */
   readonly to: (typeof guaranteeValues.to)[number];
@@ -56,7 +56,7 @@ export function isAtomicBroadcast({ delivery, order, to, persisted }: Guarantees
 
 /**
  * `lost`: no client got the message, or the system no longer has it. `not-delivered`: the message exists, and a client
- * never got it. `unexpected`: delivered although nobody sent it in this room, it was refused, or the client is no
+ * never got it. `unexpected`: delivered although nobody sent it in this room, it was refused, or the client is not a
  * member. `not-durable`: confirmed, applied or delivered before it was durable.
  */
 export const findingKinds = [

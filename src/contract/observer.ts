@@ -1,16 +1,18 @@
+// Observations: the reports that a process makes to the checker, such as "delivered", and their argument types.
+
 import type { Message, MessageId, NodeId, Role, RoomId } from './values.ts';
 
 /** `refused`: the message can never be committed. `unknown`: the client cannot know. */
 export type Outcome = 'accepted' | 'refused' | 'unknown';
 
 /**
- * What a process reports to the checker, as it happens. Reports cost the protocol nothing and change
- * nothing in the run. See `observations` for who may report what. A report by another node, a report
- * that the protocol does not declare in `observes`, and one with impossible arguments (position NaN)
- * are breaches of the contract, and the checker does not hear of them.
+ * The reports of a process to the checker, made as things happen. They cost the protocol nothing and change nothing in
+ * the run. The table `observations` says which role may make each report. A report by another role, a report that the
+ * protocol does not declare in `observes`, and one with invalid arguments (position NaN) violate the contract, and do
+ * not reach the checker.
  */
 export interface Observer {
-  /** A requested broadcast begins. Once per token, in the order of the requests. */
+  /** A requested broadcast begins. Once per message id (`token`), in the order of the requests. */
   broadcast(room: RoomId, token: MessageId): void;
   /** The result of a broadcast, as far as the client can know. */
   outcome(room: RoomId, token: MessageId, outcome: Outcome, reason?: string): void;
@@ -23,7 +25,7 @@ export interface Observer {
   resumed(room: RoomId, cursor: number): void;
   /** Positions `from` to `to`, both inclusive, are no longer kept and will not be delivered. */
   truncated(room: RoomId, from: number, to: number): void;
-  /** A session with this node, which is no client, is authenticated. */
+  /** The client has an authenticated session with this gateway or server. */
   connected(gateway: NodeId): void;
   /** The session is over. */
   disconnected(): void;
@@ -34,11 +36,11 @@ export interface Observer {
   /** The requested read with this number begins. Without this report it began when it was requested. */
   readStarted(read: number, room: RoomId): void;
   /**
-   * The read returns the messages at positions `from`, `from + 1`, and so on. `head` is the newest
-   * position, `oldest` the oldest that is kept (`head + 1` where none is).
+   * The read returns the messages at positions `from`, `from + 1`, and so on. `head` is the newest position, and
+   * `oldest` the oldest retained one (`head + 1` if there is none).
    */
   readReturned(read: number, from: number, items: readonly Message[], head: number, oldest: number): void;
-  /** The message stands at this position. Consecutive within an incarnation, from 1. */
+  /** The replica applies the message at this position. Consecutive within an incarnation, from 1. */
   applied(room: RoomId, position: number, message: Message): void;
   /**
    * A snapshot or the disk covers everything up to `position`, all of which some replica has applied. The
@@ -53,16 +55,16 @@ export interface Observer {
   /** The leave takes effect after `position`. */
   memberLeft(room: RoomId, client: NodeId, request: MessageId, position: number): void;
   /**
-   * The room is deleted after `position`, its last message (0 where it has none), and has no members any
-   * more. An operator requested this, by a command with the room's name among its arguments. A room that
-   * is created again is another room (`general~2`). It needs no report, and has no members until they join.
+   * The room is deleted after `position`, its last message (0 if it has none), and loses its members. An operator
+   * requested this, by a command with the room's name among its arguments. A room that is created again is another room
+   * (`general~2`). It needs no report, and has no members until they join.
    */
   roomDeleted(room: RoomId, position: number): void;
   /** The room has moved to the shard of this node. `moveCount` numbers the moves of the room, from 1. */
   roomArrived(room: RoomId, moveCount: number): void;
   /** This node leads its shard in this epoch, an integer from 0 on. */
   becameLeader(shard: number, epoch: number): void;
-  /** Something rare and worth reaching happened. `name` is one of the protocol's `sometimes`. */
+  /** A coverage point: rare code that some runs should reach. `name` is one of the protocol's `sometimes`. */
   sometimes(name: string): void;
   /** The process prints a line. Only traces show it. */
   printed(text: string): void;
@@ -102,7 +104,7 @@ const positionOrZero = ['position', 'position or 0'] as const;
 const message = ['message', 'message'] as const;
 const client = ['client', 'client'] as const;
 
-/** Every observation: who may report it, and with which arguments. */
+/** Every observation, with the role that may report it and its arguments. */
 export const observations: Readonly<Record<ObservationName, Observation>> = {
   broadcast: { role: 'client', tag: 32, arguments: [room, token] },
   outcome: { role: 'client', tag: 33, arguments: [room, token, ['outcome', 'outcome'], ['reason', 'optional text']] },

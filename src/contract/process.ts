@@ -1,3 +1,5 @@
+// The interface between a protocol's process and its environment. The simulator and the real server both provide it.
+
 import type { Disk } from './disk.ts';
 import type { Observer } from './observer.ts';
 import type { NodeId, Operation } from './values.ts';
@@ -8,7 +10,7 @@ import type { NodeId, Operation } from './values.ts';
  */
 export interface AnyPacket {
   readonly kind: string;
-  /** What reports print in place of the packet's fields. */
+  /** Reports print this instead of the packet's fields. */
   readonly summary?: string;
 }
 
@@ -17,17 +19,17 @@ export type Boot<Packet extends AnyPacket> = (host: Host<Packet>) => Process<Pac
 
 /** A running process. Its handlers are synchronous, return nothing and do not throw. */
 export interface Process<Packet extends AnyPacket> {
-  /** A packet arrives. Packets may be lost, doubled, late, and in any order. */
+  /** A packet arrives. Packets may be lost, duplicated, delayed and reordered. */
   receive(from: NodeId, packet: Packet): void;
   /** The application or an operator requests an operation. */
   perform?(operation: Operation): void;
-  /** Why the process has given up after a disk operation, in a sentence for its operator. */
+  /** If the process has stopped serving after a disk error: a message for its operator. */
   failure?(): string | undefined;
 }
 
 /**
- * Everything that a process may use, and only while one of its handlers runs. Its methods and those of `disk` and `observe`
- * can be taken off: `const { send, random } = host`.
+ * A process's only access to its environment; valid only while one of its handlers runs. Its methods and those of
+ * `disk` and `observe` can be destructured: `const { send, random } = host`.
  */
 export interface Host<Packet extends AnyPacket> {
   readonly id: NodeId;
@@ -41,7 +43,7 @@ export interface Host<Packet extends AnyPacket> {
   send(to: NodeId, packet: Packet): void;
   /** Sets the timer with this name to fire once, `delayUs` on the monotonic clock from now. Replaces an earlier one. */
   setTimer(name: string, delayUs: number, fire: () => void): void;
-  /** Does nothing where no timer with this name is set. */
+  /** Does nothing if no timer with this name is set. */
   clearTimer(name: string): void;
   readonly disk: Disk;
   readonly observe: Observer;
@@ -53,8 +55,8 @@ export interface Codec<Packet extends AnyPacket> {
   /** Undefined for any invalid bytes; never throws. Use a checksum to detect flipped bits. */
   decode(bytes: Uint8Array): Packet | undefined;
   /**
-   * Identifies a packet among others of its kind in ids of decisions (`send s1>s3 append 3/17 #1`). Without
-   * spaces, and independent of unrelated changes. Undefined: packets of a kind are only counted.
+   * Tells packets of one kind apart in the ids of random decisions (`send s1>s3 append 3/17 #1`), which helps
+   * shrinking. Must have no spaces, and not depend on unrelated events. Undefined: packets of a kind are only counted.
    */
   key?(packet: Packet): string | undefined;
 }

@@ -1,3 +1,5 @@
+// A property checks one guarantee during a run. This file has the events that it gets and the findings that it reports.
+
 import type { DiskReader } from './disk.ts';
 import type { FindingKind } from './guarantees.ts';
 import type { ObservationName, Observer, Outcome } from './observer.ts';
@@ -9,7 +11,7 @@ export interface NodeInfo {
   readonly name: string;
   readonly role: Role;
   readonly shard: number | undefined;
-  /** Reads the durable bytes of the node; undefined where the protocol has no reader for it. */
+  /** Reads the durable bytes of the node; undefined if the protocol has no reader for it. */
   readonly disk: DiskReader | undefined;
   /** It always leads its shard. */
   readonly isFixedLeader?: boolean;
@@ -19,7 +21,7 @@ export interface NodeInfo {
 export interface Deadlines {
   /** From the request of a broadcast to its outcome. */
   readonly responseUs: number;
-  /** To a delivery, and from the request of a connection to the connection. */
+  /** The limit for delivering a message, and for establishing a requested connection. */
   readonly deliveryUs: number;
 }
 
@@ -50,9 +52,9 @@ export interface PropertyContext {
   /** By id: `nodes[id]`; index 0 is empty. */
   readonly nodes: readonly (NodeInfo | undefined)[];
   readonly rooms: readonly RoomSpec[];
-  /** Messages kept per room, at least. */
+  /** The minimum number of messages that a room retains. */
   readonly retention: number;
-  /** The observations that the protocol declares, the minimum included. */
+  /** The observations that the protocol declares, including the required ones. */
   readonly observes: ReadonlySet<ObservationName>;
   readonly deadlines: Deadlines;
   readonly history: History;
@@ -66,7 +68,7 @@ export type Observations = {
   [Name in ObservationName]: (node: NodeId, ...report: Parameters<Observer[Name]>) => void;
 };
 
-/** What happens to nodes and links. Reported by the simulator, not by the protocol. */
+/** Events of nodes and links. The simulator reports them, not the protocol. */
 export interface WorldEvents {
   /** A process boots; incarnations count from 1. */
   booted(node: NodeId, incarnation: number): void;
@@ -74,7 +76,7 @@ export interface WorldEvents {
   crashed(node: NodeId): void;
   /** The process is frozen: its packets queue, its timers fire late. */
   paused(node: NodeId): void;
-  /** The process goes on. Not reported when it crashes instead. */
+  /** The process resumes. Not reported if it crashes instead. */
   unpaused(node: NodeId): void;
   /**
    * Something other than a crash or a pause keeps the node from serving in time: a slow process, packets that
@@ -85,8 +87,8 @@ export interface WorldEvents {
   /** One of these reasons has ended. A crash ends those of the process. */
   recovered(node: NodeId): void;
   /**
-   * The node is gone for good: nobody restarts or heals it. It may be wiped, down, cut off or frozen, or still
-   * running. Nothing is expected from it or for it any more.
+   * The node is permanently removed: it is never restarted or healed. It may be wiped, down, partitioned or paused, or
+   * still running. No guarantee applies to it any more.
    */
   retired(node: NodeId): void;
   /** Outages may overlap. */
@@ -95,9 +97,9 @@ export interface WorldEvents {
   outageEnded(outage: LinkOutage): void;
   /** The application requests an operation. Reported just before the process gets it. */
   requested(node: NodeId, operation: Operation): void;
-  /** The chaos is over. From now on every node that is not retired runs and is connected. */
+  /** The chaos phase has ended. From now on every node that is not retired runs and is connected. */
   healed(): void;
-  /** Everything that was due has arrived, or its time has run out. Final reads follow. */
+  /** All expected deliveries and responses have arrived, or their deadline has passed. Final reads follow. */
   settled(): void;
   /** The run has ended without a violation. Check the whole history once more here. */
   ended(): void;
@@ -105,7 +107,7 @@ export interface WorldEvents {
   contractBroken(node: NodeId, breach: ContractBreach): void;
 }
 
-/** A broken rule of the contract. `where` is `file:line:column` in user code, if known. */
+/** A breach: protocol code has violated a rule of the contract. `where` is `file:line:column`, if known. */
 export interface ContractBreach {
   readonly clause:
     | 'asserted'
@@ -125,14 +127,14 @@ export interface ContractBreach {
 }
 
 /**
- * Checks one guarantee during a run. It hears events in order, and reports violations through its context. It
- * sees observations, world events and durable bytes, never the memory of a process. Each call should take
+ * Checks one guarantee during a run. It receives events in order, and reports violations through its context. It sees
+ * observations, events of nodes and links, and durable bytes, never the memory of a process. Each call should take
  * constant time.
  */
 export interface Property extends Partial<Observations>, Partial<WorldEvents> {
-  /** What is still due after the chaos ("c7 lacks general#41"); undefined for nothing. Called often. */
+  /** Describes an open liveness obligation ("c7 lacks general#41"); undefined if there is none. Called often. */
   pending?(): string | undefined;
-  /** Time has run out. Reports a violation for everything that is still due. */
+  /** The recovery deadline has passed. Reports a violation for each open obligation. */
   onDeadline?(): void;
 }
 
@@ -140,9 +142,9 @@ export interface Property extends Partial<Observations>, Partial<WorldEvents> {
 export interface PropertyFactory {
   readonly name: string;
   readonly summary: string;
-  /** The parts of the guarantee: a sentence for each, by name. Names must not change. */
+  /** The parts of the guarantee: a description of each, by name. Names must not change. */
   readonly clauses: Readonly<Record<string, string>>;
-  /** Clauses that something must happen. Not reported if faults beyond the protocol's budget explain the finding. */
+  /** The clauses that demand progress. Not reported if faults beyond the protocol's `FaultBudget` explain them. */
   readonly livenessClauses?: readonly string[];
   create(context: PropertyContext): Property;
   /** The parts that cannot be checked, because the protocol does not report enough; one sentence each. */
@@ -155,11 +157,11 @@ export interface Finding {
   readonly kind?: FindingKind;
   /** One sentence with nodes and positions: "c7 delivered general#41 twice". */
   readonly description: string;
-  /** The first one shows the violation. */
+  /** The nodes involved, beginning with the one where the violation shows. */
   readonly nodes: readonly NodeId[];
   readonly room?: RoomId;
   readonly position?: number;
-  /** The message that the description is about. */
+  /** The id of the message that the description is about. */
   readonly token?: MessageId;
   /** A second message that shows the violation: it overtook or replaced the first. */
   readonly related?: MessageId;

@@ -1,3 +1,5 @@
+// The declaration of a protocol: its nodes, settings, commands, tolerated faults and mutants.
+
 import type { DiskReader } from './disk.ts';
 import type { ObservationName } from './observer.ts';
 import type { AnyPacket, Codec, Host, Process } from './process.ts';
@@ -30,26 +32,26 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly topologyOptions?: readonly ('shards' | 'replicas' | 'gateways' | 'retention')[];
   readonly settings?: Readonly<Record<string, Setting>>;
   readonly codec?: Codec<Packet>;
-  /** Whether a client may send this packet. Real clients may lie, so `tutti cluster serve` asks. Default: any packet. */
+  /** Whether a client may send this packet. `tutti cluster serve` checks it on untrusted clients. Default: true. */
   admits?(packet: Packet, rights: ClientRights): boolean;
   /** Reads a node's log from its durable bytes; undefined for a node without a log. */
   diskReader?(node: NodeSpec<Packet>): DiskReader | undefined;
   /** The observations that it reports besides `broadcast`, `outcome` and `delivered`. Each allows more checks. */
   readonly observes?: readonly ObservationName[];
   /**
-   * `consecutive` (default): deliveries have the positions 1, 2, 3 and so on. `sparse`: positions ascend with holes, and 0
-   * stands for none. Only consecutive positions are checked in constant memory for each client.
+   * `consecutive` (default): deliveries have the positions 1, 2, 3 and so on. `sparse`: positions ascend with gaps, and
+   * 0 means no position. Only consecutive positions are checked in constant memory per client.
    */
   readonly positions?: 'consecutive' | 'sparse';
   readonly faultBudget?: FaultBudget;
   /**
-   * The commands that an operator may give to its nodes, by role. A scenario with another command is an error.
-   * Default: any. `chaos: everything` gives the commands that have a `CommandSpec`, and not those with only a name.
+   * The commands that an operator may give to its nodes, by role. A scenario with another command is an error. Default:
+   * any. `chaos: everything` issues only the commands that have a `CommandSpec`.
    */
   readonly commands?: Readonly<Partial<Record<NodeSpec['role'], readonly (string | CommandSpec)[]>>>;
   /** The names that it may report to `observe.sometimes`. */
   readonly sometimes?: readonly string[];
-  /** The kinds of packets that it goes on sending while nothing is requested or broken. Default: any. */
+  /** The kinds of packets that it keeps sending while idle. Default: any. */
   readonly heartbeats?: readonly string[];
   /** The protocol writes or sends packets for ever, on purpose. Turns off the check for quiescence. */
   readonly neverQuiescent?: boolean;
@@ -62,11 +64,11 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
 export interface ClientRights {
   readonly id: NodeId;
   readonly mayUseRoom: (room: RoomId) => boolean;
-  /** Whether the bytes of a message name this client as its sender, and are not too many. */
+  /** Whether the bytes of a message name this client as its sender, and are within the size limit. */
   readonly maySend: (bytes: Uint8Array) => boolean;
 }
 
-/** Thrown by `layout` for a topology that the protocol cannot serve. The message says which topology it can. */
+/** Thrown by `layout` for a topology that the protocol does not support. The message says which ones it does. */
 export class LayoutError extends Error {
   override readonly name = 'LayoutError';
 }
@@ -79,7 +81,7 @@ export interface Topology {
   readonly gateways: number;
   readonly clients: number;
   readonly rooms: readonly RoomSpec[];
-  /** The least number of messages that are kept per room; `Infinity` keeps all. */
+  /** The minimum number of messages that a room retains; `Infinity` keeps all. */
   readonly retention: number;
   /** The protocol's own settings, with defaults for those that the scenario leaves out. */
   readonly settings: Readonly<Record<string, number>>;
@@ -99,7 +101,7 @@ export interface Setting {
 export interface CommandSpec {
   readonly name: string;
   readonly arguments?: Readonly<Record<string, CommandArgument>>;
-  /** A command that the same node gets a little later, and at no other time. Arguments of the same name are equal. */
+  /** A command that the same node gets shortly after this one, and never alone. Both share same-named arguments. */
   readonly followedBy?: string;
 }
 
@@ -127,18 +129,17 @@ export interface Mutant<Packet extends AnyPacket> {
 }
 
 /**
- * The damage that a protocol claims to survive. It must also survive any number of crashes, power losses, disk
- * errors, stalls, full disks and torn sectors. In a shard beyond the budget only safety is checked.
- * Lying syncs, misdirected writes, files that are rolled back, and rot in the last synced data are beyond
- * every budget.
+ * The damage that a protocol claims to survive. It must also survive any number of crashes, power losses, disk errors,
+ * stalls, full disks and torn sectors. In a shard with more damage, only safety is checked. Lying syncs, misdirected
+ * writes, rolled-back files and bit rot in the last synced data exceed every budget.
  */
 export interface FaultBudget {
-  /** On how many replicas of a shard, among the current voters, an entry or a vote record may be damaged. */
+  /** The number of a shard's current voters on which a log entry or a vote record may be corrupted. */
   readonly badCopies: number;
   /**
-   * How many replicas of a shard may be lost for good with their disks: a number for the whole run, or
-   * `minority`: any, as long as more than half of the current voters remain, and at least half remain without
-   * damage. Without a disk reader all replicas count as voters. A fixed leader must never be lost.
+   * How many replicas of a shard may be permanently lost with their disks: a number for the whole run, or `minority`:
+   * any, as long as more than half of the current voters remain, and at least half remain without damage. Without a
+   * disk reader all replicas count as voters. A fixed leader must never be lost.
    */
   readonly lostNodes: number | 'minority';
   /** Files of a replica that are copies of each other. One of them has to stay undamaged. */

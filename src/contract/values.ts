@@ -1,10 +1,12 @@
-/** A node's position in the layout, from 1. */
+// The basic values of a run: nodes, roles, rooms, messages and operations.
+
+/** A node's position in the protocol's list of nodes (its layout), from 1. */
 export type NodeId = number;
 
 /**
- * What a node is for. Clients are the users' programs, which rely on the guarantees. Replicas hold
- * the rooms; the only server of a small protocol is a replica. Gateways stand between the two.
- * A `server` is a program that is no client: it has no shard, and tutti does not know what it stores.
+ * The role of a node. Clients are the users' programs, which rely on the guarantees. Replicas store the rooms; the only
+ * server of a small protocol is a replica. Gateways connect the two. A `server` is a program that is not a client: it
+ * has no shard, and tutti does not know what it stores.
  */
 export type Role = (typeof roles)[number] | 'server';
 
@@ -17,8 +19,8 @@ export function holdsRooms(role: Role | undefined): boolean {
 }
 
 /**
- * A room: its name, and from the second generation on `name~generation`. A room that is deleted and created
- * again is a new room (`general`, `general~2`).
+ * A room is a stream of messages with members. Its id is its name. A room that is deleted and created again is a new
+ * room, with a generation number: `general~2`.
  */
 export type RoomId = string;
 
@@ -38,8 +40,8 @@ export interface RoomSpec {
 export type MessageId = string;
 
 /**
- * A place in a replicated log. `epoch` is the protocol's leadership number (Raft: term; 0 where there is none),
- * `index` counts from 1. Only a `DiskReader` can compare slots.
+ * The location of an entry in a replicated log. `epoch` is the protocol's leadership number (Raft: term; 0 if there is
+ * none), and `index` counts from 1. Only a `DiskReader` can compare slots.
  */
 export interface Slot {
   readonly log: string;
@@ -47,7 +49,7 @@ export interface Slot {
   readonly index: number;
 }
 
-/** A broadcast message. `bytes` begin with the token, so that no protocol can lose the token. */
+/** A broadcast message. `token` is its id. `bytes` begin with the id, so that no protocol can lose it. */
 export interface Message {
   readonly token: MessageId;
   readonly bytes: Uint8Array;
@@ -67,7 +69,7 @@ export function makeMessage(token: MessageId, body: string): Message {
   return { token, bytes: encoder.encode(`${token} ${body}`) };
 }
 
-/** Whether the token belongs to a probe: a broadcast after the chaos that shows whether a room works again. */
+/** Whether the message is a probe: a broadcast after all faults are healed, to check that a room works again. */
 export function isProbe(token: MessageId): boolean {
   return token.startsWith('probe-');
 }

@@ -21,7 +21,7 @@ export interface CatalogueEntry {
   /** The faults that it follows from. */
   readonly causes?: readonly string[];
   /**
-   * The part of a protocol's fault budget that it uses: a bad copy, a lost node, or more than any
+   * The part of a protocol's `FaultBudget` that it uses: a corrupted copy, a lost node, or more than any
    * budget allows. Undefined if every protocol must tolerate it.
    */
   readonly budget?: 'bad-copy' | 'lost-node' | 'beyond';
@@ -105,7 +105,7 @@ const clockFaults = entriesOf('clock', [
   },
   {
     name: 'clock-step',
-    summary: "A node's wall clock jumps forward or back, for good. The monotonic clock is not affected.",
+    summary: "A node's wall clock jumps forward or back, permanently. The monotonic clock is not affected.",
     setting: 'faults: [{ every: 1s..2s, clock-step: node, by: 10s, direction: back }]',
     default: 'no rule; by: 1s..1m, direction: either',
     decisionId: 'fault clock-step-TARGET #n happens, … gap, … target, … by, … direction',
@@ -113,7 +113,7 @@ const clockFaults = entriesOf('clock', [
   },
   {
     name: 'clock-freeze',
-    summary: 'One clock of a node stands still for a while. With the monotonic clock, its timers stop too.',
+    summary: 'One clock of a node stops for a while. With the monotonic clock, its timers stop too.',
     setting: 'faults: [{ every: 1s..2s, clock-freeze: node, clock: monotonic, for: 1s }]',
     default: 'no rule; clock: wall, for: 200ms..2s',
     decisionId: 'fault clock-freeze-TARGET #n happens, … gap, … target, … lasts',
@@ -224,7 +224,7 @@ const diskFaults = entriesOf('disk', [
   {
     name: 'misdirected-write',
     summary:
-      'A write lands at another place of the file; until the next power loss, reads do not show it. Exceeds every fault budget.',
+      'A write goes to a wrong offset in the file; until the next power loss, reads do not show it. Exceeds every fault budget.',
     setting: 'disk: { misdirect: 0.1% }',
     default: '0%',
     decisionId: 'write NODE FILES #n misdirected',
@@ -241,7 +241,7 @@ const diskFaults = entriesOf('disk', [
   },
   {
     name: 'disk-full',
-    summary: 'No file on a disk can grow or be created, until there is room again.',
+    summary: 'No file on a disk can grow or be created, until there is space again.',
     setting: 'faults: [{ every: 1s..2s, disk-full: replica, for: 500ms }]',
     default: 'no rule; for: 100ms..1s',
     decisionId: 'fault disk-full-TARGET #n happens, … gap, … target, … lasts',
@@ -408,7 +408,7 @@ const linkFaults = entriesOf('network', [
   },
   {
     name: 'flap',
-    summary: 'Links are cut and mended again and again.',
+    summary: 'Links go down and up repeatedly.',
     setting: 'faults: [{ every: 2s..4s, flap: { isolate: replica }, down: 50ms, up: 50ms, for: 1s }]',
     default: 'no rule; down and up: 20ms..100ms, for: 500ms..2s',
     decisionId: 'fault flap-TARGET #n happens, … gap, … target, … other, … down #n, … up #n, … lasts',
@@ -508,7 +508,7 @@ const nodeFaults = entriesOf('node', [
   },
   {
     name: 'wipe',
-    summary: 'A node loses its disk and never comes back. Nothing is due to it any more, or from it.',
+    summary: 'A node loses its disk and never comes back. No guarantee applies to it any more.',
     setting: 'faults: [{ at: 1s, wipe: r3 }]',
     default: 'no rule',
     decisionId: 'fault wipe-TARGET #n happens, … gap, … target',
@@ -517,8 +517,7 @@ const nodeFaults = entriesOf('node', [
   },
   {
     name: 'retire',
-    summary:
-      'A node stays as broken as it is: nothing restarts or repairs it. Nothing is due to it any more, or from it.',
+    summary: 'A node is never restarted or healed. No guarantee applies to it any more.',
     setting:
       'heal: { mode: core }, for all replicas but a quorum; faults: [{ at: 1s, crash: replica, restart: never }]',
     default: 'mode: all, which heals every node',

@@ -1,14 +1,14 @@
 /**
- * Events in the fault plan: rules that wait for an event, and names for events. Both need a trace
- * of the run. `needsEvents` says whether a plan does.
+ * Matches the events of a run against fault rules that wait for one, and gives events stable names. Both need a trace
+ * of the run; `needsEvents` says whether a scenario does.
  */
 import type { NodeId } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import type { EventPattern, FaultRule, Target } from '../scenario/types.ts';
 import { isCompletedSync, type TraceEntry } from '../simulator/index.ts';
 
-/** `it` is the node at which the event happened. */
-export type OnTrigger = (rule: number, nth: number, it: NodeId) => void;
+/** `eventNode` is the node at which the event happened. */
+export type OnTrigger = (rule: number, nth: number, eventNode: NodeId) => void;
 
 /** Whether any rule waits for events. */
 export function needsEvents(rules: readonly FaultRule[]): boolean {
@@ -37,7 +37,7 @@ export class Triggers {
   readonly #matchCounts: number[];
   /** Rules whose `between` window is open. */
   readonly #openWindows = new Set<number>();
-  /** The rules that wait for an event, in order, by its topic. Asking every rule about every event took 6% of a run. */
+  /** The rules that wait for an event, in order, by its topic. Without this index, matching took 6% of a run. */
   readonly #rulesByTopic = new Map<string | undefined, Set<number>>();
 
   constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget) {
@@ -51,7 +51,7 @@ export class Triggers {
     }
   }
 
-  /** Whether the rule may act now. */
+  /** Whether the rule may inject a fault now. */
   isOpen(rule: number): boolean {
     const { timing } = this.#rules[rule] as FaultRule;
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);

@@ -1,6 +1,6 @@
 /**
- * Injects single faults into a running simulator, and undoes each after its time. An act only
- * undoes what it did itself.
+ * Injects single faults into a running simulator, and undoes each after its duration. Ending a fault undoes only the
+ * changes of that fault.
  */
 import type { NodeId } from '../contract/index.ts';
 import type { EventPattern, FaultAct, SwizzleAct, Target } from '../scenario/types.ts';
@@ -49,7 +49,7 @@ export class FaultInjector {
     };
   }
 
-  /** Clients that an act has disconnected. A client that restarted since has connected by itself. */
+  /** Clients that a fault has disconnected. A client that has restarted since then has reconnected by itself. */
   get disconnected(): readonly NodeId[] {
     return this.#clients.disconnected;
   }
@@ -59,12 +59,12 @@ export class FaultInjector {
     this.#context.freeze();
   }
 
-  /** An act may wait for this event to end. */
+  /** A fault may end on this event. */
   onEvent(entry: TraceEntry): void {
     this.#context.onEvent(entry);
   }
 
-  /** Whether the event that an act waited for has happened. */
+  /** Whether the event that a fault waited for has happened. */
   hasOccurred(pattern: EventPattern): boolean {
     return this.#context.hasOccurred(pattern);
   }
@@ -75,15 +75,15 @@ export class FaultInjector {
   }
 
   /**
-   * Injects a fault, and returns false if no node fits its target. The IDs of its decisions begin
-   * with `decisionId`. `it` is the node of the event that triggered the act, or 0. `onInjected` is
-   * called when the fault begins; a swizzle may begin later, or never if heal comes first.
+   * Injects a fault, and returns false if no node fits its target. The IDs of its decisions begin with `decisionId`.
+   * `eventNode` is the node of the event that triggered the fault, or 0. `onInjected` is called when the fault begins.
+   * A swizzle (staggered clogs) may begin later, or never if the chaos phase ends first.
    */
-  inject(act: FaultAct, decisionId: string, it: NodeId, onInjected: () => void): boolean {
-    this.#context.targets.eventNode = it;
-    if (act.verb === 'swizzle') return this.#links.swizzle(act, decisionId, onInjected);
-    const inject = this.#injectors[act.verb] as (act: FaultAct, decisionId: string) => boolean;
-    const isInjected = inject(act, decisionId);
+  inject(action: FaultAct, decisionId: string, eventNode: NodeId, onInjected: () => void): boolean {
+    this.#context.targets.eventNode = eventNode;
+    if (action.verb === 'swizzle') return this.#links.swizzle(action, decisionId, onInjected);
+    const inject = this.#injectors[action.verb] as (action: FaultAct, decisionId: string) => boolean;
+    const isInjected = inject(action, decisionId);
     if (isInjected) onInjected();
     return isInjected;
   }

@@ -13,7 +13,7 @@ import { FaultInjector } from './injector.ts';
 import type { SendMessage } from './kinds/client.ts';
 import { type BadCopyBudget, type ClusterView, drawInRange, type SimulatorControl } from './kinds/context.ts';
 
-/** A fault that was injected. Its events are those after `after`, up to and including `until`. */
+/** A fault that was injected. It caused the events numbered from `after` (exclusive) to `until` (inclusive). */
 export interface InjectedFault extends ScheduledFault {
   readonly atUs: number;
   readonly after: number;
@@ -29,7 +29,7 @@ export interface NemesisOptions {
   readonly gatewayOf?: ClusterView['gatewayOf'];
   /** Default: all replicas of the shard. */
   readonly votersOf?: ClusterView['votersOf'];
-  /** Which bad copies are within the fault budget. Default: none. */
+  /** The corrupted copies that the protocol tolerates. Default: none. */
   readonly badCopies?: BadCopyBudget;
   /** By region name, for partitions by zone. */
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
@@ -44,9 +44,14 @@ export interface NemesisOptions {
 }
 
 /**
- * Decision IDs of a rule's nth fault begin with `fault LABEL #n`. `gap`: time since the fault before.
- * `delay`: time since the event that triggered it. `happens`: 1 with every seed, default 0.
- * `target`, and `target led` or `target connected` if the target is a leader or a gateway. `lasts`.
+ * The decision IDs of a rule's nth fault begin with `fault LABEL #n`, and end with:
+ *
+ * - `gap`: the time since the previous fault
+ * - `delay`: the time since the event that triggered it
+ * - `happens`: 1 with every seed, default 0
+ * - `target`; also `target led` or `target connected` if the target is a leader or a gateway
+ * - `lasts`: the duration
+ *
  * So without a seed no fault happens, and removing one fault changes no other.
  */
 export class Nemesis {
@@ -85,7 +90,7 @@ export class Nemesis {
     this.#eventNames = options.eventNames;
   }
 
-  /** The faults so far. Given as `scheduledFaults`, they happen again. */
+  /** The faults so far. Passing them as `scheduledFaults` replays them. */
   get injectedFaults(): readonly InjectedFault[] {
     return this.#injectedFaults;
   }
@@ -95,7 +100,7 @@ export class Nemesis {
     return this.#faultCounts;
   }
 
-  /** Whether the rule held packets for an event that never came, so that only time released them. */
+  /** Whether the rule held packets for an event that never came, so that a timeout released them. */
   neverTriggered(rule: number): boolean {
     const faultRule = this.#rules[rule];
     return faultRule?.verb === 'hold' && !this.#injector.hasOccurred(faultRule.releaseOn);
@@ -106,7 +111,7 @@ export class Nemesis {
     return this.#labels;
   }
 
-  /** Clients that a fault has disconnected. Heal does not connect them. */
+  /** Clients that a fault has disconnected. `Simulator.heal` does not reconnect them. */
   get disconnected(): readonly NodeId[] {
     return this.#injector.disconnected;
   }
@@ -149,7 +154,7 @@ export class Nemesis {
     }
   }
 
-  /** From now on nothing is injected and nothing undone. Heal mends what is broken. */
+  /** From now on no fault is injected or undone. `Simulator.heal` ends the active ones. */
   freeze(): void {
     this.#isFrozen = true;
     this.#injector.freeze();
@@ -191,22 +196,22 @@ export class Nemesis {
   }
 
   /**
-   * A rule waited for this event. Between two handlers the fault happens at once, before the process
-   * learns of the event. During a handler it happens as soon as that returns.
+   * A rule waited for this event. Between two handlers the fault is injected at once, before the process handles the
+   * event. During a handler it is injected as soon as the handler returns.
    */
-  #onTriggered(event: string, rule: number, nth: number, it: NodeId): void {
+  #onTriggered(event: string, rule: number, nth: number, eventNode: NodeId): void {
     const { timing } = this.#rules[rule] as FaultRule;
     if (timing.kind !== 'after') return;
     const decisionId = this.#decisionId(rule, nth);
     const delayUs = drawInRange(this.#simulator, `${decisionId} delay`, timing.delayUs);
     if (this.#simulator.decisions.decide(`${decisionId} happens`, 0, () => 1) !== 0)
-      this.#onFaultDue(event, rule, nth, it, delayUs);
+      this.#onFaultDue(event, rule, nth, eventNode, delayUs);
   }
 
-  #onFaultDue(event: string, rule: number, nth: number, it: NodeId, delayUs: number): void {
+  #onFaultDue(event: string, rule: number, nth: number, eventNode: NodeId, delayUs: number): void {
     const { nowUs, runningHost } = this.#simulator;
     const when = { after: event, delayUs };
-    const inject = () => this.#inject(rule, nth, it, when);
+    const inject = () => this.#inject(rule, nth, eventNode, when);
     if (delayUs === 0 && runningHost === undefined) inject();
     else this.#simulator.schedule(nowUs + delayUs, inject);
   }
@@ -216,13 +221,14 @@ export class Nemesis {
     this.#inject(rule, nth, 0, { atUs: this.#simulator.nowUs - this.#originUs });
   }
 
-  #inject(rule: number, nth: number, it: NodeId, when: FaultTime): void {
+  #inject(rule: number, nth: number, eventNode: NodeId, when: FaultTime): void {
     if (this.#isFrozen) return;
     const after = this.#simulator.events;
     const onInjected = () => {
       this.#faultCounts[rule] = (this.#faultCounts[rule] as number) + 1;
     };
-    if (!this.#injector.inject(this.#rules[rule] as FaultRule, this.#decisionId(rule, nth), it, onInjected)) return;
+    if (!this.#injector.inject(this.#rules[rule] as FaultRule, this.#decisionId(rule, nth), eventNode, onInjected))
+      return;
     this.#injectedFaults.push({
       fault: `${this.#labels[rule]} #${nth}`,
       when,
@@ -292,8 +298,8 @@ function targetLabel(target: Target): string {
   }
 }
 
-/** Called when a fault is due after `delayUs`. `it` is the node of the event that triggered the fault, or 0. */
-export type OnFaultDue = (rule: number, nth: number, it: NodeId, delayUs: number) => void;
+/** Called when a fault is due after `delayUs`. `eventNode` is the node of the event that triggered it, or 0. */
+export type OnFaultDue = (rule: number, nth: number, eventNode: NodeId, delayUs: number) => void;
 
 export class ScheduledFaults {
   readonly #timed: { readonly atUs: number; readonly rule: number; readonly nth: number }[] = [];
@@ -323,7 +329,7 @@ export class ScheduledFaults {
     return faults.some(({ when }) => 'after' in when);
   }
 
-  /** The faults with a fixed time. */
+  /** Calls `at` for each fault with a fixed time. */
   start(at: (atUs: number, rule: number, nth: number) => void): void {
     for (const { atUs, rule, nth } of this.#timed) at(atUs, rule, nth);
   }

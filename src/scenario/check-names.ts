@@ -1,7 +1,7 @@
 /**
- * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants, settings and
- * rare events, properties, counters. With `--protocol`, names that only the file's own protocol knows are
- * ignored and reported.
+ * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants, settings and `sometimes`
+ * names, properties, counters. With `--protocol`, names that only the file's own protocol knows are ignored and
+ * reported.
  */
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
 import { triggerEventsOf } from './checks.ts';
@@ -58,7 +58,7 @@ export function checkNames(
   }
   for (const [index, rule] of parts.faults.entries()) {
     for (const [event, at] of rule === undefined ? [] : triggerEventsOf(rule)) {
-      // The fault stays, even if this protocol never reports the event. The run then says that it never happened.
+      // The fault is kept even if this protocol never reports the event. The run then reports that it never fired.
       if (event.kind === 'sometimes')
         check.checkInEither(event.name, ['faults', index, ...at, 'sometimes'], ...sometimesName(event.name));
     }
@@ -84,7 +84,7 @@ const sometimesName = (name: string) =>
 /** A scenario may also name a file. */
 const ownProtocolHint = ', or one of your own: ./my-protocol.ts';
 
-/** Programs declare no names: they may report any rare event, and take any command. */
+/** Programs declare no names: they may report any `sometimes` name, and take any command. */
 const namesOfPrograms: ProtocolNames = { sometimes: undefined, settings: new Map(), mutants: [] };
 
 class NameChecker {
@@ -121,7 +121,7 @@ class NameChecker {
     if (substitute !== undefined) this.#substitute = names.protocols.get(substitute);
   }
 
-  /** Whether `words` include the name; adds an error if not. `more` ends the remedy. */
+  /** Whether `words` include the name; adds an error if not. `more` is appended to the error's advice. */
   checkKnown(name: string, path: Path, words: readonly string[], what: string, more = ''): boolean {
     if (words.includes(name)) return true;
     // Suggestions take time, and further errors are only counted.

@@ -1,4 +1,4 @@
-/** Checks scenarios of programs: what only protocols have means nothing to them, and faults name programs. */
+/** Checks scenarios of programs: rejects keys that apply only to protocols, and faults that name no program. */
 import { type LocatedTarget, targetsOf, triggerTargetsOf, type UncheckedScenario } from './checks.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { joinShortened } from './fields.ts';
@@ -75,7 +75,7 @@ function checkAfter({ name, after }: ProgramPlan, programs: Programs, source: So
   return after.flatMap((other, index) => {
     const location = source.locationOf(['programs', name, 'after', index]);
     if (!servers.includes(other)) {
-      const remedy = `after names programs that are no clients: ${joinShortened(servers)}`;
+      const remedy = `after names programs that are not clients: ${joinShortened(servers)}`;
       return errorAt(location, `there is no server "${other}"${didYouMean(other, servers)}`, remedy);
     }
     const chain = chainOfAfter(other, name, programs, new Set());

@@ -1,4 +1,4 @@
-/** Checks between sections: that the clients, rooms, shards and times that one section uses exist in the others. */
+/** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
 import { nameOfRoom } from '../contract/index.ts';
 import { nodeGroupWords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
@@ -78,7 +78,7 @@ class SectionChecker {
         const path = this.#source.has(['workload', key]) ? ['workload', key] : ['topology', 'clients'];
         this.#addError(path, message, 'topology.clients is 0');
       } else if (this.#scenario.programs !== undefined) {
-        const remedy = 'give the program that stands for people role: client; it uses tutti/user';
+        const remedy = 'give the program that simulates users role: client; it uses tutti/user';
         this.#addError(['programs'], message, remedy);
       }
     }
@@ -162,7 +162,7 @@ class SectionChecker {
     }
   }
 
-  /** Names of nodes usually have a number. A word without one that resembles a known word is a typing error. */
+  /** Node names usually contain a digit. A name without one that resembles a keyword is reported as a typo. */
   #checkWord(
     name: string,
     path: Path,
@@ -220,13 +220,13 @@ class SectionChecker {
 export type LocatedTarget = readonly [target: Target, at: Path];
 
 /** The targets of a fault, and the clients of `gatewayOf`. */
-export function targetsOf(act: FaultAct): readonly LocatedTarget[] {
-  return directTargetsOf(act).flatMap(withClient);
+export function targetsOf(action: FaultAct): readonly LocatedTarget[] {
+  return directTargetsOf(action).flatMap(withClient);
 }
 
-function directTargetsOf(act: FaultAct): readonly LocatedTarget[] {
-  if (!('cut' in act)) return [[act.target, [act.verb]]];
-  const { verb, cut } = act;
+function directTargetsOf(action: FaultAct): readonly LocatedTarget[] {
+  if (!('cut' in action)) return [[action.target, [action.verb]]];
+  const { verb, cut } = action;
   switch (cut.kind) {
     case 'isolate':
     case 'bridge':
@@ -276,7 +276,7 @@ function eventTargetsOf(event: EventPattern, path: Path): readonly LocatedTarget
   return ends.flatMap(([target, key]) => (target === undefined ? [] : withClient([target, [...path, key]])));
 }
 
-function withClient(placed: LocatedTarget): readonly LocatedTarget[] {
-  const [target, at] = placed;
-  return target.kind === 'gateway-of' ? [placed, [target.client, [...at, 'gatewayOf']]] : [placed];
+function withClient(located: LocatedTarget): readonly LocatedTarget[] {
+  const [target, at] = located;
+  return target.kind === 'gateway-of' ? [located, [target.client, [...at, 'gatewayOf']]] : [located];
 }

@@ -262,7 +262,7 @@ export const diskSchema = mapping({
   ),
   failSync: diskShare('Share of syncs that fail. The data then stays in the cache, marked as clean.'),
   lie: diskShare('Share of syncs that report success but write nothing.'),
-  misdirect: diskShare('Share of writes that land in another place of the file.'),
+  misdirect: diskShare('Share of writes that go to a wrong offset in the file.'),
   tear: diskShare('Share of unsynced sectors that a power loss leaves half written.'),
 }).transform(
   (input): DiskPlan => ({

@@ -1,4 +1,4 @@
-/** Mistakes of the user. Imports nothing, so that every command can load it at once. */
+/** Errors in the user's input. Imports nothing, so that every command can load it quickly. */
 
 /** A position in a file, counted from 1. With `line` 0, `file` names an option of the command line. */
 export interface SourceLocation {
@@ -26,7 +26,7 @@ export function formatError(error: ScenarioError): string {
     : `${location}: ${error.message}\n  ${error.remedy}`;
 }
 
-/** Of a message, in characters. It may quote a name of any length. */
+/** In characters. Needed because a message may quote a name of any length. */
 const maxMessageLength = 500;
 
 export function errorAt(location: SourceLocation, description: string, remedy?: string): ScenarioError {
@@ -49,11 +49,11 @@ export function sortErrors(errors: readonly ScenarioError[]): readonly ScenarioE
 
 /**
  * A mistake in a scenario, protocol, option or failure file. The message has a line for each mistake,
- * `file:line:column: sentence`, and one for its remedy.
+ * `file:line:column: message`, and one for its remedy.
  */
 export class InputError extends Error {
   override readonly name = 'InputError';
-  /** At least one. If `line` is 0, the mistake is in no file, and `file` names the option. */
+  /** At least one. If `line` is 0, `file` names a command-line option. */
   readonly errors: readonly ScenarioError[];
 
   constructor(errors: readonly ScenarioError[]) {

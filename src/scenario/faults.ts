@@ -1,4 +1,4 @@
-/** The fault plan of a scenario file, `faults:`. One schema per verb: a new fault is a new entry in one of the tables. */
+/** The `faults:` section of a scenario. Each verb (`crash`, `partition`, …) has one schema in the tables below. */
 import { NEVER, z } from 'zod';
 import { atLeastSchema } from './expect.ts';
 import {
@@ -86,7 +86,7 @@ function costField(defaultText: string, description: string) {
 /** Shorter outages would end before any process notices them. */
 const minLinkStateUs = 1_000;
 
-/** How long a fault of links lasts. */
+/** The duration of a link fault. */
 function linkDurationField(defaultText: string, description: string) {
   return quantityRange(duration)
     .refine(
@@ -143,19 +143,19 @@ function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>): Timing
   return { kind: 'every', everyUs: input.every as Range, fromUs, untilUs: input.until, between: input.between };
 }
 
-function checkCount({ atLeast }: TimingInput, most: number, why: string, context: z.RefinementCtx<unknown>): void {
-  if (atLeast === undefined || atLeast.count <= most) return;
+function checkCount({ atLeast }: TimingInput, max: number, why: string, context: z.RefinementCtx<unknown>): void {
+  if (atLeast === undefined || atLeast.count <= max) return;
   addIssue(context, { wrong: `${why}, not ${atLeast.count} times` }, ['atLeast']);
 }
 
-/** The fields of an act with this verb. */
+/** The fields of a fault with this verb. */
 type FieldsOf<Verb, Act = FaultAct> = Act extends { readonly verb: infer Known }
   ? Verb extends Known
     ? Omit<Act, 'verb'>
     : never
   : never;
 
-/** One verb: the schema of its own key, those of its other keys, and the act that they describe. */
+/** Defines one verb: the schema of its own key, the schemas of its other keys, and how they map to a fault. */
 function fault<const Verb extends FaultAct['verb'], Own extends z.ZodType, Shape extends z.core.$ZodShape>(
   verb: Verb,
   own: Own,
@@ -197,7 +197,7 @@ const nodeFaults: VerbSchemas<FaultRule> = new Map([
     },
     (target, input) => ({ target, costUs: input.cost, durationUs: input.for }),
   ),
-  fault('wipe', targetSchema.describe('The node and its disk are gone for good.'), {}, (target) => ({
+  fault('wipe', targetSchema.describe('The node and its disk are permanently lost.'), {}, (target) => ({
     target,
     durationUs: { min: 0, max: 0 },
   })),
@@ -290,7 +290,7 @@ const clockFaults: VerbSchemas<FaultRule> = new Map([
     {
       clock: keyword(['wall', 'monotonic'])
         .prefault('wall')
-        .describe('Which clock. While the monotonic clock stands still, no timer fires.'),
+        .describe('Which clock. While the monotonic clock is stopped, no timer fires.'),
       for: durationField('200ms..2s', 'Time until it continues from where it stopped.'),
     },
     (target, input) => ({ target, clock: input.clock, durationUs: input.for }),
@@ -314,13 +314,13 @@ const linkFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'partition',
     cutSchema,
-    { for: linkDurationField('200ms..2s', 'Time until the network is whole again.') },
+    { for: linkDurationField('200ms..2s', 'Time until the partition heals.') },
     (cut, input) => ({ cut, durationUs: input.for }),
   ),
   fault(
     'clog',
     cutSchema,
-    { for: linkDurationField('200ms..2s', 'Time until all held packets are sent on at once.') },
+    { for: linkDurationField('200ms..2s', 'Time until all held packets are released at once.') },
     (cut, input) => ({ cut, durationUs: input.for }),
   ),
   fault(

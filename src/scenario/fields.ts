@@ -1,6 +1,6 @@
 /**
- * Building blocks of the scenario schema. zod carries structure, defaults and the JSON Schema for editors.
- * Each block words its own errors, so that users never read those of a library.
+ * Building blocks of the scenario schema. zod provides structure, defaults and the JSON Schema for editors. Each block
+ * has its own error messages, so that users never see zod's.
  */
 import { z } from 'zod';
 import { type Issue, type QuantityKind, type ReadResult, readCountRange, readQuantity, readRange } from './units.ts';
@@ -126,7 +126,7 @@ export function count(min: number, max: number) {
   );
 }
 
-/** One of these words. `others` ends the error, if other kinds of values are allowed too. */
+/** One of these words. `others` is added to the error message if other kinds of values are allowed too. */
 export function keyword<Word extends string>(words: readonly Word[], others = '') {
   return scalar<Word>(
     (value) => {
@@ -150,7 +150,7 @@ export function text() {
         ? { value }
         : {
             wrong: `expected text, found ${quoteValue(value)}`,
-            remedy: 'text that looks like a number, a list or a mapping stands in quotes',
+            remedy: 'quote text that looks like a number, a list or a mapping',
           },
     { type: 'string' },
   );
@@ -207,7 +207,7 @@ function unitJson(kind: QuantityKind, range: boolean): JsonSchema {
 /** Schemas of whole entries, by verb. */
 export type VerbSchemas<Entry> = ReadonlyMap<string, z.ZodType<Entry>>;
 
-/** An entry of `faults` or `operations`: a mapping with exactly one verb among its keys. `noun` includes the article. */
+/** An entry of `faults` or `operations`: a mapping with exactly one verb, such as `crash`. `noun` has its article. */
 export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
   const words = [...verbs.keys()];
   return oneOf([...verbs.values()], (value) => {

@@ -1,4 +1,4 @@
-/** `guarantees:` What the system claims. Without this section it is judged as atomic broadcast. */
+/** The `guarantees:` section: the claims of the system. The default is atomic broadcast. */
 import { completeGuarantees, findContradiction, guaranteeValues } from '../contract/index.ts';
 import { addIssue, flag, keyword, mapping } from './fields.ts';
 

@@ -1,4 +1,4 @@
-/** Replaces each target of a fault rule: those that it hits, and those of the events that it waits for. */
+/** Maps over the targets of a fault rule: the nodes that it hits, and the nodes of the events that it waits for. */
 import type { CutShape, EventPattern, FaultRule, Target, Timing } from './types.ts';
 
 type Replace = (target: Target) => Target;

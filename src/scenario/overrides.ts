@@ -60,7 +60,7 @@ export function suggestSettingPath(path: Path): string | undefined {
 
 /** The value as a YAML node without positions. */
 function readValue(text: string, origin: string): Node | ScenarioError {
-  const nothing = errorAt({ file: origin, line: 0, column: 0 }, 'expected a value behind "="');
+  const nothing = errorAt({ file: origin, line: 0, column: 0 }, 'expected a value after "="');
   if (/^\s*(null|~)?\s*$/i.test(text)) return nothing;
   const source = readSource(text, origin);
   if (!(source instanceof SourceDocument)) return source[0] ?? nothing;

@@ -1,4 +1,4 @@
-/** From the text of a scenario file to a scenario, or to everything that is wrong with it. */
+/** Parses the text of a scenario file into a scenario, or into a list of all its errors. */
 import { isScalar } from 'yaml';
 import type { z } from 'zod';
 import { checkNames, type KnownNames } from './check-names.ts';
@@ -14,12 +14,12 @@ import { type Path, readSource, SourceDocument, toPlainData } from './source.ts'
 import type { ParseOptions, Scenario } from './types.ts';
 import { operationSchema } from './workload.ts';
 
-/** A valid scenario, with the place of each value. */
+/** A valid scenario, with the source location of each value. */
 export interface ParsedScenario {
   readonly scenario: Scenario;
   /** The file as plain data, with the overrides of the command line. Written as JSON it is an equal scenario. */
   readonly data: Readonly<Record<string, unknown>>;
-  /** Parts of the file that mean nothing to the protocol given on the command line. */
+  /** Parts of the file that the protocol of `--protocol` does not support. */
   readonly ignored: readonly string[];
   /** An error at the value of a path, such as `['faults', 0, 'crash']`, for checks that need the layout. */
   errorAt(path: Path, message: string, remedy?: string): ScenarioError;

@@ -1,4 +1,4 @@
-/** `programs:` Node and Linux programs that run as they are, each on nodes of its own. */
+/** The `programs:` section: unmodified Node and Linux programs, each on its own nodes. */
 import { type Document, isMap, isScalar } from 'yaml';
 import type { z } from 'zod';
 import { command } from './command.ts';
@@ -14,7 +14,9 @@ export const programsProtocol = 'programs';
 const maxCopies = 100;
 
 const programSchema = mapping({
-  run: text().optional().describe('The file to run, seen from the folder of this scenario: JavaScript or TypeScript.'),
+  run: text()
+    .optional()
+    .describe('The file to run, relative to the folder of this scenario: JavaScript or TypeScript.'),
   exec: command()
     .optional()
     .describe('In place of run: the command of any Linux program. $HOSTNAME is the name of its node.'),
@@ -29,11 +31,11 @@ const programSchema = mapping({
     ),
   role: keyword(['server', 'client'])
     .prefault('server')
-    .describe('client: it stands for a person, who is asked to send messages. See tutti/user.'),
+    .describe('client: it simulates a user, and is asked to send messages. See tutti/user.'),
   cwd: text()
     .optional()
     .describe(
-      "Working directory, seen from the folder of this scenario. Default: this folder with exec, the root of the file's package with run.",
+      "Working directory, relative to the folder of this scenario. Default: this folder with exec, the root of the file's package with run.",
     ),
   after: list('names of programs', text())
     .prefault([])
@@ -45,7 +47,7 @@ const programSchema = mapping({
     .describe('Files on its disk at the start, by path from cwd. A path that ends with / is an empty folder.'),
   restart: quantity(duration)
     .optional()
-    .describe('A supervisor starts the program again so long after it has ended by itself. Default: never.'),
+    .describe('Delay before a supervisor restarts the program after it has exited by itself. Default: never.'),
   reliable: flag()
     .prefault(false)
     .describe('true: chaos draws no faults for this program, and its disk has no errors.'),
@@ -101,7 +103,7 @@ export const programDefaults = [
   [['deadlines', 'response'], '2m'],
 ] as const;
 
-/** Adds what follows from `programs`, where the file does not say it. */
+/** Adds the defaults that `programs` implies, unless the file sets these keys. */
 export function completePrograms(source: SourceDocument): void {
   const programs = source.nodeAt(['programs']);
   if (!isMap(programs)) return;
@@ -117,14 +119,14 @@ export function completePrograms(source: SourceDocument): void {
 
 function setDefault(document: Document, path: readonly string[], value: string | number): void {
   const [section = ''] = path;
-  // A section that is no mapping is an error, which is reported later.
+  // A section that is not a mapping is an error, which is reported later.
   if (path.length > 1 && isScalar(document.get(section, true))) return;
   if (!document.hasIn(path)) document.setIn(path, value);
 }
 
 /**
- * In faults, the name of a program wins over a word such as `server`. It means one copy, which is random if there are
- * several.
+ * In faults, the name of a program takes precedence over a keyword such as `server`. It means one copy of the program,
+ * a random one if there are several.
  */
 export function resolveTargets(rule: FaultRule, programs: readonly ProgramPlan[]): FaultRule {
   return mapTargets(rule, (target) => {
@@ -137,7 +139,7 @@ function targetOf({ name, nodes }: ProgramPlan): Target {
   return nodes[0] === name ? { kind: 'named', names: nodes } : { kind: 'copy', program: name, names: nodes };
 }
 
-/** The word that stands for the target in a file, if it is a single one. */
+/** How a scenario file writes the target, if that is a single word. */
 export function wordOf(target: Target): string | undefined {
   switch (target.kind) {
     case 'one':

@@ -54,7 +54,7 @@ const deadlinesSchema = mapping({
 }).transform((input): Deadlines => ({ responseUs: input.response, deliveryUs: input.delivery }));
 
 const healSchema = mapping({
-  within: timeLimit('10s', 'Longest time after the chaos in which nothing that is due arrives.'),
+  within: timeLimit('10s', 'Longest wait without progress for a missing delivery or response, after the chaos.'),
   mode: keyword(['all', 'core'])
     .prefault('all')
     .describe(
@@ -79,7 +79,7 @@ export const sections = {
   protocol: text()
     .optional()
     .describe(
-      'Without programs, the protocol to run: a name, or a file such as ./my-protocol.ts, seen from the folder of this scenario.',
+      'Without programs, the protocol to run: a name, or a file such as ./my-protocol.ts, relative to the folder of this scenario.',
     ),
   mutant: text().optional().describe('Known-bad variant of the protocol to run.'),
   guarantees: guaranteesSchema.prefault({}).describe('What the system claims. Default: atomic broadcast.'),

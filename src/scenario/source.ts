@@ -1,6 +1,6 @@
 /**
- * A scenario file as a YAML document with positions, and errors at these positions. Aliases are followed.
- * Merge keys, tags and several documents in one file are refused.
+ * A scenario file as a YAML document with source locations for errors. Aliases are followed. Merge keys, tags and
+ * several documents in one file are rejected.
  */
 import {
   type Alias,
@@ -32,7 +32,7 @@ export class SourceDocument {
   readonly document: Document;
   /** Offsets of lines. The parser's own count is wrong after syntax errors. */
   readonly #lines: readonly number[];
-  /** Nodes that came from the command line, with the name of their origin. */
+  /** YAML nodes that came from the command line, with the option that set them. */
   readonly #origins = new Map<unknown, string>();
   readonly #aliases: ReadonlyMap<Alias, AliasTarget>;
 
@@ -65,8 +65,8 @@ export class SourceDocument {
       if (node !== undefined && !isInside) return [];
       const wrong =
         node === undefined
-          ? `no anchor "&${alias.source}" stands before "*${alias.source}"`
-          : `"*${alias.source}" stands inside what it names`;
+          ? `no anchor "&${alias.source}" is defined before "*${alias.source}"`
+          : `"*${alias.source}" is inside its own anchor`;
       return [errorAt(this.locationAt(alias.range?.[0] ?? 0), wrong)];
     });
   }
@@ -163,14 +163,14 @@ export function readSource(text: string, file: string): SourceDocument | readonl
     return [errorAt(start, message, 'a number generates nodes, rooms and operations: see topology and workload')];
   }
   const tokens = tokensOf(content);
-  if (tokens === undefined) return [errorAt(start, `more than ${maxDepth} lists or mappings stand inside each other`)];
+  if (tokens === undefined) return [errorAt(start, `more than ${maxDepth} lists or mappings are nested`)];
   // With unique keys, the composer would compare each key with all keys before it.
   const options = { prettyErrors: false, logLevel: 'error', resolveKnownTags: false, uniqueKeys: false } as const;
   const [document, another] = new Composer(options).compose(tokens, true, content.length);
   if (document === undefined) throw new Error(`${file}: the parser gives no document`);
   const source = new SourceDocument(file, content, document);
-  const problems = [...document.errors, ...document.warnings].map((fault) =>
-    syntaxError(fault, content, source.locationAt(fault.pos[0])),
+  const problems = [...document.errors, ...document.warnings].map((error) =>
+    syntaxError(error, content, source.locationAt(error.pos[0])),
   );
   if (another !== undefined)
     problems.push(
@@ -213,7 +213,7 @@ function duplicateKeys(source: SourceDocument): readonly ScenarioError[] {
         const key = keyText(pair);
         if (keys.has(key)) {
           const location = source.locationAt(pair.key.range?.[0] ?? 0);
-          errors.push(errorAt(location, `the key "${key}" stands here twice`, 'a mapping has each key once'));
+          errors.push(errorAt(location, `the key "${key}" appears twice`, 'a mapping has each key once'));
         }
         keys.add(key);
       }
@@ -230,14 +230,14 @@ export function toPlainData(source: SourceDocument): { readonly data: unknown } 
     return { data: source.document.toJS() };
   } catch (error) {
     // The parser limits how far nested aliases may expand.
-    return [errorAt(source.locationAt(0), `the file cannot be unfolded: ${String(error)}`)];
+    return [errorAt(source.locationAt(0), `the aliases cannot be expanded: ${String(error)}`)];
   }
 }
 
 /** The node that an alias names; undefined if there is none. */
 interface AliasTarget {
   readonly node: Node | undefined;
-  /** Whether the alias stands inside that node. */
+  /** Whether the alias is inside that node, which would be a cycle. */
   readonly isInside: boolean;
 }
 
@@ -258,7 +258,7 @@ function aliasTargetsOf(document: Document): ReadonlyMap<Alias, AliasTarget> {
   return targets;
 }
 
-/** Places of keys in long mappings. Old entries are harmless, because {@link pairOf} checks them. */
+/** Indices of keys in long mappings. Stale entries are harmless, because {@link pairOf} checks them. */
 const keyIndexes = new WeakMap<YAMLMap, ReadonlyMap<string, number>>();
 
 function pairOf(map: YAMLMap, key: string | number): Pair | undefined {
@@ -279,18 +279,18 @@ function hasValue(node: unknown): boolean {
   return isNode(node) && !(isScalar(node) && node.value === null);
 }
 
-const quotesRemedy = 'text that holds ": " or begins with a sign stands in quotes: "hello: world"';
+const quotesRemedy = 'quote text that contains ": " or begins with a symbol: "hello: world"';
 
 /** An error of the YAML parser in plain words. */
-function syntaxError(fault: YAMLParseError | YAMLWarning, text: string, location: SourceLocation): ScenarioError {
-  const found = /^[^\s,:{}[\]]*/.exec(text.slice(fault.pos[0]))?.[0] ?? '';
-  switch (fault.code) {
+function syntaxError(error: YAMLParseError | YAMLWarning, text: string, location: SourceLocation): ScenarioError {
+  const found = /^[^\s,:{}[\]]*/.exec(text.slice(error.pos[0]))?.[0] ?? '';
+  switch (error.code) {
     case 'TAB_AS_INDENT':
       return errorAt(location, 'a tab in the indentation', 'indent with spaces');
     case 'BAD_INDENT':
-      return /^Flow/.test(fault.message)
+      return /^Flow/.test(error.message)
         ? errorAt(location, 'a { or [ above is not closed before this line', 'close it, or indent what it holds')
-        : errorAt(location, 'this line is indented unlike its neighbours', 'keys of one mapping stand in one column');
+        : errorAt(location, 'this line is indented unlike its neighbours', 'align the keys of one mapping');
     case 'BLOCK_AS_IMPLICIT_KEY':
     case 'BLOCK_IN_FLOW':
       return errorAt(
@@ -301,18 +301,18 @@ function syntaxError(fault: YAMLParseError | YAMLWarning, text: string, location
     case 'MULTILINE_IMPLICIT_KEY':
       return errorAt(location, 'expected "key: value" on one line', 'a colon that ends a key is followed by a space');
     case 'BAD_SCALAR_START':
-      return errorAt(location, `plain text cannot begin with "${text[fault.pos[0]] ?? ''}"`, quotesRemedy);
+      return errorAt(location, `plain text cannot begin with "${text[error.pos[0]] ?? ''}"`, quotesRemedy);
     case 'TAG_RESOLVE_FAILED':
       return errorAt(location, `tags such as "${found}" are not read`, quotesRemedy);
     case 'UNEXPECTED_TOKEN':
-      return errorAt(location, `"${found || (text[fault.pos[0]] ?? '')}" has no place here`, quotesRemedy);
+      return errorAt(location, `"${found || (text[error.pos[0]] ?? '')}" is not allowed here`, quotesRemedy);
     case 'MISSING_CHAR':
-      if (/quote/.test(fault.message)) return errorAt(location, 'a quote is opened and not closed');
-      if (/^Flow/.test(fault.message)) return errorAt(location, 'a { or [ is opened and not closed');
-      if (/map values/.test(fault.message)) return errorAt(location, 'a key without a value: expected "key: value"');
-      return errorAt(location, `not YAML: ${lowerFirst(fault.message)}`);
+      if (/quote/.test(error.message)) return errorAt(location, 'a quote is opened and not closed');
+      if (/^Flow/.test(error.message)) return errorAt(location, 'a { or [ is opened and not closed');
+      if (/map values/.test(error.message)) return errorAt(location, 'a key without a value: expected "key: value"');
+      return errorAt(location, `not YAML: ${lowerFirst(error.message)}`);
     default:
-      return errorAt(location, `not YAML: ${lowerFirst(fault.message)}`);
+      return errorAt(location, `not YAML: ${lowerFirst(error.message)}`);
   }
 }
 

@@ -1,4 +1,7 @@
-/** Targets, cuts and events of faults. Names of nodes are checked later, against the layout of the protocol. */
+/**
+ * Schemas for the parts of a fault: target nodes, cuts (partition shapes) and trigger events. Node names are checked
+ * later, against the layout of the protocol.
+ */
 import { z } from 'zod';
 import { observationNames } from '../contract/index.ts';
 import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts';
@@ -190,7 +193,7 @@ const received: z.ZodType<EventPattern> = mapping({
 
 const synced: z.ZodType<EventPattern> = mapping({
   synced: targetSchema.describe(
-    'A sync of one of these nodes has succeeded. The fault comes before the process is told.',
+    'A sync of one of these nodes has succeeded. The fault comes before the process gets the result.',
   ),
 }).transform((input): EventPattern => ({ kind: 'synced', of: input.synced }));
 

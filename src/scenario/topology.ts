@@ -1,4 +1,4 @@
-/** `topology:` numbers of nodes, rooms and their initial members. */
+/** The `topology:` section: numbers of nodes, rooms and their initial members. */
 import { z } from 'zod';
 import type { RoomSpec } from '../contract/index.ts';
 import { addIssue, count, keyword, list, mapOf, mapping, oneOf, scalar, sortedKeys, textMatching } from './fields.ts';
@@ -7,10 +7,10 @@ import { quoteValue } from './wording.ts';
 
 const maxClients = 1_000_000;
 const maxRooms = 10_000;
-/** In all rooms together: the limit of memory. */
+/** The total over all rooms, to bound memory. */
 const maxMemberships = 10_000_000;
 
-/** A room of the file, before its members are known by number. */
+/** A room as the file describes it, before its members are resolved to client numbers. */
 interface RoomInput {
   readonly name: string;
   readonly members: MembersInput | undefined;
@@ -170,7 +170,7 @@ function checkMembers(
   if (new Set(members).size < members.length) addIssue(context, { wrong: `a member of "${room}" is named twice` }, at);
 }
 
-/** At most how many members the nth room has. */
+/** An upper bound of the number of members of the nth room. */
 function countMembers(members: MembersInput, clients: number, nth: number): number {
   if (members === 'skewed') return Math.ceil(clients / nth);
   if (typeof members === 'object') return members.length;

@@ -1,6 +1,8 @@
+// The types of a parsed scenario. A `…Plan` is one section of the file, with units converted and defaults filled in.
+
 import type { Deadlines, Guarantees, Role, RoomSpec } from '../contract/index.ts';
 
-/** How long packets or disks take: a named shape, or quantiles in microseconds. */
+/** The latency of packets or disks: the name of a preset, or quantiles in microseconds. */
 export type LatencyPlan = string | LatencyQuantiles;
 
 /** Non-decreasing, in microseconds. `min` defaults to half of `p50`. */
@@ -23,16 +25,16 @@ export interface LinkPlan {
   readonly latency: LatencyPlan;
   readonly lossPpm: number;
   readonly duplicatePpm: number;
-  /** Share of packets held back for one to four further latencies, so that later ones overtake. */
+  /** Share of packets delayed by one to four extra median latencies, so that later ones overtake them. */
   readonly reorderPpm: number;
-  /** Share of packets of which another copy arrives much later. */
+  /** Share of packets that get a second copy, which arrives much later. */
   readonly stragglePpm: number;
-  /** Share of packets of which the network flips bits; only on an encoded wire. */
+  /** Share of packets with flipped bits; needs `wire: encoded`. */
   readonly corruptPpm: number;
   readonly bandwidth: BandwidthPlan | undefined;
 }
 
-/** Of each link and direction. The queue holds at most `bufferBytes`, or a single packet. */
+/** The limit of each link and direction. The queue holds at most `bufferBytes`, or a single packet. */
 export interface BandwidthPlan {
   readonly bytesPerS: number;
   readonly bufferBytes: number;
@@ -50,7 +52,7 @@ export interface NetworkPlan extends Readonly<Record<LinkClass, LinkPlan>> {
 /** Nodes that share a region. For a node without a region the latency of the link's class applies. */
 export interface RegionPlan {
   readonly name: string;
-  /** In the order of the file. The name of a role means its nodes that no region names. */
+  /** In the order of the file. A role means all its nodes that no region lists by name. */
   readonly members: readonly RegionMember[];
   /** Latencies to other regions. Default: `wan`. */
   readonly to: readonly { readonly region: string; readonly latency: LatencyPlan }[];
@@ -68,7 +70,7 @@ export interface DiskPlan {
   readonly failSyncPpm: number;
   readonly liePpm: number;
   readonly misdirectPpm: number;
-  /** Share of the unsynced sectors of which a power loss leaves one half new and one half old. */
+  /** Share of the unsynced sectors that a power loss leaves half written. */
   readonly tearPpm: number;
 }
 
@@ -87,17 +89,17 @@ export interface WorkloadPlan {
   readonly senders: 'even' | 'skewed' | readonly number[];
   /** Size of a message's body. */
   readonly sizeBytes: Range;
-  /** Of generated bodies. `unicode` has characters of one to four bytes in UTF-8. */
+  /** The characters of generated bodies. `unicode` has characters of one to four bytes in UTF-8. */
   readonly alphabet: 'ascii' | 'unicode';
-  /** How many history reads, spread over the same time; of how many messages each at most. */
+  /** The number of history reads, spread over the time of the broadcasts. `readLimit` is their page size. */
   readonly reads: number;
   readonly readLimit: Range;
-  /** How many joins and leaves, spread over the same time: each a seeded client and room. */
+  /** The number of joins and leaves, spread over the same time, each with a random client and room. */
   readonly membership: number;
-  /** How often somebody types in a room, and how often asks who is there, spread over the same time. */
+  /** The numbers of typing signals and of presence queries, spread over the same time. */
   readonly typing: number;
   readonly presence: number;
-  /** Share of the broadcasts that may be refused; more, and the run proves nothing. */
+  /** Share of the broadcasts that may be refused. Above it, the run is vacuous. */
   readonly refusedPpm: number;
 }
 
@@ -135,11 +137,11 @@ export interface TopologyPlan {
   readonly retention: number;
 }
 
-/** What is healed after the chaos, and how long recovery may take. */
+/** How the system is healed after the chaos phase, and how long recovery may take. */
 export interface HealPlan {
-  /** `all`: everything heals. `core`: of each shard's replicas a quorum does, and the others never. */
+  /** `all`: everything heals. `core`: only a quorum of each shard's replicas heals, and the others never do. */
   readonly mode: 'all' | 'core';
-  /** Virtual time after the end of the chaos within which everything due must have arrived. */
+  /** The recovery deadline: how long the run waits for a missing delivery or response, in virtual time. */
   readonly withinUs: number;
 }
 
@@ -154,13 +156,13 @@ export interface ProgramPlan {
   readonly nodes: readonly string[];
   /** How connections to its name are spread over the copies. */
   readonly balance: 'sticky' | 'round-robin';
-  /** The file of a Node program, seen from the scenario's folder. */
+  /** The file of a Node program, relative to the scenario's folder. */
   readonly run?: string | undefined;
-  /** The command of a Linux program. Its paths start in the working directory. */
+  /** The command of a Linux program. Its paths are relative to the working directory. */
   readonly exec?: Command | undefined;
   /** Prepares the disk of a Linux program before the run. */
   readonly setup?: Command | undefined;
-  /** The working directory, seen from the scenario's folder. Undefined: that folder, or the package of `run`. */
+  /** The working directory, relative to the scenario's folder. Undefined: that folder, or the package of `run`. */
   readonly cwd?: string | undefined;
   /** The programs that must be ready before this one starts. */
   readonly after: readonly string[];
@@ -171,18 +173,18 @@ export interface ProgramPlan {
   readonly files: readonly (readonly [string, string])[];
   /** Time until a supervisor starts it again after it has ended by itself. Undefined: never. */
   readonly restartUs: number | undefined;
-  /** Packages with native code that only computes. */
+  /** Packages whose native code may be loaded, because it only computes. */
   readonly addons: readonly string[];
   /** `chaos` draws no faults for it, and its disk has no random errors. */
   readonly isReliable: boolean;
 }
 
-/** A scenario with every default filled in: microseconds, parts per million, client numbers. Plain data but for Infinity. */
+/** A scenario with every default filled in, in microseconds, parts per million and client numbers. */
 export interface Scenario {
   readonly name: string;
   readonly summary: string;
   readonly seed: string;
-  /** Runs only where its file is named, and not with its folder. */
+  /** Runs only if its file is named explicitly, not as part of its folder. */
   readonly large?: boolean | undefined;
   readonly protocol: string;
   /** The programs that run in place of a protocol. */
@@ -200,14 +202,14 @@ export interface Scenario {
   readonly faults: readonly FaultRule[];
   /** Order of events in the same microsecond: first in, first out, or random. */
   readonly order: 'entry' | 'drawn';
-  /** Each seed draws all that the file does not state. Only the drawn scenario can run. */
+  /** Each seed generates the workload and faults that the file leaves open. Only the generated scenario can run. */
   readonly chaos?: 'everything' | readonly FaultClass[] | undefined;
-  /** Programs are held to `deliveryUs` only if the file states it. */
+  /** For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly isDeliveryStated?: true };
   readonly heal: HealPlan;
   readonly limits: { readonly events: number; readonly virtualUs: number; readonly handlerMs: number };
   readonly sometimes: readonly string[];
-  /** Counts of the report's `faults`, by name. */
+  /** Minimum counts of faults, by their names in the report. */
   readonly atLeast: Readonly<Record<string, AtLeast>>;
   readonly expect: Expectation;
 }
@@ -220,7 +222,7 @@ export interface Range {
 
 /**
  * The nodes that a fault hits. One node: a name, `leader`, or a random one of a role
- * (`replica`, `gateway`, `client`, `server` (any that is no client), `node`). Several: `replicas`, `gateways`,
+ * (`replica`, `gateway`, `client`, `server` (any non-client), `node`). Several: `replicas`, `gateways`,
  * `clients`, `servers`, `nodes` (all of them), `minority`, `majority` (of a shard's replicas), or a list of names.
  * After an event: `it`, the node where the event happened. `gateway-of`: the gateway that a client is
  * connected to, or any gateway if that one cannot be hit. `copy`: a random one of a program's nodes.
@@ -260,7 +262,7 @@ export interface TriggeredTiming {
   readonly fromUs?: number;
   /** Which of the matching events, from 1. */
   readonly nth: number;
-  /** After how many of them, beginning with that one. */
+  /** How many consecutive matching events trigger the fault, beginning with the nth. */
   readonly times: number;
   /** 0: at once, before any process learns of the event. */
   readonly delayUs: Range;
@@ -277,7 +279,7 @@ export type EventPattern =
     }
   | { readonly kind: 'synced'; readonly of: Target };
 
-/** One entry of the fault plan, with exactly one verb. `durationUs` is the time until the fault ends. */
+/** One entry of `faults:`, with exactly one verb, such as `crash`. `durationUs` is the time until the fault ends. */
 export type FaultRule = {
   readonly timing: Timing;
   /** Minimum number of these faults; below it the run is vacuous. */
@@ -297,14 +299,14 @@ export type FaultAct =
   | ClockAct
   | DiskAct;
 
-/** A fault of nodes. `durationUs` is the time until it ends; without meaning for one that never does. */
+/** A fault of nodes. `durationUs` is the time until it ends; unused if it never does. */
 interface ActOnNodes<Verb extends string> {
   readonly verb: Verb;
   readonly target: Target;
   readonly durationUs: Range;
 }
 
-/** A fault of the links over a cut. */
+/** A fault of the links that cross a cut, which is a division of the nodes into sides. */
 interface ActOnCut<Verb extends string> {
   readonly verb: Verb;
   readonly cut: CutShape;
@@ -312,11 +314,11 @@ interface ActOnCut<Verb extends string> {
 }
 
 export interface NodeAct extends ActOnNodes<'crash' | 'power-loss' | 'pause'> {
-  /** The nodes never restart, also not after the chaos. */
+  /** The nodes never restart, not even after the chaos phase. */
   readonly forGood?: true;
 }
 
-/** The nodes and their disks are gone for good. */
+/** The nodes and their disks are permanently lost. */
 export type WipeAct = ActOnNodes<'wipe'>;
 
 /** `durationUs` is the time until the restart, if the signal ends the process. */
@@ -340,7 +342,7 @@ export interface HoldAct extends ActOnCut<'hold'> {
   readonly releaseOn: EventPattern;
 }
 
-/** Repeatedly cut for `downUs` and whole for `upUs`. */
+/** The links are repeatedly down for `downUs` and up for `upUs`. */
 export interface FlapAct extends ActOnCut<'flap'> {
   readonly downUs: Range;
   readonly upUs: Range;
@@ -396,16 +398,15 @@ export type ClockAct =
   | (ActOnNodes<'clock-freeze'> & { readonly clock: 'wall' | 'monotonic' })
   | (ActOnNodes<'clock-rate'> & { readonly byPpm: Range; readonly direction: 'fast' | 'slow' | 'either' });
 
-/** Faults of disks. `ageUs` is the age of the state that returns. */
+/** Faults of disks. `ageUs` is how far a file is rolled back. */
 export type DiskAct =
   | ActOnNodes<'disk-stall' | 'disk-full'>
   | (ActOnNodes<'rot'> & { readonly spares: RotExemption })
   | (ActOnNodes<'roll-back'> & { readonly ageUs: Range });
 
 /**
- * Data that does not rot. `last-batch`: the data of the last sync, because damage there looks like a torn
- * write. `budget`: that, and more replicas of a shard than the protocol's fault budget allows to hold bad copies.
- * `nothing`: any byte may rot.
+ * Data that bit rot spares. `last-batch`: the data of the last sync, because damage there looks like a torn write.
+ * `budget`: also any copy whose corruption would exceed the protocol's `FaultBudget`. `nothing`: any byte may rot.
  */
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';
 
@@ -416,7 +417,7 @@ export interface AtLeast {
   readonly ofPpm: number;
 }
 
-/** How the command line changes the reading of a file. */
+/** Command-line options that change how a file is parsed. */
 export interface ParseOptions {
   /** Name of the protocol to use instead of the file's own. */
   readonly protocol?: string | undefined;

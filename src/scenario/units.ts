@@ -72,7 +72,7 @@ export const rate: QuantityKind = {
   max: 1_073_741_824,
   format: (bytesPerS) => `${formatSize(bytesPerS)}/s`,
 };
-/** Largest drift of a clock. Two such drifts together still leave it running. */
+/** Largest drift of a clock. With two such drifts combined, a slow clock still advances. */
 export const maxDriftPpm = 400_000;
 
 /** `20ms` as 20000 microseconds, and so on. A bare 0 needs no unit. */
@@ -107,7 +107,7 @@ export function readCountRange(value: unknown): ReadResult<Range> {
   );
 }
 
-/** `0s`, `250us`, `20.5ms`, `1.5s`, `2m`: what {@link readQuantity} reads back as the same number. */
+/** `0s`, `250us`, `20.5ms`, `1.5s`, `2m`. {@link readQuantity} reads the result back as the same number. */
 export function formatDuration(us: number): string {
   if (us !== 0 && us < 1_000) return `${us}us`;
   if (us !== 0 && us < 1_000_000) return `${decimal(us, 1_000, 3)}ms`;
@@ -139,7 +139,7 @@ function readEnds(value: unknown, read: (end: unknown) => ReadResult<number>): R
   return { value: { min: first.value, max: last.value } };
 }
 
-/** Digits only, so that 0.1 and its kind never enter. */
+/** Uses only integer arithmetic, because decimals such as 0.1 have no exact binary form. */
 function readExact(
   kind: QuantityKind,
   text: string,

@@ -1,6 +1,6 @@
 /**
- * Faults caused by users of clients: they send a burst, or they disconnect and connect again later. A client that has
- * restarted since has connected by itself, and is left alone.
+ * Faults of clients: they send a burst of messages, or disconnect and reconnect later, alone or many at once (a storm).
+ * A client that has restarted in between has reconnected by itself, and is left alone.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -8,7 +8,7 @@ import { bernoulli } from '../../random/index.ts';
 import type { BurstAct, ClientAct, StormAct } from '../../scenario/types.ts';
 import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors } from './context.ts';
 
-/** A paused client cannot connect. Try again after this time. */
+/** A paused client cannot connect, so the injector retries after this time. */
 const retryDelayUs = 10_000;
 
 /** Asks a client to broadcast a new message. */
@@ -17,12 +17,12 @@ export type SendMessage = (client: NodeId) => void;
 export class ClientInjector {
   readonly #context: FaultContext;
   readonly #sendMessage: SendMessage;
-  /** Clients disconnected by an act, with the incarnation that was disconnected. */
+  /** Clients disconnected by a fault, with the incarnation that was disconnected. */
   readonly #disconnected = new Map<NodeId, number>();
   readonly injectors: Injectors<ClientAct | StormAct | BurstAct> = {
-    burst: (act, decisionId) => this.#burst(act, decisionId),
-    disconnect: (act, decisionId) => this.#inject(act, decisionId),
-    storm: (act, decisionId) => this.#storm(act, decisionId),
+    burst: (action, decisionId) => this.#burst(action, decisionId),
+    disconnect: (action, decisionId) => this.#inject(action, decisionId),
+    storm: (action, decisionId) => this.#storm(action, decisionId),
   };
 
   constructor(context: FaultContext, sendMessage: SendMessage) {
@@ -35,15 +35,15 @@ export class ClientInjector {
   }
 
   /** Decision IDs: `target`, and `lasts`, or `lasts c1` for each node of a group. */
-  #inject(act: ClientAct, decisionId: string): boolean {
+  #inject(action: ClientAct, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
-    const targetIds = targets.resolve(act.target, `${decisionId} target`, (node) => this.#isEligible(node));
-    for (const id of targetIds) this.#disconnect(this.#context.node(id), act.isSilent);
+    const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node));
+    for (const id of targetIds) this.#disconnect(this.#context.node(id), action.isSilent);
     for (const id of targetIds) {
       const node = this.#context.node(id);
       const { incarnation } = node;
-      const durationId = aspectId(decisionId, 'lasts', act.target, node);
-      this.#context.undoAfter(drawInRange(simulator, durationId, act.durationUs), () => this.#undo(id, incarnation));
+      const durationId = aspectId(decisionId, 'lasts', action.target, node);
+      this.#context.runAfter(drawInRange(simulator, durationId, action.durationUs), () => this.#undo(id, incarnation));
     }
     return targetIds.length > 0;
   }
@@ -52,23 +52,23 @@ export class ClientInjector {
    * Decision IDs: `target` and `lasts`; for each client `joins c1` (default 0: it stays connected)
    * and `connect c1`.
    */
-  #storm(act: StormAct, decisionId: string): boolean {
+  #storm(action: StormAct, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const isIncluded = ({ name }: FaultTarget) =>
       simulator.decisions.decide(`${decisionId} joins ${name}`, 0, (word) =>
-        bernoulli(word, act.sharePpm) ? 1 : 0,
+        bernoulli(word, action.sharePpm) ? 1 : 0,
       ) === 1;
     const targetIds = targets
-      .resolve(act.target, `${decisionId} target`, (node) => this.#isEligible(node))
+      .resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node))
       .filter((id) => isIncluded(this.#context.node(id)));
     if (targetIds.length === 0) return false;
     simulator.counters.count('storm');
     for (const id of targetIds) this.#disconnect(this.#context.node(id));
-    const awayUs = this.#context.drawDurationUs(decisionId, act.durationUs);
+    const offlineUs = this.#context.drawDurationUs(decisionId, action.durationUs);
     for (const id of targetIds) {
       const { name, incarnation } = this.#context.node(id);
-      const laterUs = drawInRange(simulator, `${decisionId} connect ${name}`, act.jitterUs);
-      this.#context.undoAfter(awayUs + laterUs, () => this.#undo(id, incarnation));
+      const laterUs = drawInRange(simulator, `${decisionId} connect ${name}`, action.jitterUs);
+      this.#context.runAfter(offlineUs + laterUs, () => this.#undo(id, incarnation));
     }
     return true;
   }
@@ -85,7 +85,7 @@ export class ClientInjector {
       const { name } = this.#context.node(id);
       for (let nth = 1; nth <= messages; nth++) {
         if (simulator.decisions.decide(`${decisionId} ${name} sends ${nth}`, 0, () => 1) === 0) continue;
-        this.#context.undoAfter(Math.floor((spanUs * (nth - 1)) / messages), () => this.#sendMessage(id));
+        this.#context.runAfter(Math.floor((spanUs * (nth - 1)) / messages), () => this.#sendMessage(id));
       }
     }
     return true;
@@ -105,7 +105,7 @@ export class ClientInjector {
     const node = this.#context.node(id);
     if (node.incarnation !== incarnation) return;
     if (this.#context.simulator.perform(id, { kind: 'connect' })) this.#disconnected.delete(id);
-    else if (node.state === 'paused') this.#context.undoAfter(retryDelayUs, () => this.#undo(id, incarnation));
+    else if (node.state === 'paused') this.#context.runAfter(retryDelayUs, () => this.#undo(id, incarnation));
   }
 
   #isDisconnected(node: FaultTarget): boolean {

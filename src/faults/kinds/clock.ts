@@ -11,9 +11,9 @@ export class ClockInjector {
   /** By kind of fault, the nodes that have it now. */
   readonly #busyByKind = new Map<string, Set<NodeId>>();
   readonly injectors: Injectors<ClockAct> = {
-    'clock-step': (act, decisionId) => this.#inject(act, decisionId),
-    'clock-freeze': (act, decisionId) => this.#inject(act, decisionId),
-    'clock-rate': (act, decisionId) => this.#inject(act, decisionId),
+    'clock-step': (action, decisionId) => this.#inject(action, decisionId),
+    'clock-freeze': (action, decisionId) => this.#inject(action, decisionId),
+    'clock-rate': (action, decisionId) => this.#inject(action, decisionId),
   };
 
   constructor(context: FaultContext) {
@@ -24,33 +24,33 @@ export class ClockInjector {
    * Decision IDs: `target`, `by`, `direction` (default 0: back, or slow) and `lasts`. For a group,
    * all but `target` end with the name of the node.
    */
-  #inject(act: ClockAct, decisionId: string): boolean {
+  #inject(action: ClockAct, decisionId: string): boolean {
     const { targets } = this.#context;
-    const busy = this.#busyNodes(act);
+    const busy = this.#busyNodes(action);
     const targetIds = targets.resolve(
-      act.target,
+      action.target,
       `${decisionId} target`,
       ({ id, retired }) => !retired && !busy.has(id),
     );
-    for (const id of targetIds) this.#injectOn(act, decisionId, this.#context.node(id), busy);
+    for (const id of targetIds) this.#injectOn(action, decisionId, this.#context.node(id), busy);
     return targetIds.length > 0;
   }
 
-  #injectOn(act: ClockAct, decisionId: string, node: FaultTarget, busy: Set<NodeId>): void {
+  #injectOn(action: ClockAct, decisionId: string, node: FaultTarget, busy: Set<NodeId>): void {
     const { simulator } = this.#context;
     const { clocks } = simulator;
     const { id } = node;
-    const idOf = (aspect: string) => aspectId(decisionId, aspect, act.target, node);
-    if (act.verb === 'clock-step') {
-      clocks.step(id, this.#sign(act, idOf('direction')) * drawInRange(simulator, idOf('by'), act.byUs));
+    const idOf = (aspect: string) => aspectId(decisionId, aspect, action.target, node);
+    if (action.verb === 'clock-step') {
+      clocks.step(id, this.#sign(action, idOf('direction')) * drawInRange(simulator, idOf('by'), action.byUs));
       return;
     }
-    if (act.verb === 'clock-freeze') clocks.freeze(id, act.clock);
-    else clocks.setDrift(id, this.#sign(act, idOf('direction')) * drawInRange(simulator, idOf('by'), act.byPpm));
+    if (action.verb === 'clock-freeze') clocks.freeze(id, action.clock);
+    else clocks.setDrift(id, this.#sign(action, idOf('direction')) * drawInRange(simulator, idOf('by'), action.byPpm));
     busy.add(id);
-    this.#context.undoAfter(drawInRange(simulator, idOf('lasts'), act.durationUs), () => {
+    this.#context.runAfter(drawInRange(simulator, idOf('lasts'), action.durationUs), () => {
       busy.delete(id);
-      if (act.verb === 'clock-freeze') clocks.unfreeze(id, act.clock);
+      if (action.verb === 'clock-freeze') clocks.unfreeze(id, action.clock);
       else clocks.setDrift(id, 0);
     });
   }
@@ -61,8 +61,8 @@ export class ClockInjector {
   }
 
   /** Nodes that already have this fault. A clock step has no duration, so its set stays empty. */
-  #busyNodes(act: ClockAct): Set<NodeId> {
-    const what = act.verb === 'clock-freeze' ? `${act.verb} ${act.clock}` : act.verb;
+  #busyNodes(action: ClockAct): Set<NodeId> {
+    const what = action.verb === 'clock-freeze' ? `${action.verb} ${action.clock}` : action.verb;
     return getOrCreate(this.#busyByKind, what, () => new Set());
   }
 }

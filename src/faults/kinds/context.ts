@@ -1,4 +1,4 @@
-/** Shared by all kinds of faults: which nodes a target means, how long an act lasts, and how it is undone. */
+/** Helpers for all kinds of faults: resolves targets to nodes, draws durations, and schedules the end of a fault. */
 
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { type Decisions, uniformBelow } from '../../random/index.ts';
@@ -15,11 +15,11 @@ import type {
 import { matchesEvent } from '../events.ts';
 
 /**
- * By verb: injects an act now, and returns false if no node fits its target. The IDs of its random
- * decisions begin with `decisionId`.
+ * By verb (`crash`, `partition`, …): injects a fault now, and returns false if no node fits its target. The IDs of its
+ * random decisions begin with `decisionId`.
  */
 export type Injectors<Act extends FaultAct> = {
-  readonly [Verb in Act['verb']]: (act: Act & { readonly verb: Verb }, decisionId: string) => boolean;
+  readonly [Verb in Act['verb']]: (action: Act & { readonly verb: Verb }, decisionId: string) => boolean;
 };
 
 export class FaultContext {
@@ -42,19 +42,19 @@ export class FaultContext {
     this.targets = new TargetResolver(simulator, cluster);
   }
 
-  /** From now on nothing is undone. */
+  /** Ends the chaos phase: no scheduled callback runs from now on. */
   freeze(): void {
     this.#isFrozen = true;
   }
 
-  /** Runs `undo` after this time, but at least one microsecond later, and not once faults are frozen. */
-  undoAfter(delayUs: number, undo: () => void): void {
+  /** Runs `callback` after this time, at least one microsecond, unless `freeze` was called by then. */
+  runAfter(delayUs: number, callback: () => void): void {
     this.simulator.schedule(this.simulator.nowUs + Math.max(1, delayUs), () => {
-      if (!this.#isFrozen) undo();
+      if (!this.#isFrozen) callback();
     });
   }
 
-  /** Runs `undo` after the first matching event, and not once faults are frozen. */
+  /** Runs `undo` after the first matching event, unless `freeze` was called by then. */
   undoOnEvent(pattern: EventPattern, undo: () => void): void {
     this.#waiting.add({ pattern, undo });
   }
@@ -88,7 +88,7 @@ export class FaultContext {
   }
 }
 
-/** The decision ID of one aspect of an act: `… lasts`, or `… lasts c1` for each node of a group. */
+/** The decision ID of one parameter of a fault: `… lasts` (its duration), or `… lasts c1` for each node of a group. */
 export function aspectId(decisionId: string, aspect: string, target: Target, { name }: FaultTarget): string {
   return isSingle(target) ? `${decisionId} ${aspect}` : `${decisionId} ${aspect} ${name}`;
 }
@@ -123,7 +123,7 @@ export interface FaultTarget {
   readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isSpare' | 'program'>;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
-  /** Whether it never comes back. */
+  /** Whether it is permanently removed. */
   readonly retired: boolean;
 }
 
@@ -138,7 +138,7 @@ export interface SimulatorControl {
   readonly counters: Counters;
   /** By id. */
   readonly nodes: readonly (FaultTarget | undefined)[];
-  schedule(timeUs: number, act: () => void): void;
+  schedule(timeUs: number, callback: () => void): void;
   /** Whether more events are due in this microsecond. */
   readonly hasMoreNow: boolean;
   readonly nodeControl: Omit<NodeControl, 'heal' | 'awaitedBy'>;
@@ -149,8 +149,8 @@ export interface SimulatorControl {
 }
 
 /**
- * The observed state of the cluster. A member is undefined if the protocol does not report it. Then
- * any possible node may be drawn.
+ * The observed state of the cluster. A function is undefined if the protocol does not report that state. Then any
+ * possible node may be drawn.
  */
 export interface ClusterView {
   readonly leaderOf: ((shard: number) => NodeId | undefined) | undefined;
@@ -161,13 +161,13 @@ export interface ClusterView {
 }
 
 export interface BadCopyBudget {
-  /** Whether one more bad copy, in this file of this node, is within the fault budget. */
+  /** Whether one more corrupted copy, in this file of this node, is within the damage that the protocol tolerates. */
   allowsBadCopy(node: NodeId, file: string): boolean;
 }
 
 export type IsEligible = (node: FaultTarget) => boolean;
 
-/** A node that the state of the cluster selects. `reason` ends the ID of the decision. */
+/** A node that the state of the cluster selects, such as the leader. `reason` is the suffix of the decision ID. */
 interface Preferred {
   readonly id: NodeId | undefined;
   readonly reason: 'led' | 'connected';
@@ -179,7 +179,7 @@ class TargetResolver {
   readonly #simulator: SimulatorControl;
   readonly #cluster: ClusterView;
   readonly #nodes: readonly FaultTarget[];
-  /** The node of the event that triggered the act, or 0. */
+  /** The node of the event that triggered the fault, or 0. Scenarios call it `it`. */
   eventNode: NodeId = 0;
 
   constructor(simulator: SimulatorControl, cluster: ClusterView) {
@@ -205,8 +205,8 @@ class TargetResolver {
   resolve(target: Target, decisionId: string, isEligible: IsEligible): readonly NodeId[] {
     switch (target.kind) {
       case 'it': {
-        const it = this.#fromStateOrSchedule(`${decisionId} it`, this.eventNode);
-        return idsOf(this.#nodes.filter((node) => node.id === it && isEligible(node)));
+        const eventNode = this.#fromStateOrSchedule(`${decisionId} it`, this.eventNode);
+        return idsOf(this.#nodes.filter((node) => node.id === eventNode && isEligible(node)));
       }
       case 'named':
         return idsOf(target.names.map((name) => this.#nodeNamed(name)).filter(isEligible));
@@ -286,16 +286,15 @@ class TargetResolver {
     while (chosen.length < count && pool.some(isFree)) {
       const nodeDecisionId = chosen.length === 0 ? decisionId : `${decisionId} ${chosen.length + 1}`;
       const first = pool.find((node) => node.id === preferred?.id && isFree(node));
-      // The state of the cluster has a decision of its own, so that the draw depends on its ID
-      // alone.
+      // The node that the cluster state selects is a separate decision, so that the draw depends only on its ID.
       const scheduled =
         preferred === undefined
           ? 0
           : this.#fromStateOrSchedule(`${nodeDecisionId} ${preferred.reason}`, first?.id ?? 0);
       const draw = (word: number) => (pool[uniformBelow(word, pool.length)] as FaultTarget).id;
       const drawn = scheduled || this.#simulator.decisions.decideNode(nodeDecisionId, draw);
-      const place = pool.findIndex((node) => node.id === drawn);
-      const candidates = place < 0 ? pool : [...pool.slice(place), ...pool.slice(0, place)];
+      const index = pool.findIndex((node) => node.id === drawn);
+      const candidates = index < 0 ? pool : [...pool.slice(index), ...pool.slice(0, index)];
       chosen.push((candidates.find(isFree) as FaultTarget).id);
     }
     return chosen;
@@ -335,7 +334,7 @@ class TargetResolver {
     return gateways.length > 0 ? gateways : this.#nodesOfRole('server');
   }
 
-  /** The set of voters that can spare the fewest. There are two sets during a joint configuration. */
+  /** The set of voters that tolerates the fewest failures. There are two sets during joint consensus. */
   #votersOf(shard: number): readonly NodeId[] {
     const sets = this.#cluster.votersOf?.(shard) ?? [idsOf(this.#replicasOf(shard))];
     const [first = [], ...others] = sets;

@@ -1,6 +1,6 @@
 /**
- * Faults of disks: stalls, full disks, rot, and files rolled back. With `spares: budget`, rot only
- * hits copies that the fault budget allows to go bad, and never the latest sync.
+ * Faults of disks: stalls, full disks, bit rot, and rolled-back files. With `spares: budget`, bit rot stays within the
+ * damage that the protocol claims to tolerate, and never hits the data of the latest sync.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -16,16 +16,16 @@ import {
   isSingle,
 } from './context.ts';
 
-type ActWithVerb<Name extends DiskAct['verb']> = Extract<DiskAct, { verb: Name }>;
+type ActionWithVerb<Name extends DiskAct['verb']> = Extract<DiskAct, { verb: Name }>;
 
 export class DiskInjector {
   readonly #context: FaultContext;
   readonly #badCopies: BadCopyBudget;
   readonly injectors: Injectors<DiskAct> = {
-    'disk-stall': (act, decisionId) => this.#inject(act, decisionId),
-    'disk-full': (act, decisionId) => this.#inject(act, decisionId),
-    rot: (act, decisionId) => this.#inject(act, decisionId),
-    'roll-back': (act, decisionId) => this.#inject(act, decisionId),
+    'disk-stall': (action, decisionId) => this.#inject(action, decisionId),
+    'disk-full': (action, decisionId) => this.#inject(action, decisionId),
+    rot: (action, decisionId) => this.#inject(action, decisionId),
+    'roll-back': (action, decisionId) => this.#inject(action, decisionId),
   };
 
   constructor(context: FaultContext, badCopies: BadCopyBudget) {
@@ -37,48 +37,49 @@ export class DiskInjector {
    * Decision IDs: `target`; for a single node `… lasts` and so on, for a group `… s1 lasts`. Rot
    * draws `file` and `place` (from 0) and `bits`. A rollback draws `file` and `age`.
    */
-  #inject(act: DiskAct, decisionId: string): boolean {
+  #inject(action: DiskAct, decisionId: string): boolean {
     const { targets } = this.#context;
-    const targetIds = targets.resolve(act.target, `${decisionId} target`, (node) => this.#isEligible(act, node));
-    const idOf = (id: NodeId) => (isSingle(act.target) ? decisionId : `${decisionId} ${this.#context.node(id).name}`);
-    if (act.verb === 'rot') return targetIds.filter((id) => this.#rot(id, act, idOf(id))).length > 0;
-    if (act.verb === 'roll-back') return targetIds.filter((id) => this.#rollBack(id, act, idOf(id))).length > 0;
-    for (const id of targetIds) this.#stallOrFill(id, act, idOf(id));
+    const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(action, node));
+    const idOf = (id: NodeId) =>
+      isSingle(action.target) ? decisionId : `${decisionId} ${this.#context.node(id).name}`;
+    if (action.verb === 'rot') return targetIds.filter((id) => this.#rot(id, action, idOf(id))).length > 0;
+    if (action.verb === 'roll-back') return targetIds.filter((id) => this.#rollBack(id, action, idOf(id))).length > 0;
+    for (const id of targetIds) this.#stallOrFill(id, action, idOf(id));
     return targetIds.length > 0;
   }
 
-  #isEligible(act: DiskAct, { id, retired, spec }: FaultTarget): boolean {
+  #isEligible(action: DiskAct, { id, retired, spec }: FaultTarget): boolean {
     const { disks } = this.#context.simulator;
     // Such a node does not use its disk.
     if (retired || (!holdsRooms(spec.role) && disks.files(id).length === 0)) return false;
-    switch (act.verb) {
+    switch (action.verb) {
       case 'disk-stall':
         return !disks.isStalled(id);
       case 'disk-full':
         return !disks.isFull(id);
       case 'rot':
-        return this.#rottableFiles(id, act).length > 0;
+        return this.#rottableFiles(id, action).length > 0;
       case 'roll-back':
         return disks.files(id).length > 0;
     }
   }
 
-  #stallOrFill(id: NodeId, { verb, durationUs }: ActWithVerb<'disk-stall' | 'disk-full'>, decisionId: string): void {
+  #stallOrFill(id: NodeId, { verb, durationUs }: ActionWithVerb<'disk-stall' | 'disk-full'>, decisionId: string): void {
     const { disks, counters } = this.#context.simulator;
     counters.count(verb);
     if (verb === 'disk-stall') disks.stall(id);
     else disks.setFull(id);
-    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, durationUs), () => {
+    this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), () => {
       if (verb === 'disk-stall') disks.resume(id);
       else disks.clearFull(id);
     });
   }
 
-  #rot(id: NodeId, act: ActWithVerb<'rot'>, decisionId: string): boolean {
+  #rot(id: NodeId, action: ActionWithVerb<'rot'>, decisionId: string): boolean {
     const { disks, decisions } = this.#context.simulator;
-    const file = this.#drawFile(this.#rottableFiles(id, act), decisionId);
+    const file = this.#drawFile(this.#rottableFiles(id, action), decisionId);
     if (file === undefined) return false;
-    const target = { file, excludesLastBatch: act.spares !== 'nothing' };
+    const target = { file, excludesLastBatch: action.spares !== 'nothing' };
     const bytes = disks.rottableBytes(id, target);
     const offset = this.#drawBelow(bytes, `${decisionId} place`);
     const bits = decisions.decide(`${decisionId} bits`, 1, (word) => 1 + uniformBelow(word, 255));
@@ -86,7 +87,7 @@ export class DiskInjector {
     return true;
   }
 
-  #rottableFiles(id: NodeId, { spares }: ActWithVerb<'rot'>): readonly string[] {
+  #rottableFiles(id: NodeId, { spares }: ActionWithVerb<'rot'>): readonly string[] {
     const { disks } = this.#context.simulator;
     const excludesLastBatch = spares !== 'nothing';
     return disks
@@ -96,17 +97,17 @@ export class DiskInjector {
   }
 
   /** Copies the file now. After `age` the node loses power, and the copy replaces the file. */
-  #rollBack(id: NodeId, { ageUs, durationUs }: ActWithVerb<'roll-back'>, decisionId: string): boolean {
+  #rollBack(id: NodeId, { ageUs, durationUs }: ActionWithVerb<'roll-back'>, decisionId: string): boolean {
     const { simulator } = this.#context;
     const file = this.#drawFile(simulator.disks.files(id), decisionId);
     const copy = file === undefined ? undefined : simulator.disks.durableBytes(id, file);
     if (file === undefined || copy === undefined) return false;
-    this.#context.undoAfter(drawInRange(simulator, `${decisionId} age`, ageUs), () => {
+    this.#context.runAfter(drawInRange(simulator, `${decisionId} age`, ageUs), () => {
       if (this.#context.node(id).retired) return;
       simulator.nodeControl.powerLoss([id]);
       simulator.disks.rollBack(id, file, copy);
       const { incarnation } = this.#context.node(id);
-      this.#context.undoAfter(this.#context.drawDurationUs(decisionId, durationUs), () => {
+      this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), () => {
         const node = this.#context.node(id);
         if (node.state === 'down' && node.incarnation === incarnation) simulator.nodeControl.restart(id);
       });
@@ -118,7 +119,9 @@ export class DiskInjector {
     return files.length === 0 ? undefined : files[this.#drawBelow(files.length, `${decisionId} file`)];
   }
 
-  /** The decision is a share in 1/2^32, because the bound depends on other faults, and a decision must not. */
+  /**
+   * The decision is a fraction in units of 2^-32, because the bound depends on other faults, and a decision must not.
+   */
   #drawBelow(bound: number, decisionId: string): number {
     return uniformBelow(
       this.#context.simulator.decisions.decide(decisionId, 0, (word) => word),

@@ -1,6 +1,6 @@
 /**
- * Faults of links between nodes: partitions, clogs, flapping, grey and half-open links. Each act
- * only undoes what it did itself.
+ * Faults of links between nodes: partitions, clogs (packets are held), flapping, grey (slow and lossy) and half-open
+ * links. Faults may overlap, and each ends on its own.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -30,12 +30,12 @@ export class LinkInjector {
   readonly #context: FaultContext;
   readonly #shapes: PartitionShapes;
   readonly injectors: Injectors<Exclude<LinkAct, SwizzleAct>> = {
-    partition: (act, decisionId) => this.#inject(act, decisionId),
-    clog: (act, decisionId) => this.#inject(act, decisionId),
-    hold: (act, decisionId) => this.#inject(act, decisionId),
-    flap: (act, decisionId) => this.#inject(act, decisionId),
-    grey: (act, decisionId) => this.#inject(act, decisionId),
-    'half-open': (act, decisionId) => this.#inject(act, decisionId),
+    partition: (action, decisionId) => this.#inject(action, decisionId),
+    clog: (action, decisionId) => this.#inject(action, decisionId),
+    hold: (action, decisionId) => this.#inject(action, decisionId),
+    flap: (action, decisionId) => this.#inject(action, decisionId),
+    grey: (action, decisionId) => this.#inject(action, decisionId),
+    'half-open': (action, decisionId) => this.#inject(action, decisionId),
   };
 
   constructor(context: FaultContext) {
@@ -43,33 +43,34 @@ export class LinkInjector {
     this.#shapes = new PartitionShapes(context);
   }
 
-  /** Decision IDs: those of `PartitionShapes`, `lasts`, and those at the methods below. */
-  #inject(act: Exclude<LinkAct, SwizzleAct>, decisionId: string): boolean {
-    const isInjected = this.#begin(act, decisionId);
-    if (isInjected) this.#context.simulator.counters.count(act.verb);
+  /** Decision IDs: those of `PartitionShapes`, `lasts` (the duration), and those listed at the methods below. */
+  #inject(action: Exclude<LinkAct, SwizzleAct>, decisionId: string): boolean {
+    const isInjected = this.#begin(action, decisionId);
+    if (isInjected) this.#context.simulator.counters.count(action.verb);
     return isInjected;
   }
 
   /**
+   * Swizzle-clogging, as in FoundationDB.
    * Each node of the target is clogged in both directions, or left alone. Clogs begin one by one in
    * the first third of the time, and end one by one in the last third. `onInjected` is called with
    * the first clog. Returns false if no node is to be clogged.
    *
    * Decision IDs: `clogs NODE` (default 0), `begins NODE`, `ends NODE`.
    */
-  swizzle(act: SwizzleAct, decisionId: string, onInjected: () => void): boolean {
+  swizzle(action: SwizzleAct, decisionId: string, onInjected: () => void): boolean {
     const { simulator, targets } = this.#context;
-    const nodes = targets.resolve(act.target, `${decisionId} target`, isSingle(act.target) ? isRunning : anyNode);
+    const nodes = targets.resolve(action.target, `${decisionId} target`, isSingle(action.target) ? isRunning : anyNode);
     const chosen = nodes.filter((id) => {
       const { name } = this.#context.node(id);
       return simulator.decisions.decide(`${decisionId} clogs ${name}`, 0, (word) => uniformBelow(word, 2)) !== 0;
     });
-    const thirdUs = Math.floor(this.#context.drawDurationUs(decisionId, act.durationUs) / 3);
+    const thirdUs = Math.floor(this.#context.drawDurationUs(decisionId, action.durationUs) / 3);
     let clogCount = 0;
     for (const id of chosen) {
       this.#clogNode(id, thirdUs, decisionId, () => {
         if (clogCount++ > 0) return;
-        simulator.counters.count(act.verb);
+        simulator.counters.count(action.verb);
         onInjected();
       });
     }
@@ -85,28 +86,38 @@ export class LinkInjector {
     const within = { min: 0, max: thirdUs };
     const beginsUs = drawInRange(simulator, `${decisionId} begins ${name}`, within);
     const endsUs = 2 * thirdUs + drawInRange(simulator, `${decisionId} ends ${name}`, within);
-    this.#context.undoAfter(beginsUs, () => {
+    this.#context.runAfter(beginsUs, () => {
       const clogs = [simulator.links.clog([id], others), simulator.links.clog(others, [id])];
       onClogged();
-      this.#context.undoAfter(endsUs - beginsUs, () => this.#endAll(clogs));
+      this.#context.runAfter(endsUs - beginsUs, () => this.#endAll(clogs));
     });
   }
 
-  #begin(act: Exclude<LinkAct, SwizzleAct>, decisionId: string): boolean {
+  #begin(action: Exclude<LinkAct, SwizzleAct>, decisionId: string): boolean {
     const { links } = this.#context.simulator;
-    switch (act.verb) {
+    switch (action.verb) {
       case 'partition':
-        return this.#breakLinks(this.#shapes.of(act.cut, decisionId), (ends) => links.cut(...ends), act, decisionId);
+        return this.#breakLinks(
+          this.#shapes.of(action.cut, decisionId),
+          (ends) => links.cut(...ends),
+          action,
+          decisionId,
+        );
       case 'clog':
-        return this.#breakLinks(this.#shapes.of(act.cut, decisionId), (ends) => links.clog(...ends), act, decisionId);
+        return this.#breakLinks(
+          this.#shapes.of(action.cut, decisionId),
+          (ends) => links.clog(...ends),
+          action,
+          decisionId,
+        );
       case 'hold':
-        return this.#hold(act, decisionId);
+        return this.#hold(action, decisionId);
       case 'grey':
-        return this.#grey(act, decisionId);
+        return this.#grey(action, decisionId);
       case 'flap':
-        return this.#flap(act, decisionId);
+        return this.#flap(action, decisionId);
       case 'half-open':
-        return this.#halfOpen(act, decisionId);
+        return this.#halfOpen(action, decisionId);
     }
   }
 
@@ -118,11 +129,11 @@ export class LinkInjector {
   ): boolean {
     if (oneWayLinks.length === 0) return false;
     const linkFaults = oneWayLinks.map(begin);
-    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, durationUs), () => this.#endAll(linkFaults));
+    this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), () => this.#endAll(linkFaults));
     return true;
   }
 
-  /** Opens once: with the event, or after its time. */
+  /** Releases the packets once: on the event, or when the duration ends. */
   #hold({ cut, releaseOn, durationUs }: HoldAct, decisionId: string): boolean {
     const oneWayLinks = this.#shapes.of(cut, decisionId);
     if (oneWayLinks.length === 0) return false;
@@ -132,45 +143,50 @@ export class LinkInjector {
       if (!isOpen) this.#endAll(clogs);
       isOpen = true;
     };
-    this.#context.undoAfter(this.#context.drawDurationUs(decisionId, durationUs), open);
+    this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), open);
     this.#context.undoOnEvent(releaseOn, open);
     return true;
   }
 
-  #grey(act: GreyAct, decisionId: string): boolean {
+  #grey(action: GreyAct, decisionId: string): boolean {
     const { links } = this.#context.simulator;
-    const { lossPpm, delayUs } = act;
-    const oneWayLinks = this.#shapes.isolating(act.target, decisionId);
-    return this.#breakLinks(oneWayLinks, ([from, to]) => links.grey(from, to, { lossPpm, delayUs }), act, decisionId);
+    const { lossPpm, delayUs } = action;
+    const oneWayLinks = this.#shapes.isolating(action.target, decisionId);
+    return this.#breakLinks(
+      oneWayLinks,
+      ([from, to]) => links.grey(from, to, { lossPpm, delayUs }),
+      action,
+      decisionId,
+    );
   }
 
   /** Decision IDs: `down #n` and `up #n` for the nth cut. */
-  #flap(act: FlapAct, decisionId: string): boolean {
-    const oneWayLinks = this.#shapes.of(act.cut, decisionId);
+  #flap(action: FlapAct, decisionId: string): boolean {
+    const oneWayLinks = this.#shapes.of(action.cut, decisionId);
     if (oneWayLinks.length === 0) return false;
-    const endUs = this.#context.simulator.nowUs + this.#context.drawDurationUs(decisionId, act.durationUs);
-    this.#cutOnce(act, oneWayLinks, endUs, decisionId, 1);
+    const endUs = this.#context.simulator.nowUs + this.#context.drawDurationUs(decisionId, action.durationUs);
+    this.#cutOnce(action, oneWayLinks, endUs, decisionId, 1);
     return true;
   }
 
-  #cutOnce(act: FlapAct, oneWayLinks: readonly OneWayLinks[], endUs: number, decisionId: string, nth: number): void {
+  #cutOnce(action: FlapAct, oneWayLinks: readonly OneWayLinks[], endUs: number, decisionId: string, nth: number): void {
     const { simulator } = this.#context;
     const cuts = oneWayLinks.map((ends) => simulator.links.cut(...ends));
-    const downUs = drawInRange(simulator, `${decisionId} down #${nth}`, act.downUs);
-    this.#context.undoAfter(Math.min(downUs, endUs - simulator.nowUs), () => {
+    const downUs = drawInRange(simulator, `${decisionId} down #${nth}`, action.downUs);
+    this.#context.runAfter(Math.min(downUs, endUs - simulator.nowUs), () => {
       this.#endAll(cuts);
-      const upUs = drawInRange(simulator, `${decisionId} up #${nth}`, act.upUs);
+      const upUs = drawInRange(simulator, `${decisionId} up #${nth}`, action.upUs);
       if (simulator.nowUs + upUs < endUs) {
-        this.#context.undoAfter(upUs, () => this.#cutOnce(act, oneWayLinks, endUs, decisionId, nth + 1));
+        this.#context.runAfter(upUs, () => this.#cutOnce(action, oneWayLinks, endUs, decisionId, nth + 1));
       }
     });
   }
 
   /** Decision ID: `direction NODE`. With 0 the client's packets are lost, with 1 the packets to it. */
-  #halfOpen(act: HalfOpenAct, decisionId: string): boolean {
+  #halfOpen(action: HalfOpenAct, decisionId: string): boolean {
     const { simulator, targets } = this.#context;
-    const clients = targets.resolve(act.target, `${decisionId} target`, (node) => {
-      return node.spec.role === 'client' && (!isSingle(act.target) || isRunning(node));
+    const clients = targets.resolve(action.target, `${decisionId} target`, (node) => {
+      return node.spec.role === 'client' && (!isSingle(action.target) || isRunning(node));
     });
     const servers = targets.resolve({ kind: 'all', role: 'server' }, `${decisionId} other`, anyNode);
     const oneWayLinks = clients.map((id): OneWayLinks => {
@@ -179,7 +195,7 @@ export class LinkInjector {
         ? [[id], servers]
         : [servers, [id]];
     });
-    return this.#breakLinks(oneWayLinks, (ends) => simulator.links.cut(...ends), act, decisionId);
+    return this.#breakLinks(oneWayLinks, (ends) => simulator.links.cut(...ends), action, decisionId);
   }
 
   #endAll(linkFaults: readonly LinkFault[]): void {
@@ -192,8 +208,8 @@ type OneWayLinks = readonly [from: readonly NodeId[], to: readonly NodeId[]];
 
 const allNodes: Target = { kind: 'all', role: 'node' };
 
-/** Enough places that two nodes seldom draw the same. */
-const ringPlaces = 65_536;
+/** Large enough that two nodes seldom draw the same position. */
+const ringPositions = 65_536;
 
 class PartitionShapes {
   readonly #context: FaultContext;
@@ -203,11 +219,11 @@ class PartitionShapes {
   }
 
   /**
-   * The links of a partition; empty if a side has no nodes. Sides of a bridge and places in a ring
-   * are drawn per node, so they stay the same when another node or act is removed.
+   * The links of a partition; empty if a side has no nodes. Sides and ring positions are drawn per node, so they stay
+   * the same when another node or fault is removed.
    *
-   * Decision IDs: `target`, `other` for the second side, `side NODE` for a bridge or split, `place NODE` for
-   * a ring, `zone` for any zone.
+   * Decision IDs: `target`, `other` for the second side, `side NODE` for a bridge or split, `place NODE` for a ring,
+   * `zone` for any zone.
    */
   of(cut: CutShape, decisionId: string): readonly OneWayLinks[] {
     switch (cut.kind) {
@@ -245,8 +261,8 @@ class PartitionShapes {
   }
 
   /**
-   * All nodes except the bridge are split into halves, each role for itself. If a half is full, the
-   * node goes to the other.
+   * All nodes except the bridge are split into halves, separately for each role. If a half is full, the node goes to
+   * the other.
    */
   #bridge(target: Target, decisionId: string): readonly OneWayLinks[] {
     const bridge = this.#side(target, `${decisionId} target`, new Set());
@@ -270,8 +286,8 @@ class PartitionShapes {
   }
 
   /**
-   * Each node receives from itself and its neighbours in the ring, which together are just a
-   * majority. Nodes outside the target are not affected.
+   * Jepsen's majorities ring: each node receives only from itself and its neighbours in the ring, which together are a
+   * bare majority. Nodes outside the target are not affected.
    */
   #ring(target: Target, decisionId: string): readonly OneWayLinks[] {
     const nodes = this.#side(target, `${decisionId} target`, new Set()).map((id) => this.#context.node(id));
@@ -279,12 +295,12 @@ class PartitionShapes {
     const ring = this.#shuffled(nodes, decisionId);
     const neighbours = Math.floor(nodes.length / 2);
     const ahead = Math.floor(neighbours / 2);
-    return ring.map((id, place): OneWayLinks => {
-      const unheard = ring.filter((_, other) => {
-        const behind = (place - other + ring.length) % ring.length;
+    return ring.map((id, position): OneWayLinks => {
+      const cutOff = ring.filter((_, other) => {
+        const behind = (position - other + ring.length) % ring.length;
         return behind > neighbours - ahead && ring.length - behind > ahead;
       });
-      return [unheard, [id]];
+      return [cutOff, [id]];
     });
   }
 
@@ -303,13 +319,13 @@ class PartitionShapes {
 
   #shuffled(nodes: readonly FaultTarget[], decisionId: string): readonly NodeId[] {
     const { decisions } = this.#context.simulator;
-    const placed = nodes.map(({ id, name }) => {
+    const positioned = nodes.map(({ id, name }) => {
       return {
         id,
-        place: decisions.decide(`${decisionId} place ${name}`, 0, (word) => uniformBelow(word, ringPlaces)),
+        position: decisions.decide(`${decisionId} place ${name}`, 0, (word) => uniformBelow(word, ringPositions)),
       };
     });
-    return placed.sort((a, b) => a.place - b.place || a.id - b.id).map(({ id }) => id);
+    return positioned.sort((a, b) => a.position - b.position || a.id - b.id).map(({ id }) => id);
   }
 
   #zone(zone: string | undefined, decisionId: string): readonly OneWayLinks[] {

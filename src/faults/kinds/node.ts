@@ -1,6 +1,6 @@
 /**
- * Faults of nodes: crashes, power losses, pauses and wiped disks. An act only undoes what it did
- * itself: a node that something else has restarted or resumed since is left alone.
+ * Faults of nodes: crashes, power losses, pauses and wiped disks. When a fault ends, a node that has restarted in the
+ * meantime is left alone.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -18,10 +18,10 @@ import {
 export class NodeInjector {
   readonly #context: FaultContext;
   readonly injectors: Injectors<NodeAct | WipeAct> = {
-    crash: (act, decisionId) => this.#inject(act, decisionId),
-    'power-loss': (act, decisionId) => this.#inject(act, decisionId),
-    pause: (act, decisionId) => this.#inject(act, decisionId),
-    wipe: (act, decisionId) => this.#wipe(act, decisionId),
+    crash: (action, decisionId) => this.#inject(action, decisionId),
+    'power-loss': (action, decisionId) => this.#inject(action, decisionId),
+    pause: (action, decisionId) => this.#inject(action, decisionId),
+    wipe: (action, decisionId) => this.#wipe(action, decisionId),
   };
 
   constructor(context: FaultContext) {
@@ -29,27 +29,27 @@ export class NodeInjector {
   }
 
   /** Decision IDs: `target`, and `lasts`, or `lasts s1` for each node of a group. */
-  #inject(act: NodeAct, decisionId: string): boolean {
+  #inject(action: NodeAct, decisionId: string): boolean {
     const { targets } = this.#context;
-    const isEligible = (node: FaultTarget) => (act.verb === 'pause' ? node.state === 'up' : isRunning(node));
-    let targetIds = targets.resolve(act.target, `${decisionId} target`, isEligible);
+    const isEligible = (node: FaultTarget) => (action.verb === 'pause' ? node.state === 'up' : isRunning(node));
+    let targetIds = targets.resolve(action.target, `${decisionId} target`, isEligible);
     if (targetIds.length === 0) return false;
-    if (act.verb === 'power-loss' && (act.target.kind === 'all' || act.target.kind === 'named')) {
+    if (action.verb === 'power-loss' && (action.target.kind === 'all' || action.target.kind === 'named')) {
       // A power loss of a group includes nodes that are already down: their disks lose unsynced
       // data too.
-      targetIds = targets.resolve(act.target, `${decisionId} target`, anyNode);
+      targetIds = targets.resolve(action.target, `${decisionId} target`, anyNode);
     }
-    this.#injectAll(act.verb, targetIds);
-    if (act.forGood === true) {
+    this.#injectAll(action.verb, targetIds);
+    if (action.forGood === true) {
       for (const id of targetIds) this.#context.simulator.nodeControl.retire(id);
       return true;
     }
     for (const id of targetIds) {
       const node = this.#context.node(id);
       const { incarnation } = node;
-      const durationId = aspectId(decisionId, 'lasts', act.target, node);
-      this.#context.undoAfter(drawInRange(this.#context.simulator, durationId, act.durationUs), () =>
-        this.#undo(act.verb, id, incarnation),
+      const durationId = aspectId(decisionId, 'lasts', action.target, node);
+      this.#context.runAfter(drawInRange(this.#context.simulator, durationId, action.durationUs), () =>
+        this.#undo(action.verb, id, incarnation),
       );
     }
     return true;
@@ -69,7 +69,7 @@ export class NodeInjector {
     else for (const id of targetIds) nodeControl[verb](id);
   }
 
-  /** `incarnation` is the one that the act hit. */
+  /** `incarnation` is the one that the fault hit. */
   #undo(verb: NodeAct['verb'], id: NodeId, incarnation: number): void {
     const { simulator } = this.#context;
     const node = this.#context.node(id);
@@ -85,12 +85,12 @@ export class NodeInjector {
  */
 export class SlowdownInjector {
   readonly #context: FaultContext;
-  /** By verb, the nodes that an act has slowed down, with their incarnation. */
+  /** By verb, the nodes that a fault has slowed down, with their incarnation. */
   readonly #slowedByVerb = new Map<SlowdownAct['verb'], Map<NodeId, number>>();
   readonly injectors: Injectors<SlowdownAct> = {
-    slow: (act, decisionId) => this.#inject(act, decisionId),
-    'stop-reading': (act, decisionId) => this.#inject(act, decisionId),
-    'slow-reader': (act, decisionId) => this.#inject(act, decisionId),
+    slow: (action, decisionId) => this.#inject(action, decisionId),
+    'stop-reading': (action, decisionId) => this.#inject(action, decisionId),
+    'slow-reader': (action, decisionId) => this.#inject(action, decisionId),
   };
 
   constructor(context: FaultContext) {
@@ -101,25 +101,25 @@ export class SlowdownInjector {
    * Decision IDs: `target`, `cost` (not for `stop-reading`) and `lasts`. For a group, the last two
    * end with the name of the node.
    */
-  #inject(act: SlowdownAct, decisionId: string): boolean {
+  #inject(action: SlowdownAct, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
-    const slowed = getOrCreate(this.#slowedByVerb, act.verb, () => new Map());
+    const slowed = getOrCreate(this.#slowedByVerb, action.verb, () => new Map());
     const isEligible = (node: FaultTarget) =>
       isRunning(node) &&
       slowed.get(node.id) !== node.incarnation &&
-      (act.verb === 'slow' || node.spec.role === 'client');
-    const targetIds = targets.resolve(act.target, `${decisionId} target`, isEligible);
+      (action.verb === 'slow' || node.spec.role === 'client');
+    const targetIds = targets.resolve(action.target, `${decisionId} target`, isEligible);
     for (const id of targetIds) {
       const node = this.#context.node(id);
       const { incarnation } = node;
-      const idOf = (aspect: string) => aspectId(decisionId, aspect, act.target, node);
+      const idOf = (aspect: string) => aspectId(decisionId, aspect, action.target, node);
       slowed.set(id, incarnation);
-      if (act.verb === 'stop-reading') simulator.nodeControl.slowDown(id, act.verb);
-      else simulator.nodeControl.slowDown(id, act.verb, drawInRange(simulator, idOf('cost'), act.costUs));
-      this.#context.undoAfter(drawInRange(simulator, idOf('lasts'), act.durationUs), () => {
+      if (action.verb === 'stop-reading') simulator.nodeControl.slowDown(id, action.verb);
+      else simulator.nodeControl.slowDown(id, action.verb, drawInRange(simulator, idOf('cost'), action.costUs));
+      this.#context.runAfter(drawInRange(simulator, idOf('lasts'), action.durationUs), () => {
         if (slowed.get(id) !== incarnation || this.#context.node(id).incarnation !== incarnation) return;
         slowed.delete(id);
-        simulator.nodeControl.endSlowdown(id, act.verb);
+        simulator.nodeControl.endSlowdown(id, action.verb);
       });
     }
     return targetIds.length > 0;

@@ -1,4 +1,4 @@
-/** Faults that only programs know: signals, and rolling deploys. */
+/** Faults that apply only to programs: signals, and rolling deploys. */
 import type { NodeId } from '../../contract/index.ts';
 import type { DeployAct, SignalAct, Target } from '../../scenario/types.ts';
 import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors, isRunning } from './context.ts';
@@ -15,8 +15,8 @@ export class ProgramInjector {
   /** The nodes of all deploys in progress. A second deploy leaves them out. */
   readonly #deploying = new Set<NodeId>();
   readonly injectors: Injectors<SignalAct | DeployAct> = {
-    signal: (act, decisionId) => this.#signal(act, decisionId),
-    deploy: (act, decisionId) => this.#deploy(act, decisionId),
+    signal: (action, decisionId) => this.#signal(action, decisionId),
+    deploy: (action, decisionId) => this.#deploy(action, decisionId),
   };
 
   constructor(context: FaultContext) {
@@ -24,20 +24,21 @@ export class ProgramInjector {
   }
 
   /** Decision IDs: `target`, and `lasts`, or `lasts s1` for each node of a group. */
-  #signal(act: SignalAct, decisionId: string): boolean {
+  #signal(action: SignalAct, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
-    const targetIds = targets.resolve(act.target, `${decisionId} target`, hasProcess);
+    const targetIds = targets.resolve(action.target, `${decisionId} target`, hasProcess);
     for (const id of targetIds) {
-      const durationId = aspectId(decisionId, 'lasts', act.target, this.#context.node(id));
-      simulator.nodeControl.signal(id, act.name, drawInRange(simulator, durationId, act.durationUs));
+      const durationId = aspectId(decisionId, 'lasts', action.target, this.#context.node(id));
+      simulator.nodeControl.signal(id, action.name, drawInRange(simulator, durationId, action.durationUs));
     }
     return targetIds.length > 0;
   }
 
   /** Decision IDs: `target`, `grace` and `lasts`. The name of a program means all its copies. */
-  #deploy(act: DeployAct, decisionId: string): boolean {
+  #deploy(action: DeployAct, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
-    const target: Target = act.target.kind === 'copy' ? { kind: 'named', names: act.target.names } : act.target;
+    const target: Target =
+      action.target.kind === 'copy' ? { kind: 'named', names: action.target.names } : action.target;
     const ids = targets.resolve(
       target,
       `${decisionId} target`,
@@ -45,8 +46,8 @@ export class ProgramInjector {
     );
     if (ids.length === 0) return false;
     simulator.counters.count('deploy');
-    const graceUs = drawInRange(simulator, `${decisionId} grace`, act.graceUs);
-    const restartUs = this.#context.drawDurationUs(decisionId, act.durationUs);
+    const graceUs = drawInRange(simulator, `${decisionId} grace`, action.graceUs);
+    const restartUs = this.#context.drawDurationUs(decisionId, action.durationUs);
     for (const id of ids) this.#deploying.add(id);
     const roll = ([next, ...rest]: readonly NodeId[]) => {
       if (next === undefined) for (const id of ids) this.#deploying.delete(id);
@@ -65,7 +66,7 @@ export class ProgramInjector {
     const poll = () => {
       const isReplaced = node.incarnation > incarnation && (!wasReady || node.spec.program?.isReady);
       if (isReplaced || node.retired) done();
-      else this.#context.undoAfter(readinessPollUs, poll);
+      else this.#context.runAfter(readinessPollUs, poll);
     };
     poll();
   }

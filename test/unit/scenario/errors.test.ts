@@ -46,7 +46,7 @@ describe('an error', () => {
   it('is found in the right line of a text that is broken further up', () => {
     expect(saidAfterHead('*name: x\nfaults: }\n')).toEqual([
       'x.yaml:3:1: a key without a value: expected "key: value"',
-      'x.yaml:4:9: "}" has no place here',
+      'x.yaml:4:9: "}" is not allowed here',
     ]);
   });
 });
@@ -56,44 +56,44 @@ describe('what is no scenario at all', () => {
     ['', 'x.yaml:1:1: the file is empty\n  a scenario has at least programs or a protocol'],
     ['# nothing yet\n', 'x.yaml:1:1: the file is empty\n  a scenario has at least programs or a protocol'],
     ['\u0000\u0001ELF', 'x.yaml:1:1: expected a text file, found binary data'],
-    ['- '.repeat(2_000), 'x.yaml:1:1: more than 100 lists or mappings stand inside each other'],
+    ['- '.repeat(2_000), 'x.yaml:1:1: more than 100 lists or mappings are nested'],
     [
       'a: !!binary aGk=\n',
-      'x.yaml:1:4: tags such as "!!binary" are not read\n  text that holds ": " or begins with a sign stands in quotes: "hello: world"',
+      'x.yaml:1:4: tags such as "!!binary" are not read\n  quote text that contains ": " or begins with a symbol: "hello: world"',
     ],
     ['a: 1\n---\nb: 2\n', 'x.yaml:2:1: a second document begins here\n  a file holds one scenario'],
     ['a:\n\tb: 1\n', 'x.yaml:2:1: a tab in the indentation\n  indent with spaces'],
     [
       'a:\n    b: 1\n  c: 2\n',
-      'x.yaml:3:1: this line is indented unlike its neighbours\n  keys of one mapping stand in one column',
+      'x.yaml:3:1: this line is indented unlike its neighbours\n  align the keys of one mapping',
     ],
     [
       'a: { b: 1\nc: 2\n',
       'x.yaml:2:1: a { or [ above is not closed before this line\n  close it, or indent what it holds',
     ],
-    ['a: 1\na: 2\n', 'x.yaml:2:1: the key "a" stands here twice\n  a mapping has each key once'],
+    ['a: 1\na: 2\n', 'x.yaml:2:1: the key "a" appears twice\n  a mapping has each key once'],
     [
       'text: hello: world\n',
-      'x.yaml:1:7: a second ": " in what should be one value\n  text that holds ": " or begins with a sign stands in quotes: "hello: world"; entries of {…} need a comma between',
+      'x.yaml:1:7: a second ": " in what should be one value\n  quote text that contains ": " or begins with a symbol: "hello: world"; entries of {…} need a comma between',
     ],
     ['a:1\nb: 2\n', 'x.yaml:1:1: expected "key: value" on one line\n  a colon that ends a key is followed by a space'],
     ['a: 1\n- b\n', 'x.yaml:2:1: expected "key: value" on one line\n  a colon that ends a key is followed by a space'],
     [
       'a: @b\n',
-      'x.yaml:1:4: plain text cannot begin with "@"\n  text that holds ": " or begins with a sign stands in quotes: "hello: world"',
+      'x.yaml:1:4: plain text cannot begin with "@"\n  quote text that contains ": " or begins with a symbol: "hello: world"',
     ],
     [
       'a: !b c\n',
-      'x.yaml:1:4: tags such as "!b" are not read\n  text that holds ": " or begins with a sign stands in quotes: "hello: world"',
+      'x.yaml:1:4: tags such as "!b" are not read\n  quote text that contains ": " or begins with a symbol: "hello: world"',
     ],
     ['a: "b\n', 'x.yaml:2:1: a quote is opened and not closed'],
     [
       'a: {}}\n',
-      'x.yaml:1:6: "}" has no place here\n  text that holds ": " or begins with a sign stands in quotes: "hello: world"',
+      'x.yaml:1:6: "}" is not allowed here\n  quote text that contains ": " or begins with a symbol: "hello: world"',
     ],
     ['a: "\\q"\n', 'x.yaml:1:5: not YAML: invalid escape sequence \\q'],
-    ['a: *b\n', 'x.yaml:1:4: no anchor "&b" stands before "*b"'],
-    ['a: &a [*a]\n', 'x.yaml:1:8: "*a" stands inside what it names'],
+    ['a: *b\n', 'x.yaml:1:4: no anchor "&b" is defined before "*b"'],
+    ['a: &a [*a]\n', 'x.yaml:1:8: "*a" is inside its own anchor'],
   ])('%j', (text, error) => {
     expect(said(text)).toEqual([error]);
   });
@@ -120,7 +120,7 @@ describe('what is no scenario at all', () => {
       { length: 12 },
       (_, level) => `k${level}: &a${level} [${level === 0 ? '1' : `*a${level - 1}, *a${level - 1}, *a${level - 1}`}]\n`,
     );
-    expect(said(levels.join(''))[0]).toMatch(/^x\.yaml:1:1: the file cannot be unfolded: /);
+    expect(said(levels.join(''))[0]).toMatch(/^x\.yaml:1:1: the aliases cannot be expanded: /);
   });
 });
 
