@@ -1,3 +1,4 @@
+/** Stateless randomness: hash functions that turn a seed and a decision id into a random number. */
 import seedrandom from 'seedrandom';
 
 /**

@@ -1,3 +1,4 @@
+/** The random decisions about packets, such as loss and latency. A hot path, so it hashes without building ids. */
 import type { NodeId } from '../contract/index.ts';
 import { type NodeNameLookup, packetAspects, packetId } from './decision-id.ts';
 import { hashText, mix32, type RandomKey } from './hash.ts';

@@ -1,3 +1,4 @@
+/** The digest of a run: a running hash of all its events, which shows whether two runs are equal. */
 import type { NodeId } from '../../contract/index.ts';
 import { mix32 } from '../../random/index.ts';
 import { eventKindOf } from '../engine/events.ts';

@@ -1,3 +1,4 @@
+/** Freezes and hashes packets, so that sender and receivers can share one object without copying it. */
 import { Buffer } from 'node:buffer';
 import { copyOf } from '../../bytes/index.ts';
 import {

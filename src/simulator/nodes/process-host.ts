@@ -1,3 +1,4 @@
+/** The simulator's implementation of `Host`: clocks, randomness, packets, timers, disk and reports of one process. */
 import {
   type AnyPacket,
   type Disk,
