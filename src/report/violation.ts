@@ -45,15 +45,10 @@ type ShrunkFailure = Partial<Pick<Failure, 'scenario' | 'counterexample' | 'worl
 export function counterexampleSection(failure: ShrunkFailure, colors: Colors): string[] {
   if (failure.counterexample === undefined) return [];
   const { world, found } = failure;
-  const size = world && describeCluster(world);
-  const sizeFound = found?.world && `found with ${describeCluster(found.world)}`;
+  const sizes = new Set([world, found?.world].flatMap((cluster) => (cluster ? [describeCluster(cluster)] : [])));
   return [
     ...section('shrunk', counterexampleLines(failure), colors.strong),
-    ...section(
-      'world',
-      size === undefined ? [] : [sizeFound === undefined ? size : `${size}, ${sizeFound}`],
-      colors.strong,
-    ),
+    ...section('cluster', world === undefined ? [] : [[...sizes].join(', found with ')], colors.strong),
     ...section('found', found === undefined ? [] : [found.violation.description], colors.strong),
   ];
 }

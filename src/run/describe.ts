@@ -180,7 +180,8 @@ function describeReport({ name, detail }: TraceEntry, nameOf: NameOf): string {
   const kinds = observations[name as ObservationName].arguments.map(([, kind]) => kind);
   const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';
   const text = (detail as readonly unknown[]).flatMap((value, nth) => {
-    if (value === undefined) return [];
+    // A system that does not number its messages reports position 0.
+    if (value === undefined || (value === 0 && kinds[nth] === 'position')) return [];
     return isNode(nth) && typeof value === 'number' ? nameOf(value) : describeValue(value);
   });
   return text.length === 0 ? '' : ` ${truncateText(text.join(' '), 90)}`;
