@@ -20,7 +20,17 @@ beforeAll(async () => {
   await tutti(folder, ['replay', failureFile, '--html', 'run.html', '--svg', 'run.svg']);
 }, 120_000);
 
-it('the picture of the README is what --svg writes', () => {
+it('the picture of the README is what --svg writes', async () => {
+  await tutti(folder, ['init', '--program', 'my-chat']);
+  await tutti(folder, ['run', 'my-chat/tutti.yaml', '--svg', 'lost.svg']);
+  const svg = readFileSync(join(folder, 'lost.svg'), 'utf8');
+  if (process.env.UPDATE_STORIES === '1') writeFileSync('scenarios/lost.svg', svg);
+  // The microseconds of a program depend on the version of Node.
+  const withoutTimes = (text: string) => text.replace(/\d\.\d{6}s/g, '');
+  expect(withoutTimes(svg)).toBe(withoutTimes(readFileSync('scenarios/lost.svg', 'utf8')));
+});
+
+it('the picture of the manual is what --svg writes', () => {
   const svg = readFileSync(join(folder, 'run.svg'), 'utf8');
   if (process.env.UPDATE_STORIES === '1') writeFileSync('src/visualize/example.svg', svg);
   expect(svg).toBe(readFileSync('src/visualize/example.svg', 'utf8'));

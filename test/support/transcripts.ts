@@ -1,74 +1,56 @@
 /**
- * Stories: documents that show what the command prints. Commands are indented by four spaces (`$ tutti …`,
- * continued by `> `). Below each is its output, both streams, and `[code]` if the exit code is not 0. Each story
- * runs in its own folder, which has the shipped scenarios, and each scenario between fences that begins with its
- * name (`# my.yaml`). Everything else is prose.
+ * Transcripts: documents that show what the command prints. Commands are indented by four spaces (`$ tutti …`,
+ * continued by `> `). Below each is its output, both streams, and `[code]` if the exit code is not 0. A line `…`
+ * stands for any number of lines. Each document runs in its own folder, which has the shipped scenarios. A YAML block
+ * that begins with its name (`# my.yaml`) becomes a file there, and a diff block changes the file that each of its
+ * hunks names (`@@ server.mjs @@`). Everything else is prose.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 
 const indent = '    ';
 
-/** The story as it reads when its commands are run in this folder, which is empty at first. */
-export async function rendered(story: string, folder: string): Promise<string> {
+/** A command with its output. Blank lines belong to the output if more of it follows. */
+const commandPattern = /^(?<typed> {4}\$ .*\n(?: {4}> .*\n)*)(?<shown>(?:\n*(?! {4}\$ ) {4}.*\n)*)/;
+const fencePattern = /^```(?<language>.*)\n(?<content>(?:.*\n)*?)```$/;
+const blockPattern = new RegExp(`${fencePattern.source}|${commandPattern.source}`, 'gm');
+
+/** The document with the output that its commands give in this folder, which is empty at first. */
+export async function rendered(document: string, folder: string): Promise<string> {
   const work = join(folder, 'work');
   const bin = join(folder, 'bin');
   mkdirSync(work);
   mkdirSync(bin);
   cpSync('scenarios', join(work, 'scenarios'), { recursive: true });
   symlinkSync(resolve('dist/cli/main.js'), join(bin, 'tutti'));
-  for (const [, text = '', name = ''] of story.matchAll(/^```yaml\n(# (\S+\.yaml)\n(?:.*\n)*?)```$/gm)) {
-    writeFileSync(join(work, name), text);
+  const outputs: string[] = [];
+  for (const { groups } of document.matchAll(blockPattern)) {
+    const { language, content = '', typed, shown = '' } = groups!;
+    const file = language === 'yaml' ? /^# (\S+\.yaml)\n/.exec(content)?.[1] : undefined;
+    if (file !== undefined) writeFileSync(join(work, file), content);
+    if (language === 'diff') applyDiff(content, work);
+    if (typed === undefined) continue;
+    const output = await outcomeOf(typed.replace(/^ {4}[$>] /gm, '').trimEnd(), work, bin);
+    outputs.push(typed + (isExcerpt(shown, output) ? shown : output));
   }
-  let told = '';
-  for (const block of blocksOf(story)) {
-    told += block.text;
-    if (block.kind === 'command') told += await outcomeOf(block.command, work, bin);
-  }
-  return told;
+  return document.replace(blockPattern, (block) => (block.startsWith('```') ? block : outputs.shift()!));
 }
 
-type Block = { readonly kind: 'prose'; readonly text: string } | Command;
-
-interface Command {
-  readonly kind: 'command';
-  /** Its lines as they stand in the story. */
-  readonly text: string;
-  readonly command: string;
+function isExcerpt(shown: string, output: string): boolean {
+  const parts = shown.split(`${indent}…\n`).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  return parts.length > 1 && new RegExp(`^${parts.join('(?:.*\\n)*?')}$`).test(output);
 }
 
-/** Prose and commands; what was printed is left out. */
-function blocksOf(story: string): Block[] {
-  const blocks: Block[] = [];
-  let blank = '';
-  let inCommand = false;
-  let inFence = false;
-  for (const line of story.trimEnd().split('\n')) {
-    const last = blocks.at(-1);
-    if (line.startsWith('```')) inFence = !inFence;
-    if (!inFence && line.startsWith(`${indent}$ `)) {
-      // Output keeps its blank lines to itself; those before the next command are the story's.
-      blocks.push({
-        kind: 'command',
-        text: `${inCommand ? '\n' : blank}${line}\n`,
-        command: line.slice(indent.length + 2),
-      });
-      inCommand = true;
-    } else if (!inFence && line.startsWith(`${indent}> `) && last?.kind === 'command') {
-      const more = line.slice(indent.length + 2);
-      blocks[blocks.length - 1] = { ...last, text: `${last.text}${line}\n`, command: `${last.command}\n${more}` };
-    } else if (line === '') {
-      blank += '\n';
-      continue;
-    } else if (inFence || !line.startsWith(indent)) {
-      blocks.push({ kind: 'prose', text: `${inCommand ? '\n' : blank}${line}\n` });
-      inCommand = false;
-    }
-    blank = '';
+function applyDiff(diff: string, folder: string): void {
+  for (const [, name = '', hunk = ''] of diff.matchAll(/^@@ (\S+) @@\n((?:(?!@@).*\n)*)/gm)) {
+    const before = hunk.replace(/^\+.*\n/gm, '').replace(/^[ -]/gm, '');
+    const after = hunk.replace(/^-.*\n/gm, '').replace(/^[ +]/gm, '');
+    const parts = readFileSync(join(folder, name), 'utf8').split(before);
+    if (parts.length !== 2) throw new Error(`${name} must have these lines exactly once:\n${before}`);
+    writeFileSync(join(folder, name), parts.join(after));
   }
-  return blocks;
 }
 
 async function outcomeOf(command: string, work: string, bin: string): Promise<string> {
@@ -86,8 +68,8 @@ async function outcomeOf(command: string, work: string, bin: string): Promise<st
   const [status] = (await once(shell, 'close')) as [number | null];
   const code = status === 0 ? '' : `[${status}]\n`;
   // Where tutti itself lies is a matter of the machine, too.
-  const told = withoutWallTime(output).replaceAll(`${resolve('.')}/`, '');
-  return `${told}${code}`.replace(/^(?=.)/gm, indent);
+  const printed = withoutWallTime(output).replaceAll(`${resolve('.')}/`, '');
+  return `${printed}${code}`.replace(/^(?=.)/gm, indent);
 }
 
 /** Real time is the one thing that differs from one execution to the next. */

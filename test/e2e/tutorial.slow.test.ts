@@ -1,0 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+import { rendered } from '../support/transcripts.ts';
+
+it('the tutorial leads from red to green', { timeout: 900_000 }, async () => {
+  const tutorial = readFileSync('scenarios/TUTORIAL.md', 'utf8');
+  expect(await rendered(tutorial, temporaryFolder())).toBe(tutorial);
+});
