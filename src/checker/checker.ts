@@ -62,7 +62,10 @@ class ViolationLog {
     this.#violations.push(violation);
   }
 
-  /** Adds the other messages that violate the same clause. Probes count only if the violation is about one. */
+  /**
+   * Adds the other messages that violate the same clause. Probes (test messages at the end of a run) count only if the
+   * violation is about one.
+   */
   withAffected(violation: Violation): Violation {
     const { property, clause, token, affected } = violation;
     if (token === undefined || affected !== undefined) return violation;

@@ -210,7 +210,7 @@ export class ClusterStatus {
     return sets.length > 0 ? sets : [this.#replicasOf(shard)];
   }
 
-  /** The disks of replicas that are not retired and not empty. */
+  /** The non-empty disks of replicas that may still run. */
   #logsOf(shard: number): readonly { readonly disk: DiskReader; readonly head: Slot }[] {
     const replicas = this.#replicasOf(shard);
     return this.#servers.flatMap(({ id, disk }) => {

@@ -95,8 +95,8 @@ export class FaultBudgetTracker implements Property {
   }
 
   /**
-   * A retired replica counts as lost if the voters have a majority without it, because a reconfiguration may need it
-   * later. A scenario that retires more replicas is stuck.
+   * A retired replica (one that never restarts) counts as lost if the voters have a majority without it, because a
+   * reconfiguration may need it later. A scenario that retires more replicas is stuck.
    */
   retired(node: NodeId): void {
     const shard = this.#shardOf(node);

@@ -33,7 +33,7 @@ export class FinalRead implements Property {
   /** Defined once the read has started. */
   plan: FinalReadPlan | undefined;
   readonly #context: PostHealContext;
-  /** Includes the reads of the workload: without cursors, no property waits for them. */
+  /** Includes the reads of the workload: if positions are not checked, no property waits for them. */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
   #nextRead = firstReadNumber;
   #replay: Replay | undefined;

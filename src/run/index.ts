@@ -1,3 +1,4 @@
+/** One run, from scenario and schedule to its verdict, and the evaluation of many seeds. */
 export {
   type Batch,
   type BatchProblem,

@@ -50,7 +50,8 @@ function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonl
 }
 
 /**
- * Sends the messages that reached the system, probes included: their number decides which ones a bounded history keeps.
+ * Sends the messages that reached the system, including the test messages after heal: their number decides which ones a
+ * bounded history keeps.
  */
 function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
   const { originUs = 0 } = phases;

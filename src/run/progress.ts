@@ -32,7 +32,7 @@ export class ProgressWatch implements Property {
 
   /** The time of the latest progress, rounded up to a call of this method. */
   poll(): number {
-    // Repeated probes are copied to disks too.
+    // Repeated test messages (probes) are copied to disks too.
     const isNew = this.#hasNewReport || (this.#checker.usesCursors && this.#status.copiedUs > this.#latestUs);
     this.#hasNewReport = false;
     if (isNew) this.#targetSlots = this.#status.newestSlots();
@@ -40,7 +40,10 @@ export class ProgressWatch implements Property {
     return this.#latestUs;
   }
 
-  /** With cursors a repeated delivery is a violation, so every delivery before the first violation is new. */
+  /**
+   * If positions are checked (cursors), a repeated delivery is a violation, so every delivery before the first
+   * violation is new.
+   */
   delivered(node: NodeId, _room: RoomId, _position: number, message: Message): void {
     if (this.#checker.usesCursors && !this.#checker.hasViolation) this.#hasNewReport ||= !this.#crashed.has(node);
     else this.#countOnce(`got ${node} ${this.#identify(message.token)}`);

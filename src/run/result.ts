@@ -140,7 +140,7 @@ export interface RunResult {
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
-  /** Messages of the workload, without probes. */
+  /** Messages of the workload, without the test messages after heal. */
   readonly broadcasts: number;
   readonly deliveries: number;
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };

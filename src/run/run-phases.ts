@@ -44,9 +44,9 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
 
 /**
  * 1. Chaos: operations and faults. Begins when all nodes have started.
- * 2. Heal: all faults end, except on retired nodes. In core mode only a quorum of each shard is healed. When the last
- * packet in flight has arrived, clients send probe messages. Every pending delivery and answer must then arrive. The
- * phase times out after `heal.within` without progress.
+ * 2. Heal: all faults end, except on retired nodes, which stay broken. In core mode only a quorum of each shard is
+ * healed. When the last packet in flight has arrived, clients send probe messages. Every pending delivery and answer
+ * must then arrive. The phase times out after `heal.within` without progress.
  * 3. Final read: every room is read once, from its oldest message.
  * 4. Quiescence: if nothing is broken, disks must stop growing, and only heartbeats may be sent.
  */

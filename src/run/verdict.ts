@@ -116,7 +116,7 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'random-fault', name, found, isRandom });
   };
   if (scenario.heal.mode === 'core') {
-    // If every replica was in the core, and none was retired before, nothing was left out.
+    // Core mode heals only a quorum, and retires the other replicas. If none is retired or wiped, it tested nothing.
     addNamed('retire', (faults.get('retire') ?? 0) + (faults.get('wipe') ?? 0), false);
   }
   for (const [name, ppm] of randomFaultShares(scenario)) {

@@ -29,7 +29,7 @@ function around(us: number): string {
 export interface RuleContext {
   readonly profile: Profile;
   readonly focus: Focus;
-  /** The length of the workload. */
+  /** The duration of the workload. */
   readonly durationUs: number;
   /** In order of time. */
   readonly commands: readonly FocusedCommand[];
@@ -294,7 +294,7 @@ export class RuleDraws {
     ]);
   }
 
-  /** `isAimed`: the fault hits the node of the event. It length up to four times `scaleUs`. */
+  /** `isAimed`: the fault hits the node of the event. Its duration is up to four times `scaleUs`. */
   #anyFault(isAimed: boolean, scaleUs: number): Section {
     const draws = this.#draws;
     const { usesDisks, failoverUs, broadcastUs } = this.#profile;

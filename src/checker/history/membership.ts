@@ -255,9 +255,9 @@ export class MembershipHistory {
   }
 
   /**
-   * The first position up to `highest` that is due, was never delivered, and is not lost to
-   * retention. `messageIdAt` returns the message at a position: null if the position does not matter,
-   * undefined if it is empty. A message delivered at a wrong position is not missing.
+   * The first position up to `highest` that the client must deliver, was never delivered, and is not lost to retention.
+   * `messageIdAt` returns the message at a position: null if the position does not matter, undefined if it is empty. A
+   * message delivered at a wrong position is not missing.
    */
   firstMissing(highest: number, messageIdAt: (position: number) => MessageId | undefined | null): number | undefined {
     const isExcused = (position: number) => {

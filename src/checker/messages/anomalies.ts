@@ -75,7 +75,7 @@ export class Anomalies {
     return Object.fromEntries(Array.from(this.#tolerated, ([kind, { size }]) => [kind, size]));
   }
 
-  /** In order of events. Probes are named only if no other message is affected. */
+  /** In order of events. Probes (test messages at the end of a run) are named only if no other message is affected. */
   findings(): readonly MessageFinding[] {
     const findings = [...this.#violated].flatMap(([kind, byMessage]): MessageFinding[] => {
       const own = [...byMessage.values()].filter((anomaly) => !this.#isFollowUp(kind, anomaly));

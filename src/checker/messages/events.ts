@@ -80,7 +80,7 @@ export interface MessageFinding extends Finding {
 /** Numbers of messages. A kind without any is left out. */
 export type AnomalyCounts = Readonly<Partial<Record<FindingKind, number>>>;
 
-/** `sent` and `confirmed` leave out probes, unless a finding is about them. */
+/** `sent` and `confirmed` leave out probes (test messages at the end of a run), unless a finding is about them. */
 export interface MessageCounts {
   readonly sent: number;
   readonly confirmed: number;

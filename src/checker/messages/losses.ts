@@ -64,7 +64,7 @@ export class LossCheck {
       if (!isCounting && anomalies.hasViolation) return;
       const gaps = gapsOf(room, receiver, this.#options, isCounting ? undefined : this.#mayBeOwed(room, receiver));
       gapCount += gaps.size;
-      // Of the messages that one delivery skips, the finding names the oldest.
+      // The finding names the oldest message that one delivery skips.
       for (const [message, overtaker] of [...gaps].sort(([a], [b]) => a.index - b.index)) {
         const skippedAt =
           this.#options.guarantees.order === 'none' ? undefined : overtaker && receiver.deliveries.get(overtaker);

@@ -1,6 +1,6 @@
 /**
  * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
- * The checker reads the events lazily, so a run that cursors find correct costs only one object per event.
+ * The checker reads the events lazily, so a run whose positions show no anomaly costs only one object per event.
  */
 import { digest, tokenOf } from '../../bytes/index.ts';
 import type {
@@ -133,7 +133,7 @@ export class RunHistory implements Property {
     }
   }
 
-  /** A skipped message is never excused, although the cursors drop it when the client leaves. */
+  /** A skipped message is never excused, although `RoomMembers` drops it when the client leaves. */
   keepOwed(node: NodeId, message: MessageId): void {
     this.#skipped.set(message, node);
   }
