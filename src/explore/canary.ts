@@ -1,6 +1,6 @@
 /**
- * Canaries: before the exploration, one mutant of each protocol runs in a scenario where it is known to fail. If the
- * checks do not catch this known bug, they would miss others too.
+ * Canaries: before the exploration, one mutant (a variant with a known bug) of each protocol runs in a scenario where
+ * it is known to fail. If the checks do not catch this known bug, they would miss others too.
  */
 import { readFileSync } from 'node:fs';
 import type { PreparedScenario } from '../loader/prepare.ts';
@@ -24,7 +24,7 @@ export interface ExploredScenario {
 export interface PlannedCanary {
   readonly canary: Canary;
   readonly source: ScenarioSubjectSource | undefined;
-  /** Properties of which at least one must be violated. */
+  /** At least one of these properties must be violated. */
   readonly breaks: readonly string[];
   /** Set if the scenario does not exist. */
   readonly error?: ScenarioError;
@@ -54,9 +54,9 @@ function planCanary(
   const { breaks } = mutant;
   if (text === undefined) {
     const description = `there is no scenario "${scenario}"${didYouMean(scenario, scenarioNames(explored))}`;
-    const place = { file: protocolSpecifier ?? protocol.name, line: 0, column: 0 };
+    const location = { file: protocolSpecifier ?? protocol.name, line: 0, column: 0 };
     const remedy = 'use a scenario that is explored now, or one that comes with tutti';
-    const error = errorAt(place, `the canary "${name}" cannot be run: ${description}`, remedy);
+    const error = errorAt(location, `the canary "${name}" cannot be run: ${description}`, remedy);
     return { canary: { ...canary, description }, source: undefined, breaks, error };
   }
   const source = { kind: 'scenario', input: { ...text, mutant: name }, protocolSpecifier } as const;
@@ -68,10 +68,10 @@ function scenarioNames(explored: readonly ExploredScenario[]): readonly string[]
 }
 
 export function evaluateCanary({ canary, breaks }: PlannedCanary, result: RunResult): Canary {
-  const objecting = [...new Set(violatedPropertiesOf(result))];
-  const catcher = objecting.find((property) => breaks.includes(property));
-  if (catcher !== undefined) return { ...canary, isCaught: true, description: `caught by ${catcher}` };
-  const found = objecting.length === 0 ? `the run is ${result.verdict}` : `only ${objecting.join(', ')} was violated`;
+  const violated = [...new Set(violatedPropertiesOf(result))];
+  const caughtBy = violated.find((property) => breaks.includes(property));
+  if (caughtBy !== undefined) return { ...canary, isCaught: true, description: `caught by ${caughtBy}` };
+  const found = violated.length === 0 ? `the run is ${result.verdict}` : `only ${violated.join(', ')} was violated`;
   return { ...canary, description: `${breaks.join(' or ')} should be violated, but ${found}` };
 }
 

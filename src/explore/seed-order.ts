@@ -1,6 +1,7 @@
 /**
  * Chooses the seeds that an exploration runs. A seed alone determines its run, so a choice never changes a result.
- * Programs under `chaos` skip some seeds, so that time goes to the classes of faults that still hold.
+ * Programs under `chaos` skip some seeds, so that time goes to the classes of faults without a failure so far. A row is
+ * one such class, as in `survival.ts`.
  */
 import { classesOfSeed, seedsPerRound, singleClassSeeds } from '../chaos/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -8,13 +9,16 @@ import type { FaultClass } from '../scenario/index.ts';
 import { isInShard, type Shard, type Subject } from './findings.ts';
 import { failedRuns, rowOf, rowOfClasses } from './survival.ts';
 
-/** A row that is red, or that has nothing to hit, runs one in so many of its seeds. */
+/** A row that has failed, or whose faults never happen, runs only one in this many of its seeds. */
 const throttle = 3;
 
-/** Random faults may miss a few runs. */
+/** A row counts as idle after this many runs without its faults. Random faults may be absent from a few runs. */
 const minRunsForIdle = 3;
 
-/** An order learns only between batches of runs, so that it does not depend on which worker is faster. */
+/**
+ * The end of the next batch. A `SeedOrder` adapts only between batches of runs, so that it does not depend on which
+ * worker is faster.
+ */
 export function batchEndAfter(count: number, shardCount = 1): number {
   return count + Math.max(singleClassSeeds * shardCount, Math.floor(count / 2));
 }
@@ -24,7 +28,7 @@ export class SeedOrder {
   readonly #firstSeed: number;
   readonly #shard: Shard;
   #index = -1;
-  #redRows: ReadonlySet<string> = new Set();
+  #failedRows: ReadonlySet<string> = new Set();
   #idleRows: ReadonlySet<string> = new Set();
   readonly #skipCounts = new Map<string, number>();
 
@@ -50,16 +54,16 @@ export class SeedOrder {
     const actualRows = new Set(results.map((result) => rowOf(result, this.#subject)));
     const isIdle = (row: string) =>
       !actualRows.has(row) && seedRows.filter((each) => each === row).length >= minRunsForIdle;
-    this.#redRows = new Set(failedRuns(results).map((result) => rowOf(result, this.#subject)));
+    this.#failedRows = new Set(failedRuns(results).map((result) => rowOf(result, this.#subject)));
     this.#idleRows = new Set([...new Set(seedRows)].filter(isIdle));
   }
 
   #isWanted(classes: readonly FaultClass[], allowed: readonly FaultClass[]): boolean {
     if (!classes.every((name) => allowed.includes(name))) return false;
-    const isLow = (row: string) => this.#redRows.has(row) || this.#idleRows.has(row);
-    if (classes.length > 1 && classes.some(isLow)) return false;
+    const isThrottled = (row: string) => this.#failedRows.has(row) || this.#idleRows.has(row);
+    if (classes.length > 1 && classes.some(isThrottled)) return false;
     const row = rowOfClasses(classes);
-    if (!isLow(row)) return true;
+    if (!isThrottled(row)) return true;
     const count = (this.#skipCounts.get(row) ?? 0) + 1;
     this.#skipCounts.set(row, count);
     return count % throttle === 0;

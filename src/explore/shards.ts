@@ -1,7 +1,7 @@
 /**
  * Merges the findings of several machines. Each machine writes a blob: one line with everything but the runs, one line
- * for each run, because all runs together may exceed the longest string, and a checksum. Only the same version of tutti
- * reads it.
+ * for each run, because all runs together may exceed the maximum string length, and a checksum. Only the same version
+ * of tutti reads it.
  */
 
 import { createHash } from 'node:crypto';
@@ -16,7 +16,7 @@ export interface ShardFile {
   readonly findings: Findings;
 }
 
-/** Why the merged findings are incomplete. */
+/** A reason why the merged findings are incomplete. */
 export interface ShardProblem {
   /** Undefined for a missing shard. */
   readonly file: string | undefined;
@@ -54,11 +54,11 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
 function joinFindings(
   all: readonly Findings[],
   { subjects, tool, plan, seeds, wantsCoverage }: Findings,
-  isPart: boolean,
+  isPartial: boolean,
 ): Findings {
   const endings = new Set(all.map(({ ended }) => ended));
   const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
-  const byPlace = (one: RunRecord | LostRun, other: RunRecord | LostRun) =>
+  const bySubjectAndSeed = (one: RunRecord | LostRun, other: RunRecord | LostRun) =>
     one.subject - other.subject || one.seedIndex - other.seedIndex;
   const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
   return {
@@ -68,13 +68,13 @@ function joinFindings(
     seeds,
     shard: undefined,
     wantsCoverage,
-    runs: all.flatMap(({ runs }) => runs).sort(byPlace),
-    lost: all.flatMap(({ lost }) => lost).sort(byPlace),
+    runs: all.flatMap(({ runs }) => runs).sort(bySubjectAndSeed),
+    lost: all.flatMap(({ lost }) => lost).sort(bySubjectAndSeed),
     caught: fastestFailures(all.flatMap(({ caught }) => caught)),
     canaries: all.flatMap(({ canaries }): readonly Canary[] => canaries),
     errors: [...errors.values()],
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
-    ended: isPart && ended === 'done' ? 'partial' : ended,
+    ended: isPartial && ended === 'done' ? 'partial' : ended,
     timing: {
       wallMs: Math.max(...all.map(({ timing }) => timing.wallMs)),
       workers: all.reduce((total, { timing }) => total + timing.workers, 0),
@@ -82,7 +82,7 @@ function joinFindings(
   };
 }
 
-/** As many for each group as one machine would have recorded. */
+/** Keeps as many failures of each group as one machine would have recorded. */
 function fastestFailures(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
   const sorted = [...caught].sort(
     (one, other) =>
@@ -109,7 +109,7 @@ function explorationKey({ findings: { plan, tool, shard } }: ShardFile): string 
   return `${tool} ${plan} ${shard?.of ?? 1}`;
 }
 
-/** Raised when the format changes. */
+/** Incremented when the format changes. */
 const blobFormat = 7;
 
 /** Such as `shard-2-of-4.json`. */

@@ -12,7 +12,7 @@ import { type Cell, cellOf, resultsByFinding, rowsOf, type Survival, survivalOf 
 export interface FoundFailure {
   readonly subject: Subject;
   readonly signature: string;
-  /** Undefined if the subject has no table. */
+  /** Its cell in the survival table (class of faults, kind of finding). Undefined if the subject has no table. */
   readonly cell: Cell | undefined;
   /** An earlier failure has the same signature, and needs the same kinds of faults. */
   readonly isRepeat: boolean;
@@ -37,17 +37,17 @@ export interface ExplorationSummary {
   readonly survival: readonly Survival[];
 }
 
-/** If seeds are missing, batches are not blamed for events that no seed reached. */
+/** If seeds are missing, a batch does not fail because of events that no seed reached. */
 export function summarize(findings: Findings): ExplorationSummary {
   const { subjects, runs, ended, shard } = findings;
   const unfinished = ended !== 'done' || shard !== undefined;
-  const batches = subjects.flatMap((subject, place) => {
-    const own = runs.filter((ran) => ran.subject === place);
+  const batches = subjects.flatMap((subject, index) => {
+    const own = runs.filter((ran) => ran.subject === index);
     if (own.length === 0) return [];
     const selfChecks = own.flatMap(({ selfCheck }) => selfCheck ?? []);
     const results = own.map(({ result }) => result);
-    const isPart = unfinished && !subject.isRegression;
-    return [{ subject, batch: evaluateBatch(subject, results, { unfinished: isPart, selfChecks }) }];
+    const isPartial = unfinished && !subject.isRegression;
+    return [{ subject, batch: evaluateBatch(subject, results, { unfinished: isPartial, selfChecks }) }];
   });
   const failures = markRepeats(failuresOf(findings));
   const survival = batches.flatMap(({ subject, batch }) => {
@@ -81,12 +81,12 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
 }
 
 function failuresOf(findings: Findings): readonly UnmarkedFailure[] {
-  return groupFailures(findings).flatMap(({ subject: place, signature, key, runs }) => {
-    const subject = findings.subjects[place];
+  return groupFailures(findings).flatMap(({ subject: index, signature, key, runs }) => {
+    const subject = findings.subjects[index];
     const [fastest] = runs;
     if (subject === undefined || fastest === undefined) return [];
-    const byPlace = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
-    const seeds = byPlace.map(({ result }) => result.seed);
+    const bySeed = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
+    const seeds = bySeed.map(({ result }) => result.seed);
     const caught = findings.caught.filter(({ group }) => group === key);
     const cell = cellOf(fastest.result, subject);
     const found = distinctCounterexamples(caught).map(
@@ -115,8 +115,8 @@ export const maxPerGroup = 3;
 /** Equal for the failures of a subject with the same signature, in the same cell of its table. Sorts mild rows first. */
 export function groupKeyOf({ subject: index, result }: RunRecord, subject: Subject | undefined): string {
   const cell = cellOf(result, subject);
-  const place = cell === undefined ? '' : `${rowsOf(subject!).indexOf(cell.row)} ${cell.column} `;
-  return `${index} ${place}${signatureOf(result)}`;
+  const prefix = cell === undefined ? '' : `${rowsOf(subject!).indexOf(cell.row)} ${cell.column} `;
+  return `${index} ${prefix}${signatureOf(result)}`;
 }
 
 /** All failing runs with the same key. */
@@ -124,7 +124,7 @@ export interface FailureGroup {
   readonly key: string;
   readonly subject: number;
   readonly signature: string;
-  /** Those with the fewest events first. */
+  /** The run with the fewest events comes first. */
   readonly runs: readonly RunRecord[];
 }
 
@@ -141,7 +141,7 @@ export function groupFailures({ subjects, runs }: Pick<Findings, 'subjects' | 'r
   return [...groups.values()].sort((one, other) => one.subject - other.subject || (one.key < other.key ? -1 : 1));
 }
 
-/** The run once for each cell of the table that it makes red. */
+/** One copy of the run for each kind of finding in it, if the subject has a survival table. */
 export function recordsByFinding(ran: RunRecord, subject: Subject | undefined): readonly RunRecord[] {
   return resultsByFinding(ran.result, subject).map((result) => (result === ran.result ? ran : { ...ran, result }));
 }
@@ -181,7 +181,7 @@ function shapeOf({ failure }: CaughtFailure, only?: 'fault'): string {
   return [...new Set(elements.map((element) => elementKindOf(element.class)))].sort().join(', ');
 }
 
-/** For faults the verb, with which the label begins. */
+/** For a fault, the verb at the start of its label. Otherwise the label without numbers. */
 function elementKindOf(label: string): string {
   const verbs = counterNames.filter((name) => label === name || label.startsWith(`${name}-`));
   return (
@@ -190,7 +190,7 @@ function elementKindOf(label: string): string {
   );
 }
 
-/** Which `sometimes` events a protocol reached in all its scenarios. */
+/** The `sometimes` events that a protocol reached in all its scenarios. */
 export interface ProtocolCoverage {
   readonly protocol: string;
   readonly mutant: string | null;
@@ -221,9 +221,9 @@ export function coverageOf({ subjects, runs }: Pick<Findings, 'subjects' | 'runs
   }
   const protocols = new Map<string, ProtocolCoverage>();
   const scenarios: ScenarioCoverage[] = [];
-  for (const [place, { protocol, mutant, reachable, sometimes, isRegression }] of subjects.entries()) {
+  for (const [index, { protocol, mutant, reachable, sometimes, isRegression }] of subjects.entries()) {
     if (isRegression) continue;
-    const counts = countsBySubject[place] ?? new Map<string, number>();
+    const counts = countsBySubject[index] ?? new Map<string, number>();
     const countsSoFar = protocols.get(`${protocol} ${mutant}`)?.reached ?? new Map<string, number>();
     const reached = new Map<string, number>();
     for (const name of reachable) {
@@ -233,7 +233,7 @@ export function coverageOf({ subjects, runs }: Pick<Findings, 'subjects' | 'runs
     const never = reachable.filter((name) => !reached.has(name));
     protocols.set(`${protocol} ${mutant}`, { protocol, mutant, reached, never });
     const missing = sometimes.filter((name) => !counts.has(name));
-    if (missing.length > 0) scenarios.push({ subject: place, never: missing });
+    if (missing.length > 0) scenarios.push({ subject: index, never: missing });
   }
   return { protocols: [...protocols.values()], scenarios };
 }
@@ -245,8 +245,8 @@ export function uncoveredSubjects(findings: Pick<Findings, 'subjects' | 'runs'>)
     protocols.filter(({ never }) => never.length > 0).map(({ protocol, mutant }) => `${protocol} ${mutant}`),
   );
   const incompleteSubjects = new Set(scenarios.map(({ subject }) => subject));
-  const places = [...findings.subjects.entries()].filter(([place, { protocol, mutant, isRegression }]) => {
-    return !isRegression && (incompleteSubjects.has(place) || incompleteProtocols.has(`${protocol} ${mutant}`));
+  const uncovered = [...findings.subjects.entries()].filter(([index, { protocol, mutant, isRegression }]) => {
+    return !isRegression && (incompleteSubjects.has(index) || incompleteProtocols.has(`${protocol} ${mutant}`));
   });
-  return new Set(places.map(([place]) => place));
+  return new Set(uncovered.map(([index]) => index));
 }

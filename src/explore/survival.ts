@@ -1,6 +1,7 @@
 /**
  * Answers "what does my system survive?" for programs under `chaos`: a table with a row for each class of faults and a
- * column for each kind of finding, and the settings under which today's runs pass.
+ * column for each kind of finding, and the settings under which these runs pass. A cell is red if a run had that
+ * finding, and green otherwise.
  */
 import { allowedClassesOfSeed, classesOfSeed, classOfFault } from '../chaos/index.ts';
 import { findingKinds, type Guarantees } from '../contract/index.ts';
@@ -32,7 +33,6 @@ function columnOf({ violations: [first] }: RunResult): string {
   return first === undefined ? 'stuck' : (first.kind ?? 'crashed');
 }
 
-/** A place in the table. */
 export interface Cell {
   readonly row: string;
   readonly column: string;
@@ -76,7 +76,7 @@ export interface PassingSettings {
   readonly guarantees: Guarantees;
   /** For `--seed`. */
   readonly firstSeed: number;
-  /** For `--seeds`. More seeds would try runs that were not made yet. */
+  /** For `--seeds`. More seeds would include runs that this exploration did not make. */
   readonly seeds: number;
 }
 
@@ -87,7 +87,7 @@ export interface Survival {
   readonly rows: readonly SurvivalRow[];
   /** Classes that no seed has drawn. */
   readonly untried: readonly FaultClass[];
-  /** Classes that were drawn, and had nothing to hit. */
+  /** Classes that were drawn, but none of their faults happened. */
   readonly unexercised: readonly FaultClass[];
   /** Undefined if the system fails without drawn faults, or if no run has held. */
   readonly passing: PassingSettings | undefined;

@@ -8,7 +8,7 @@ import { judgedByText } from './sections.ts';
 import { survivalMarkdown } from './survival.ts';
 import { counterexampleSection, failureTitle, judgedBySection, violationLines } from './violation.ts';
 
-/** One workflow command for each problem. `out` is the folder of failure files. */
+/** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
 export function annotations(
   exploration: ExplorationSummary,
   errors: readonly ErrorJson[],
@@ -18,9 +18,9 @@ export function annotations(
     return workflowCommand({ file, title: `${scenario}: ${title}` }, [description, ...details].join('\n'));
   });
   const errorCommands = errors.map(({ file, line, column, message, remedy }) => {
-    const isPlace = line !== null;
-    const at = { file: isPlace ? file : undefined, line: line ?? undefined, col: column ?? undefined };
-    const text = isPlace ? message : `${file}: ${message}`;
+    const hasLocation = line !== null;
+    const at = { file: hasLocation ? file : undefined, line: line ?? undefined, col: column ?? undefined };
+    const text = hasLocation ? message : `${file}: ${message}`;
     return workflowCommand({ ...at, title: 'tutti' }, remedy === null ? text : `${text}\n${remedy}`);
   });
   return [...errorCommands, ...problemCommands];
@@ -182,7 +182,7 @@ function escapeXml(text: string): string {
 
 /** One thing that is not as expected. */
 interface Problem {
-  /** The scenario or regression; undefined for a canary. */
+  /** The scenario or regression; undefined for a canary (a known bug that the checks must catch). */
   readonly file: string | undefined;
   readonly scenario: string;
   /** `rooms+mutant` */
@@ -209,23 +209,28 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
     const of = { file, scenario: name, protocol: protocolLabel(subject) };
     const own = failures.filter((failure) => failure.subject === subject && !failure.isRepeat);
     for (const { report, description, seeds, file: found } of own) {
-      const again = found === undefined ? [] : [replayLine(pathInFolder(out, found.name))];
+      const replayLines = found === undefined ? [] : [replayLine(pathInFolder(out, found.name))];
       const [_headline, ...timeline] = violationLines(report, noColors);
       const shrunk = counterexampleSection(found?.caught.failure ?? {}, noColors);
-      const story = [...timeline, ...judgedBySection(report, noColors), ...shrunk].map((line) => line.slice(2));
+      const reportLines = [...timeline, ...judgedBySection(report, noColors), ...shrunk].map((line) => line.slice(2));
       const failing = `fails with ${seeds.length} of ${batch.runs.length} seeds`;
-      problems.push({ ...of, title: failureTitle(report), description, details: [failing, ...story, ...again] });
+      problems.push({
+        ...of,
+        title: failureTitle(report),
+        description,
+        details: [failing, ...reportLines, ...replayLines],
+      });
     }
     // A failure ends its run early, so a batch with failures may also miss events that it expects.
     const rest = batch.problems.filter(({ kind }) => kind === 'diverged' || own.length === 0);
     for (const { kind, description } of rest) {
       const title = { verdict: batch.verdict, vacuous: 'vacuous', diverged: 'self-check' }[kind];
-      const again = subject.isRegression ? [replayLine(file)] : [];
-      problems.push({ ...of, title, description, details: again });
+      const replayLines = subject.isRegression ? [replayLine(file)] : [];
+      problems.push({ ...of, title, description, details: replayLines });
     }
   }
-  for (const { subject: place, seed, why } of findings.lost) {
-    const subject = findings.subjects[place];
+  for (const { subject: index, seed, why } of findings.lost) {
+    const subject = findings.subjects[index];
     if (subject === undefined) continue;
     const of = { file: subject.file, scenario: subject.name, protocol: protocolLabel(subject) };
     problems.push({ ...of, title: 'no result', description: `seed ${seed} has no result: ${why}`, details: [] });

@@ -3,14 +3,14 @@
 /** Values of a command's options by name: `keepGoing: true` is `--keep-going`. */
 type OptionValues = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
 
-/** A call of tutti. */
+/** An invocation of the command line. */
 export interface CommandCall {
   readonly command: 'run' | 'replay' | 'explain' | 'explore' | 'shrink';
   readonly file: string;
   readonly options?: OptionValues;
 }
 
-/** The call as a line for a shell, every word quoted that needs it. */
+/** The call as a line for a shell, with quotes where needed. */
 export function commandLine({ command, file, options = {} }: CommandCall): string {
   const optionWords = Object.entries(options).flatMap(([name, value]) => {
     if (value === undefined) return [];

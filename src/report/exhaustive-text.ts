@@ -82,7 +82,7 @@ export function exhaustiveJson(
 }
 
 function searchTiming({ result, wallMs, workers }: ExhaustiveReport): NonNullable<Report['measured']> {
-  const perS = (what: number) => Math.round((what * 1000) / Math.max(1, wallMs));
+  const perS = (count: number) => Math.round((count * 1000) / Math.max(1, wallMs));
   return {
     wallMs: Math.round(wallMs),
     workers,

@@ -90,8 +90,8 @@ function contrastLines(contrast: Contrast | undefined, { failure }: Explanation,
 /** One cell of the comparison. A long text is shortened so that its difference from the other column stays visible. */
 function sideCell(step: PathStep | undefined, others: readonly string[], colors: Colors): string {
   if (step === undefined) return ' '.repeat(sideColumns);
-  const room = sideColumns - 2;
-  const text = excerpt(step.text, others, room).padEnd(room);
+  const width = sideColumns - 2;
+  const text = excerpt(step.text, others, width).padEnd(width);
   if (step.mark === 'fault') return `${colors.warn('!')} ${colors.warn(text)}`;
   return `${step.mark === 'violation' ? colors.bad('✗') : ' '} ${text}`;
 }
@@ -113,7 +113,7 @@ export function differenceText(of: {
   const { a, b, difference, colors } = of;
   const rows = [a, b].map(({ given, description }) => [given, description]);
   const widths = columnWidths(rows);
-  const names = rows.map((row, place) => `${colors.strong(place === 0 ? 'A' : 'B')}  ${formatRow(row, widths, [])}`);
+  const names = rows.map((row, index) => `${colors.strong(index === 0 ? 'A' : 'B')}  ${formatRow(row, widths, [])}`);
   if (difference === undefined) return [`${colors.good('✓  the runs are the same')}`, '', ...names].join('\n');
   return [
     `${colors.bad(`✗  ${describeDivergence(difference)}`)}`,
@@ -160,7 +160,7 @@ export function excerpt(text: string, others: Iterable<string>, columns: number)
   return `${shorten(body, firstDifference(body, others), columns - end.length)}${end}`;
 }
 
-/** The first place where the line differs from the most similar other line. */
+/** The first offset at which the line differs from the most similar other line. */
 function firstDifference(text: string, others: Iterable<string>): number {
   let longest = 0;
   for (const other of others) {
@@ -178,8 +178,8 @@ function shorten(text: string, at: number, columns: number): string {
   if (at === 0 || (to >= 0 && to < columns)) return `${text.slice(0, columns - 1)}…`;
   const [subject = ''] = text.split(' (', 1);
   const head = subject.length > maxHeadColumns ? text.slice(0, maxHeadColumns) : subject;
-  const room = columns - head.length - 1;
-  const start = Math.min(Math.max(at - contextColumns, head.length), text.length - room);
-  const rest = text.slice(start, start + room);
-  return `${head}…${start + room < text.length ? `${rest.slice(0, -1)}…` : rest}`;
+  const width = columns - head.length - 1;
+  const start = Math.min(Math.max(at - contextColumns, head.length), text.length - width);
+  const rest = text.slice(start, start + width);
+  return `${head}…${start + width < text.length ? `${rest.slice(0, -1)}…` : rest}`;
 }

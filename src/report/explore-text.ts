@@ -50,7 +50,7 @@ function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: Subjec
   return { command: 'run', file, options };
 }
 
-/** A variant fails like the failure before it, but needs other faults. Both may have one cause. */
+/** `isVariant`: the failure is like the previous one, but needs other faults. Both may have one cause. */
 function failureLines(
   failure: FoundFailure,
   isVariant: boolean,

@@ -1,4 +1,4 @@
-/** The words that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
+/** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
 import { type FindingKind, findingKinds, type Guarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { type Colors, formatCount } from './format.ts';
@@ -44,7 +44,7 @@ export function countsLine({ sent, confirmed, violated, tolerated }: Counts): st
   return `${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed: ${anomalies}`;
 }
 
-/** `tolerated: 3 duplicated`. Empty if the guarantees excused nothing. */
+/** `tolerated: 3 duplicated`. Empty if the guarantees allowed no anomaly that happened. */
 export function toleratedText(tolerated: Counts['tolerated']): string {
   const kinds = findingKinds.filter((kind) => tolerated[kind]);
   return kinds.length === 0 ? '' : `tolerated: ${listCounts(kinds, tolerated)}`;
@@ -72,7 +72,7 @@ function kindInWords(kind: FindingKind): string {
 
 const receivers = { members: 'to all members', connected: 'to connected clients', one: 'to one consumer' };
 
-/** The text after "judged by": `at-least-once, per-sender order, to all members, persisted`. */
+/** The guarantees in words: `at-least-once, per-sender order, to all members, persisted`. */
 export function guaranteesText(guarantees: Guarantees): string {
   const { delivery, order, to, persisted } = guarantees;
   const parts = [

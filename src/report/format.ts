@@ -1,6 +1,6 @@
-import { Chalk } from 'chalk';
-
 /** Numbers, columns and colours. Independent of the locale, so that output is the same everywhere. */
+
+import { Chalk } from 'chalk';
 
 /** `1234567` as `1,234,567`. Integers only. */
 export function formatCount(count: number): string {
@@ -18,10 +18,10 @@ const timeUnits = [
   { name: 'us', us: 1 },
 ] as const;
 
-/** Microseconds to three digits, in the largest unit that leaves a whole part: `2.1ms`, `412ms`, `12s`. */
+/** Rounds to three significant digits, in the largest unit that gives at least 1: `2.1ms`, `412ms`, `12s`. */
 export function shortDuration(us: number): string {
-  const grain = us < 1_000 ? 1 : 10 ** (String(Math.round(us)).length - 3);
-  const rounded = Math.round(us / grain) * grain;
+  const stepUs = us < 1_000 ? 1 : 10 ** (String(Math.round(us)).length - 3);
+  const rounded = Math.round(us / stepUs) * stepUs;
   const unit = timeUnits.find((one) => rounded >= one.us) ?? timeUnits[2];
   const value = rounded / unit.us;
   return `${value >= 1_000 ? formatCount(Math.round(value)) : String(value)}${unit.name}`;
@@ -43,8 +43,8 @@ export interface Column {
 export function columnWidths(rows: readonly (readonly string[])[]): number[] {
   const widths: number[] = [];
   for (const row of rows) {
-    row.forEach((cell, place) => {
-      widths[place] = Math.max(widths[place] ?? 0, cell.length);
+    row.forEach((cell, index) => {
+      widths[index] = Math.max(widths[index] ?? 0, cell.length);
     });
   }
   return widths;
@@ -53,10 +53,10 @@ export function columnWidths(rows: readonly (readonly string[])[]): number[] {
 /** One row: two spaces between columns, none at the end; empty columns (of width 0) leave no gap. */
 export function formatRow(row: readonly string[], widths: readonly number[], columns: readonly Column[]): string {
   const cells: string[] = [];
-  row.forEach((cell, place) => {
-    const width = widths[place] ?? 0;
+  row.forEach((cell, index) => {
+    const width = widths[index] ?? 0;
     if (width === 0) return;
-    const column = columns[place];
+    const column = columns[index];
     const padding = ' '.repeat(Math.max(0, width - cell.length));
     const painted = column?.paint === undefined || cell === '' ? cell : column.paint(cell);
     cells.push(column?.align === 'right' ? padding + painted : painted + padding);

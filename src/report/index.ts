@@ -1,3 +1,5 @@
+/** Formats results as text, JSON and reports for CI. Returns strings, and does no I/O. */
+
 export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { type CommandCall, commandLine, pathInFolder } from './command.ts';

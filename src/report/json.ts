@@ -352,7 +352,7 @@ function violationJson(violation: Violation): z.infer<typeof violationSchema> {
   };
 }
 
-/** Characters. The report of a night's runs may be longer than the longest string that Node allows. */
+/** In characters. The report of a long exploration may exceed Node's maximum string length. */
 const chunkLength = 1 << 24;
 
 /** The report as indented JSON, in chunks of whole lines. Each chunk needs a line end after it. */
@@ -368,9 +368,9 @@ function* reportLines({ runs, ...rest }: Report): Generator<string> {
   if (runs.length === 0) yield frame;
   else {
     yield `${frame.slice(0, at)}\n  "runs": [`;
-    for (const [place, run] of runs.entries()) {
+    for (const [index, run] of runs.entries()) {
       const text = JSON.stringify(run, undefined, 2).replace(/^/gm, '    ');
-      yield place < runs.length - 1 ? `${text},` : text;
+      yield index < runs.length - 1 ? `${text},` : text;
     }
     yield `  ]${frame.slice(at + member.length)}`;
   }
@@ -455,7 +455,7 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
 export function explorationTiming({ findings }: ExplorationSummary): NonNullable<Report['measured']> {
   const { timing, runs } = findings;
   const events = runs.reduce((total, { result }) => total + result.events, 0);
-  const perS = (what: number) => (timing.wallMs === 0 ? 0 : Math.round((what * 10_000) / timing.wallMs) / 10);
+  const perS = (count: number) => (timing.wallMs === 0 ? 0 : Math.round((count * 10_000) / timing.wallMs) / 10);
   return {
     wallMs: Math.round(timing.wallMs),
     workers: timing.workers,

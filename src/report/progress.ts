@@ -1,3 +1,5 @@
+/** Progress lines for the terminal, for an exploration and for a single run. */
+
 import type { Progress, RunResult } from '../run/index.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
@@ -41,22 +43,27 @@ export class ExplorationProgress {
 
   text(): string {
     const found = this.#files.size === 0 ? [] : [pluralize(this.#files.size, 'failure')];
-    const passedMs = this.#nowMs() - this.#startMs;
+    const elapsedMs = this.#nowMs() - this.#startMs;
     if (this.#shrinking !== undefined) {
-      const left = this.#forMs === undefined ? [] : this.#left(passedMs);
+      const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
       return [this.#shrinking, ...left, ...found].join('  ');
     }
-    const perS = passedMs <= 0 ? 0 : Math.round((this.#runs * 1000) / passedMs);
+    const perS = elapsedMs <= 0 ? 0 : Math.round((this.#runs * 1000) / elapsedMs);
     const of = this.#total === undefined ? '' : ` of ${formatCount(this.#total)}`;
-    const parts = [`${formatCount(this.#runs)}${of} runs`, `${formatCount(perS)}/s`, ...this.#left(passedMs), ...found];
+    const parts = [
+      `${formatCount(this.#runs)}${of} runs`,
+      `${formatCount(perS)}/s`,
+      ...this.#left(elapsedMs),
+      ...found,
+    ];
     return [...parts, this.#last].join('  ');
   }
 
-  #left(passedMs: number): string[] {
+  #left(elapsedMs: number): string[] {
     const leftMs =
       this.#forMs === undefined
-        ? (passedMs * (Math.max(this.#runs, this.#total ?? 0) - this.#runs)) / Math.max(1, this.#runs)
-        : this.#forMs - passedMs;
+        ? (elapsedMs * (Math.max(this.#runs, this.#total ?? 0) - this.#runs)) / Math.max(1, this.#runs)
+        : this.#forMs - elapsedMs;
     return leftMs <= 0 ? [] : [`${shortDuration(Math.ceil(leftMs / 1000) * 1_000_000)} left`];
   }
 }
@@ -86,9 +93,9 @@ export class RunProgress {
     if (isNew) this.#from = { events, atMs };
     else if (atMs - this.#shownMs < minShownMs) return;
     this.#shownMs = atMs;
-    const passedMs = atMs - this.#from.atMs;
+    const elapsedMs = atMs - this.#from.atMs;
     const speed =
-      passedMs <= 0 ? '' : `, ${formatCount(Math.round(((events - this.#from.events) * 1000) / passedMs))}/s`;
+      elapsedMs <= 0 ? '' : `, ${formatCount(Math.round(((events - this.#from.events) * 1000) / elapsedMs))}/s`;
     const counts = [`${pluralize(events, 'event')}${speed}`, pluralize(deliveries, 'delivery', 'deliveries')];
     this.#show([shortDuration(virtualUs), ...counts].join('  '));
   }

@@ -12,7 +12,7 @@ export interface ReplayTextOptions {
   readonly file: string;
   /** The value of `--protocol`. */
   readonly protocol?: string | undefined;
-  /** Whether the failure is replayed as it was found, and not as the file has it. */
+  /** Whether the failure is replayed as it was found, before shrinking. */
   readonly found?: boolean | undefined;
   /** Name and version of this tutti. */
   readonly tool: string;
@@ -49,8 +49,8 @@ export function replayText(
 export function listingLines(listed: readonly PathStep[], colors: Colors): string[] {
   const rows = listed.map(({ atUs, event }) => [formatTimestamp(atUs), formatCount(event)]);
   const widths = columnWidths(rows);
-  return listed.map(({ text, mark }, place) => {
-    const when = colors.faint(formatRow(rows[place] ?? [], widths, [{ align: 'right' }, { align: 'right' }]));
+  return listed.map(({ text, mark }, index) => {
+    const when = colors.faint(formatRow(rows[index] ?? [], widths, [{ align: 'right' }, { align: 'right' }]));
     if (mark === 'fault') return `  ${colors.warn('!')} ${when}  ${colors.warn(text)}`;
     return `  ${mark === 'violation' ? colors.bad('✗') : ' '} ${when}  ${text}`;
   });
@@ -105,9 +105,10 @@ function nextStepLines(replay: Replay): string[] {
 function recordedLines({ outcome, failure, violation }: Replay): string[] {
   if (outcome === 'reproduced') return [];
   const { signature, description, event, atUs } = failure.violation;
-  const isThere = violation?.signature === signature;
+  const isSameSignature = violation?.signature === signature;
   const lines = [`${signature} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`, description];
-  if (outcome !== 'not-reproduced') return isThere && violation.description === description ? lines.slice(0, 1) : lines;
+  if (outcome !== 'not-reproduced')
+    return isSameSignature && violation.description === description ? lines.slice(0, 1) : lines;
   return [...lines, violation === undefined ? 'now there is no violation' : 'now there is another violation'];
 }
 

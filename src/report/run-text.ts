@@ -20,7 +20,7 @@ export interface BatchTextOptions {
    * exercised. `everything`: no list is shortened.
    */
   readonly detail: 'headline' | 'line' | 'full' | 'everything';
-  /** The call that repeats one of the batch's runs. */
+  /** The command that repeats one of the batch's runs. */
   readonly rerun: (run: RunResult) => CommandCall;
 }
 

@@ -1,3 +1,5 @@
+/** The labelled sections of a text report: guarantees, what the runs exercised, warnings and notes. */
+
 import { isAtomicBroadcast } from '../contract/index.ts';
 import type { Failure } from '../failures/failure.ts';
 import type { Percentiles, RunResult } from '../run/index.ts';
@@ -10,9 +12,9 @@ const maxColumns = 88;
 const labelWidth = 11;
 
 /**
- * What the runs exercised, what they never reached, and what could not be checked. Counts of several runs are
- * added up; latencies are those of the slowest.
- * `isComplete` adds the checks that need reports which the protocol does not make.
+ * Lists the activity of the runs, the `sometimes` events that they never reached, and skipped checks. Counts of several
+ * runs are added up; latencies are those of the slowest. `isComplete` adds the checks that were skipped because the
+ * protocol does not report the events that they need.
  */
 export function exercisedSections(runs: readonly RunResult[], colors: Colors, isComplete: boolean): string[] {
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
@@ -54,8 +56,8 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
 
 /** Lines with a label in the left margin. Empty if there are no lines. */
 export function section(label: string, lines: readonly string[], color: (text: string) => string): string[] {
-  return lines.map((text, place) =>
-    place === 0
+  return lines.map((text, index) =>
+    index === 0
       ? `  ${color(label)}${' '.repeat(Math.max(2, labelWidth + 1 - label.length))}${text}`
       : `${' '.repeat(labelWidth + 3)}${text}`,
   );
@@ -64,8 +66,8 @@ export function section(label: string, lines: readonly string[], color: (text: s
 /** Items separated by commas, wrapped at the maximum width. */
 export function wrapItems(items: readonly string[], emptyText?: string): string[] {
   const lines: string[] = [];
-  items.forEach((item, place) => {
-    const text = place === items.length - 1 ? item : `${item},`;
+  items.forEach((item, index) => {
+    const text = index === items.length - 1 ? item : `${item},`;
     const last = lines.at(-1);
     if (last === undefined || last.length + 1 + text.length > maxColumns) lines.push(text);
     else lines[lines.length - 1] = `${last} ${text}`;
@@ -73,7 +75,7 @@ export function wrapItems(items: readonly string[], emptyText?: string): string[
   return lines.length === 0 && emptyText !== undefined ? [emptyText] : lines;
 }
 
-/** The guarantees, the anomalies that they excused, and for a pass whether persistence was exercised. */
+/** The guarantees, the anomalies that they tolerated, and for a pass whether persistence was exercised. */
 export function judgedByLines(runs: readonly RunResult[]): string[] {
   const isPass = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
   return [
@@ -97,7 +99,7 @@ function latencySummary(quantiles: readonly Percentiles[]): string {
   return `half within ${shortDuration(only.p50)}, 99% within ${shortDuration(only.p99)}, all within ${slowest}`;
 }
 
-/** Random faults that missed a single run. Many runs are judged together, and their verdict says what is missing. */
+/** Random faults that never happened in a single run. For several runs, the verdict of the batch reports this. */
 function missedFaults(runs: readonly RunResult[]): string[] {
   const [run] = runs;
   if (runs.length !== 1 || run === undefined || run.verdict !== 'held') return [];
@@ -107,7 +109,7 @@ function missedFaults(runs: readonly RunResult[]): string[] {
 
 const drawnSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'workload', 'operations', 'faults'];
 
-/** The main sections of a drawn scenario, as a file has them. */
+/** The main sections of a scenario that `chaos` generated, as YAML. */
 function drawnLines(scenario: NonNullable<RunResult['drawn']>): string[] {
   return drawnSections.flatMap((key) => {
     const value = scenario[key];

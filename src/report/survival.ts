@@ -1,4 +1,4 @@
-/** The table "what does my system survive?" as rows of cells, as text and as Markdown. */
+/** The survival table (runs and findings for each class of faults) as a grid, as text and as Markdown. */
 import type { Guarantees } from '../contract/index.ts';
 import type { Survival } from '../explore/survival.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -26,19 +26,19 @@ export function survivalGrid({ columns, rows }: Survival, out: string): readonly
   ];
 }
 
-/** A race may need a dozen runs of its class. */
+/** A row with fewer runs proves little: a race may need a dozen runs to show. */
 const minConvincingRuns = 20;
 
 export function survivalNotes(survival: Survival): readonly string[] {
   const { rows, untried, unexercised, failsInMix, vacuousRuns, weaker } = survival;
-  const isThin = rows.some(
+  const hasFewRuns = rows.some(
     ({ faults, runs, findings }) => faults !== 'no faults' && findings.length === 0 && runs < minConvincingRuns,
   );
   const notes = [
     untried.length > 0 && `${untried.join(', ')}: not tried yet`,
     unexercised.length > 0 && `${unexercised.join(', ')}: drawn, but no such fault happened`,
     failsInMix.length > 0 && `${failsInMix.join(', ')}: held alone, but not in a mix; left out of the lines below`,
-    isThin && `a green row with fewer than ${minConvincingRuns} runs proves little: explore for longer`,
+    hasFewRuns && `a green row with fewer than ${minConvincingRuns} runs proves little: explore for longer`,
     vacuousRuns > 0 && `vacuous: ${pluralize(vacuousRuns, 'run')}, in which too little happened to prove anything`,
     weaker &&
       `${weaker.rows.join(', ')}: if this is by design, claim ${weaker.claims.join(' and ')}, and explore again`,

@@ -1,7 +1,7 @@
 /**
- * A trace as JSON lines: a header that says what ran, one line for each event, and a last line with verdict and
- * digest. Each event has fields for `jq` and a sentence for people. Byte arrays are shown as text if printable, else
- * as hex; long ones are shortened.
+ * A trace as JSON lines: a header that says what ran, one line for each event, and a last line with verdict and digest.
+ * Each event has fields for `jq` and a description for people. Byte arrays are shown as text if printable, else as hex;
+ * long ones are shortened.
  */
 import type { RunOptions, RunResult } from '../run/index.ts';
 
@@ -17,12 +17,12 @@ export interface TraceHeader {
   readonly nodes: readonly string[];
 }
 
-/** Raised when a field changes its name or meaning. */
+/** Incremented when a field changes its name or meaning. */
 const traceVersion = 1;
 
 const maxBytesShown = 256;
 
-/** A message is printed again with each delivery, of which there may be a million. */
+/** A message is printed again with each delivery, and there may be a million deliveries. */
 const cachedTexts = new Map<Uint8Array, string>();
 const maxCachedTexts = 1_000;
 

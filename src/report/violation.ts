@@ -1,3 +1,5 @@
+/** A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. */
+
 import type { Failure, NodeCounts } from '../failures/failure.ts';
 import type { DecisiveMoment, FailureReport } from '../run/index.ts';
 import { countsLine, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
@@ -41,7 +43,7 @@ export function judgedBySection({ guarantees }: Pick<FailureReport, 'guarantees'
 
 type ShrunkFailure = Partial<Pick<Failure, 'scenario' | 'counterexample' | 'world' | 'found'>>;
 
-/** What a shrunk failure needs, and what it was before. Empty if the failure was not shrunk. */
+/** The elements that a shrunk failure needs, and the failure as it was found. Empty if the failure was not shrunk. */
 export function counterexampleSection(failure: ShrunkFailure, colors: Colors): string[] {
   if (failure.counterexample === undefined) return [];
   const { world, found } = failure;
@@ -63,7 +65,7 @@ function describeCluster(world: NodeCounts): string {
   );
 }
 
-/** More are possible if shrinking was interrupted. */
+/** The most elements that are listed. A failure can have more if shrinking was interrupted. */
 const maxElements = 30;
 
 function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
@@ -88,8 +90,8 @@ function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
 export function pathLines({ path: steps }: FailureReport, colors: Colors): string[] {
   if (steps.length === 0) return [];
   const times = steps.map(({ atUs }) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`);
-  const stepLines = steps.map(({ text, mark }, place) => {
-    const time = colors.faint(times[place]!.padStart(times.at(-1)!.length));
+  const stepLines = steps.map(({ text, mark }, index) => {
+    const time = colors.faint(times[index]!.padStart(times.at(-1)!.length));
     if (mark === 'fault') return `  ${colors.warn('!')} ${time}  ${colors.warn(text)}`;
     if (mark === 'violation') return `  ${colors.bad('✗')} ${time}  ${text}`;
     return `    ${time}  ${text}`;
@@ -123,13 +125,13 @@ type ReplicaState = DecisiveMoment['replicas'][number];
 /** Longer lists are shortened. */
 const maxNames = 5;
 
-/** Where copies of the message were when it was lost: one to three lines. */
+/** Lists the nodes that had a copy of the message when it was lost: one to three lines. */
 export function describeMoment({ atUs, token, faults, affectedNodes, replicas }: DecisiveMoment): string[] {
   const when = faults.length === 0 ? 'at the violation' : `when ${joinWords(faults)}`;
   const onDisk = replicas.filter((replica) => replica.onDisk);
   const others = replicas.filter((replica) => !replica.onDisk);
   const withoutCopy = replicas.length > 1 ? others.filter((replica) => !replica.inMemory) : [];
-  const holderSentences = [
+  const holderTexts = [
     ...describeHolders(others.filter(isInMemory), 'it in memory only'),
     ...describeHolders(withoutCopy, 'no copy'),
   ];
@@ -137,11 +139,11 @@ export function describeMoment({ atUs, token, faults, affectedNodes, replicas }:
     affectedNodes.length === 0
       ? others.filter(isInMemory)
       : replicas.filter(({ node }) => affectedNodes.includes(node));
-  const unsyncedSentences = atRisk.flatMap((replica) => describeUnsynced(replica));
+  const unsyncedTexts = atRisk.flatMap((replica) => describeUnsynced(replica));
   return [
     `at ${formatTimestamp(atUs)}, ${when}: ${describeDisks(token, onDisk, replicas)}`,
-    ...(holderSentences.length > 0 ? [holderSentences.join('; ')] : []),
-    ...(unsyncedSentences.length > 0 ? [`not synced: ${unsyncedSentences.join('; ')}`] : []),
+    ...(holderTexts.length > 0 ? [holderTexts.join('; ')] : []),
+    ...(unsyncedTexts.length > 0 ? [`not synced: ${unsyncedTexts.join('; ')}`] : []),
   ];
 }
 
