@@ -39,6 +39,9 @@ export type FaultData = ScenarioData;
  * has. Rules name nodes by role, so a plan fits clusters of any size.
  *
  * @throws InputError for an unknown protocol, or one that fits no small cluster.
+ * @example
+ * const plans = faultPlans({ protocol: 'rooms', maxFaults: 2 });
+ * fc.assert(fc.property(plans, (faults) => simulate({ protocol: 'rooms', faults }).verdict !== 'violated'));
  */
 export function faultPlans(constraints: PlanConstraints): fc.Arbitrary<readonly FaultData[]> {
   rejectUnknownOptions('faultPlans', constraints, planConstraints);
@@ -51,6 +54,8 @@ export function faultPlans(constraints: PlanConstraints): fc.Arbitrary<readonly 
  * all clients fail before a message reaches them, and the run is vacuous.
  *
  * @throws InputError for an unknown protocol, or one that fits no small cluster.
+ * @example
+ * fc.assert(fc.property(scenarios({ protocol: 'rooms' }), (scenario) => simulate(scenario).verdict !== 'violated'));
  */
 export function scenarios(constraints: ScenarioConstraints): fc.Arbitrary<ScenarioData> {
   rejectUnknownOptions('scenarios', constraints, { ...planConstraints, maxBroadcasts: true, maxClients: true });
@@ -118,7 +123,7 @@ function smallClusters(source: ProtocolSource): readonly SmallCluster[] {
 }
 
 const faultLimits = ['budget', 'anything'] as const;
-type FaultLimit = (typeof faultLimits)[number];
+export type FaultLimit = (typeof faultLimits)[number];
 
 /** @throws InputError for an unknown word. */
 function faultLimitOf({ within = 'budget' }: PlanConstraints): FaultLimit {

@@ -10,7 +10,6 @@ export {
   explore,
   type FailureOptions,
   InputError,
-  type LoadedProtocol,
   type LoadedScenario,
   type LoadOptions,
   loadFailure,
@@ -28,35 +27,44 @@ export {
 export * from './bytes/index.ts';
 export type { AnomalyCounts, MessageCounts, Persistence } from './checker/messages/events.ts';
 export * from './contract/index.ts';
-export type { Counterexample, CounterexampleElement, Failure, FailureViolation } from './failures/failure.ts';
-export type { Replay, ReplayOutcome } from './failures/replay.ts';
+export type {
+  CompactCheckpoints,
+  Counterexample,
+  CounterexampleElement,
+  Failure,
+  FailureAsFound,
+  FailureViolation,
+  NodeCounts,
+} from './failures/failure.ts';
+export type { Replay, ReplayDivergence, ReplayOutcome } from './failures/replay.ts';
+export type { ChosenProtocol as LoadedProtocol } from './loader/prepare.ts';
 export { registry } from './loader/registry.ts';
 export {
   type FaultTime,
   type Override,
-  type RecordedDecision,
   type Schedule,
   type ScheduledFault,
   type ScheduledOperation,
   scheduleOfSeed,
 } from './random/index.ts';
+export type { Colors } from './report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from './report/index.ts';
-export {
-  knownNamesOf,
-  materialize,
-  type RunOptions,
-  type RunResult,
-  recordedDecisions,
-  run,
-  SetupError,
-  type Verdict,
-} from './run/index.ts';
-export {
-  formatError,
-  type ParsedScenario,
-  parseScenario,
-  type Scenario,
-  type ScenarioError,
-} from './scenario/index.ts';
+export type { Batch, BatchProblem, BatchUnit } from './run/batch.ts';
+export type {
+  DecisiveMoment,
+  PathStep,
+  Percentiles,
+  ReplicaCopy,
+  RunResult,
+  RunViolation,
+  Stuck,
+  StuckCause,
+  UnmetExpectation,
+  Verdict,
+} from './run/result.ts';
+export type { DescribedEvent, EventWindow, FirstDifference, NonDeterminism, SelfCheck } from './run/self-check.ts';
+export type { ScenarioError, SourceLocation } from './scenario/errors.ts';
+export type * from './scenario/types.ts';
+export type { ShrinkOptions, ShrinkProgress } from './shrink/index.ts';
 
 installGuard();

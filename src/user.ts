@@ -1,24 +1,24 @@
 /**
- * What a program tells tutti while it runs in the simulator: a client program stands for a person, who is asked to send
- * messages and reports what the application shows. Outside tutti all of it does nothing.
+ * `tutti/user`: how a program talks to the simulator. A client program plays a user: tutti asks it to send messages, and
+ * it reports what the application shows. Outside tutti, every function does nothing.
  */
 
-/** What a person may be asked to do, with what the listener gets. */
+/** The requests that `user.on` can handle, each with the argument of its listener. */
 export interface UserRequests {
-  /** Send this text. It holds the token by which tutti recognizes the message. */
+  /** Send this text unchanged. It begins with the id by which tutti recognizes the message. */
   readonly broadcast: { readonly room: string; readonly text: string };
   readonly join: { readonly room: string };
   readonly leave: { readonly room: string };
   readonly connect: object;
   readonly disconnect: object;
-  /** Load at most `limit` messages, from this position on. Answer with `user.returned(read, texts, length)`. */
+  /** Load at most `limit` messages, beginning with the room's `from`th (1 is the oldest). Answer with `user.returned`. */
   readonly read: { readonly read: number; readonly room: string; readonly from: number; readonly limit: number };
   readonly typing: { readonly room: string };
   readonly presence: { readonly room: string };
   readonly command: { readonly name: string; readonly arguments: Readonly<Record<string, unknown>> };
 }
 
-type Listener<Kind extends keyof UserRequests> = (request: UserRequests[Kind]) => unknown;
+export type UserListener<Kind extends keyof UserRequests> = (request: UserRequests[Kind]) => unknown;
 
 /** The other side of this module, if the program runs in the simulator. */
 interface Simulation {
@@ -66,61 +66,118 @@ function readLines(fd: number): NodeJS.EventEmitter {
 }
 
 export const user = {
-  /** Calls the listener whenever the person shall do this. */
-  on<Kind extends keyof UserRequests>(kind: Kind, listener: Listener<Kind>): void {
+  /**
+   * Calls the listener for each request of this kind.
+   *
+   * @example
+   * user.on('broadcast', ({ room, text }) => socket.emit('say', room, text));
+   */
+  on<Kind extends keyof UserRequests>(kind: Kind, listener: UserListener<Kind>): void {
     simulation()?.listen(kind, listener);
   },
 
-  /** The application shows a message. `position` is the service's id for it, if ids are ascending integers; holes are fine. */
+  /**
+   * The application shows a message. Report the user's own messages too. Only `accepted` confirms them.
+   * `position` is the service's id for the message, if ids are ascending integers from 1. Holes are fine.
+   *
+   * @example
+   * socket.on('message', ({ room, text, id }) => user.delivered(room, text, id));
+   */
   delivered(room: string, text: string, position?: number | bigint | string): void {
     simulation()?.report({ type: 'delivered', room, text, position });
   },
 
-  /** The service has promised to keep the message. */
+  /**
+   * The service has confirmed the message. From now on, it must not lose it.
+   *
+   * @example
+   * if (response.ok) user.accepted(text);
+   */
   accepted(text: string): void {
     simulation()?.report({ type: 'accepted', text });
   },
 
-  /** The service has refused the message for good: nobody may ever see it. */
+  /**
+   * The service has refused the message for good. Nobody may ever see it.
+   *
+   * @example
+   * if (response.status === 429) user.refused(text, 'rate limit');
+   */
   refused(text: string, reason?: string): void {
     simulation()?.report({ type: 'refused', text, reason });
   },
 
-  /** Sending has failed, and the client gives up. The message may still arrive, but then for everyone. */
+  /**
+   * Sending has failed, and the client gives up. The message may still arrive, but then for everyone.
+   *
+   * @example
+   * await fetch(url, { method: 'POST', body: text }).catch(() => user.unknown(text));
+   */
   unknown(text: string): void {
     simulation()?.report({ type: 'unknown', text });
   },
 
-  /** The service has confirmed that this client gets the room's messages from now on. For `to: connected`. */
+  /**
+   * The service has confirmed that this client gets the room's messages from now on. For `to: connected`.
+   *
+   * @example
+   * await redis.subscribe(room);
+   * user.subscribed(room);
+   */
   subscribed(room: string): void {
     simulation()?.report({ type: 'subscribed', room });
   },
 
-  /** The subscription has ended, for example with its connection. */
+  /**
+   * The subscription has ended, for example with its connection.
+   *
+   * @example
+   * redis.on('close', () => user.unsubscribed(room));
+   */
   unsubscribed(room: string): void {
     simulation()?.report({ type: 'unsubscribed', room });
   },
 
   /**
-   * The answer to a request to `read`: the texts in their order. `length` is the number of messages in the room. Without it,
-   * a page with fewer than `limit` texts is the last one.
+   * Answers a `read` with the texts in their order. `length` is the number of messages in the room. Without it, a page
+   * with fewer than `limit` texts is the last one.
+   *
+   * @example
+   * user.on('read', async ({ read, room, from, limit }) => {
+   *   user.returned(read, await redis.lrange(room, from - 1, from + limit - 2));
+   * });
    */
   returned(read: number, texts: readonly string[], length?: number): void {
     simulation()?.report({ type: 'returned', read, texts, length });
   },
 };
 
-/** This must be true whenever the program comes here. If not, the run is a violation. */
+/**
+ * An assertion. If the condition is false, the run has a violation. It does not throw.
+ *
+ * @example
+ * always(next > cursor, 'the cursor only moves forward');
+ */
 export function always(condition: unknown, description: string): void {
   simulation()?.assert(condition, description);
 }
 
-/** Something rare and worth reaching has happened. Runs report how often. */
+/**
+ * Marks a rare event that runs should reach. Reports say how often they did.
+ *
+ * @example
+ * if (missed.length > 0) sometimes('caught-up');
+ */
 export function sometimes(name: string): void {
   simulation()?.report({ type: 'sometimes', name });
 }
 
-/** The program must never come here. */
+/**
+ * If the program gets here, the run has a violation. It does not throw.
+ *
+ * @example
+ * if (session === undefined) unreachable('a message arrived without a session');
+ */
 export function unreachable(description: string): void {
   simulation()?.assert(false, description);
 }

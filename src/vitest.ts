@@ -28,6 +28,9 @@ declare module 'vitest' {
      *
      * Give the test a timeout of a minute: `it(name, test, 60_000)`. To run many seeds and shrink a failure takes longer
      * than the 5 seconds of vitest.
+     *
+     * @example
+     * expect(await explore('tutti.yaml', { seeds: 20 })).toHold({ failures: false });
      */
     toHold(...options: T extends Holdable | PromiseLike<Holdable> ? [options?: HoldOptions] : [never]): void;
   }

@@ -67,6 +67,8 @@ const heartbeatTimeoutMs = 60_000;
  * scenario's batch reports it. With `tutti/vitest`, it ends before the timeout of the test that calls it.
  *
  * @throws InputError for a wrong scenario, protocol or option.
+ * @example
+ * const { asExpected, failing } = await explore('tutti.yaml', { seeds: 20 });
  */
 export async function explore(
   scenarios: ScenarioSource | readonly ScenarioSource[],

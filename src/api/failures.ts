@@ -22,7 +22,13 @@ export interface FailureOptions {
   readonly protocol?: ProtocolSource | undefined;
 }
 
-/** @throws InputError if the file cannot be read or is no failure file. */
+/**
+ * Reads a failure file.
+ *
+ * @throws InputError if the file cannot be read or is no failure file.
+ * @example
+ * const { violation } = loadFailure('failures/lost.json');
+ */
 export function loadFailure(file: string | URL): Failure {
   const { file: path, text } = readText(file);
   const failure = readFailure(text, path);
@@ -37,6 +43,8 @@ export function loadFailure(file: string | URL): Failure {
  * Repeats the run of a failure. `outcome` tells whether it fails in the same way.
  *
  * @throws InputError if the protocol is missing, or scenario, protocol and schedule no longer fit each other.
+ * @example
+ * const { outcome, result } = replay('failures/lost.json');
  */
 export function replay(failure: Failure | string | URL, options: FailureOptions = {}): Replay {
   rejectUnknownOptions('replay', options, { protocol: true });
@@ -49,6 +57,9 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
  * Reduces a failure to the faults and operations that it needs. Takes hundreds of runs, by default at most 6,000.
  *
  * @throws InputError as `replay` does, and if the run does not fail.
+ * @example
+ * const run = simulate('tutti.yaml', { seed: 7 });
+ * if (run.verdict === 'violated') console.log(shrink(run, { runs: 300 }).counterexample);
  */
 export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkOptions = {}): Failure {
   rejectUnknownOptions('shrink', options, { protocol: true, runs: true, progress: true, isStopped: true });

@@ -2,7 +2,6 @@ export { type Exploration, type ExploreOptions, explore } from './explore.ts';
 export { type FailureOptions, keepFailure, loadFailure, replay, shrink } from './failures.ts';
 export {
   InputError,
-  type LoadedProtocol,
   LoadedScenario,
   type LoadOptions,
   loadProtocol,

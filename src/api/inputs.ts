@@ -28,14 +28,11 @@ export type ScenarioData = Readonly<Record<string, unknown>>;
 /** A scenario: a path relative to the current folder, a text with several lines, data, or a loaded scenario. */
 export type ScenarioSource = string | URL | ScenarioData | LoadedScenario;
 
-/** A protocol with its file, so that its failures can be replayed from the command line. */
-export type LoadedProtocol = ChosenProtocol;
-
 /**
  * A protocol: the name of one that comes with tutti, the path or URL of a file, a loaded protocol, or a value. Each use
  * of a path loads the file again.
  */
-export type ProtocolSource = string | URL | Protocol | LoadedProtocol;
+export type ProtocolSource = string | URL | Protocol | ChosenProtocol;
 
 export interface LoadOptions {
   /** Used instead of the protocol that the scenario names. */
@@ -48,9 +45,11 @@ export interface LoadOptions {
 export class LoadedScenario {
   /** With all defaults. Times are microseconds, shares are parts per million. */
   readonly scenario: Scenario;
+  /** @internal */
   readonly input: ScenarioInput;
   readonly protocol: ProtocolSource | undefined;
 
+  /** @internal */
   constructor(
     { scenario }: Pick<PreparedScenario, 'scenario'>,
     input: ScenarioInput,
@@ -62,7 +61,14 @@ export class LoadedScenario {
   }
 }
 
-/** @throws InputError with every mistake in the scenario, by file, line and column. */
+/**
+ * Reads and checks a scenario, without running it.
+ *
+ * @throws InputError with every mistake in the scenario, by file, line and column.
+ * @example
+ * const lossy = loadScenario('tutti.yaml', { set: ['network.loss=5%'] });
+ * lossy.scenario.network['client-gateway'].lossPpm; // 50_000
+ */
 export function loadScenario(scenario: ScenarioSource, options: LoadOptions = {}): LoadedScenario {
   rejectUnknownOptions('loadScenario', options, { protocol: true, set: true });
   const loaded = prepareScenario(scenario, options);
@@ -74,8 +80,11 @@ export function loadScenario(scenario: ScenarioSource, options: LoadOptions = {}
  * `new URL('./my-protocol.ts', import.meta.url)`. Variables of the module are reset for each run.
  *
  * @throws InputError if the file exports no valid protocol.
+ * @example
+ * const protocol = loadProtocol('./echo-room.ts');
+ * simulate('tutti.yaml', { protocol });
  */
-export function loadProtocol(file: string | URL): LoadedProtocol {
+export function loadProtocol(file: string | URL): ChosenProtocol {
   try {
     return chooseProtocol(pathOf(file));
   } catch (error) {

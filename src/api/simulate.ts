@@ -36,6 +36,7 @@ const optionNames: Readonly<Record<keyof SimulateOptions, true>> = {
 /** The result of a run, with what is needed to repeat it. */
 export interface Run extends RunResult {
   readonly schedule: Schedule;
+  /** @internal */
   readonly prepared: PreparedScenario;
   /** The failure as data. Undefined if the run did not fail. Runs the schedule again, up to the first violation. */
   failure(): Failure | undefined;
@@ -45,6 +46,9 @@ export interface Run extends RunResult {
  * Runs a scenario once, in this thread. The result depends only on code, scenario and seed, except for `wallMs`.
  *
  * @throws InputError for a wrong scenario, protocol or option.
+ * @example
+ * const run = simulate({ protocol: 'rooms', faults: [{ at: '500ms', crash: 'leader' }] }, { seed: 7 });
+ * run.verdict; // 'held'
  */
 export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}): Run {
   rejectUnknownOptions('simulate', options, optionNames);

@@ -25,12 +25,22 @@ function followedByZero(remainder: number): number {
   return (remainder >>> 8) ^ table[remainder & 0xff]!;
 }
 
-/** The unsigned CRC-32C of `bytes` from `from` (inclusive, by default 0) to `to` (exclusive, by default the end). */
+/**
+ * The unsigned CRC-32C of `bytes` from `from` (inclusive, by default 0) to `to` (exclusive, by default the end).
+ *
+ * @example
+ * crc32c(new TextEncoder().encode('123456789')); // 0xe3069283
+ */
 export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length): number {
   return continueCrc32c(0, bytes, from, to);
 }
 
-/** Continues a checksum over more bytes: `crc32c(ab)` from `crc32c(a)` and `b`. */
+/**
+ * Continues a checksum over more bytes: `crc32c(ab)` from `crc32c(a)` and `b`.
+ *
+ * @example
+ * continueCrc32c(crc32c(header), body);
+ */
 export function continueCrc32c(checksum: number, bytes: Uint8Array, from = 0, to = bytes.length): number {
   let crc = ~checksum;
   let i = from;

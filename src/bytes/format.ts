@@ -28,7 +28,15 @@ export const flag: Format<boolean> = {
   },
 };
 
-/** A format from two functions; `read` returns undefined for invalid bytes. */
+/**
+ * A format from two functions; `read` returns undefined for invalid bytes.
+ *
+ * @example
+ * const port = format.checked<number>(
+ *   (writer, value) => writer.u16(value),
+ *   (reader) => reader.u16() || undefined,
+ * );
+ */
 export function checked<Value>(
   write: (writer: ByteWriter, value: Value) => void,
   read: (reader: ByteReader) => Value | undefined,
@@ -43,7 +51,12 @@ export function checked<Value>(
   };
 }
 
-/** A flag that says whether there is a value, then the value. */
+/**
+ * A flag that says whether there is a value, then the value.
+ *
+ * @example
+ * const nickname = format.optional(format.text);
+ */
 export function optional<Value>(format: Format<Value>): Format<Value | undefined> {
   return {
     write(writer, value) {
@@ -54,7 +67,12 @@ export function optional<Value>(format: Format<Value>): Format<Value | undefined
   };
 }
 
-/** A u32 count, then the items. */
+/**
+ * A u32 count, then the items.
+ *
+ * @example
+ * const positions = format.list(format.u32);
+ */
 export function list<Item>(format: Format<Item>): Format<readonly Item[]> {
   return {
     write(writer, items) {
@@ -69,7 +87,12 @@ export function list<Item>(format: Format<Item>): Format<readonly Item[]> {
   };
 }
 
-/** Two values, such as an entry of a map. */
+/**
+ * Two values, such as an entry of a map.
+ *
+ * @example
+ * const cursor = format.pair(format.text, format.u32);
+ */
 export function pair<First, Second>(first: Format<First>, second: Format<Second>): Format<readonly [First, Second]> {
   return {
     write(writer, [a, b]) {
@@ -80,7 +103,12 @@ export function pair<First, Second>(first: Format<First>, second: Format<Second>
   };
 }
 
-/** Items up to the end of the bytes, without a count. */
+/**
+ * Items up to the end of the bytes, without a count.
+ *
+ * @example
+ * const names = format.listToEnd(format.text);
+ */
 export function listToEnd<Item>(format: Format<Item>): Format<readonly Item[]> {
   return {
     write(writer, items) {
@@ -103,6 +131,9 @@ export type FieldFormats<Value> = { readonly [Name in keyof Value]-?: Format<Val
  * The fields of an object, in this order. Each record gets generated code, as if written by hand:
  * `read: (reader) => ({ term: format0.read(reader), … })`. With one generic loop, the engine looks up every field
  * by name, and reading takes almost twice as long.
+ *
+ * @example
+ * const vote = format.record({ term: format.u53, isGranted: format.flag });
  */
 export function record<Value extends object>(fields: FieldFormats<Value>): Format<Value> {
   const entries = Object.entries(fields);
@@ -124,7 +155,12 @@ export function record<Value extends object>(fields: FieldFormats<Value>): Forma
   }
 }
 
-/** A member of a union: the number of its kind as a u8, then its fields. Kinds are numbered in this order, from 0. */
+/**
+ * A member of a union: the number of its kind as a u8, then its fields. Kinds are numbered in this order, from 0.
+ *
+ * @example
+ * const packet = format.variants({ ping: {}, say: { text: format.text } });
+ */
 export function variants<Formats extends Readonly<Record<string, Readonly<Record<string, Format<unknown>>>>>>(
   formats: Formats,
 ): Format<VariantsOf<Formats>> {
@@ -156,7 +192,13 @@ function constant<Value>(value: Value): Format<Value> {
   return { write: () => undefined, read: () => value };
 }
 
-/** A codec that writes each packet as one frame. The checksum of the frame detects flipped bits. */
+/**
+ * A codec that writes each packet as one frame. The checksum of the frame detects flipped bits.
+ *
+ * @example
+ * const codec = format.framed(format.variants({ ping: {} }));
+ * codec.decode(codec.encode({ kind: 'ping' })); // { kind: 'ping' }
+ */
 export function framed<Packet extends AnyPacket>(format: Format<Packet>): Pick<Codec<Packet>, 'encode' | 'decode'> {
   return {
     encode(packet) {

@@ -7,6 +7,12 @@ import { newBytes } from './slab.ts';
 
 export const frameOverheadBytes = 8;
 
+/**
+ * A new frame with a copy of the payload.
+ *
+ * @example
+ * writeFrame(Uint8Array.of(1, 2, 3)).length; // 11
+ */
 export function writeFrame(payload: Uint8Array): Uint8Array {
   const frame = newBytes(frameOverheadBytes + payload.length);
   putU32(frame, 0, payload.length);
@@ -15,7 +21,13 @@ export function writeFrame(payload: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** The payload of the frame at `offset`, as a view of `bytes`, and the offset of the next frame. See `endOfFrame`. */
+/**
+ * The payload of the frame at `offset`, as a view of `bytes`, and the offset of the next frame. Undefined if no
+ * complete and valid frame begins there.
+ *
+ * @example
+ * readFrame(writeFrame(Uint8Array.of(1, 2, 3)), 0); // { payload: Uint8Array.of(1, 2, 3), next: 11 }
+ */
 export function readFrame(bytes: Uint8Array, offset: number): { payload: Uint8Array; next: number } | undefined {
   const next = endOfFrame(bytes, offset);
   return next === undefined ? undefined : { payload: bytes.subarray(offset + frameOverheadBytes, next), next };
@@ -24,6 +36,10 @@ export function readFrame(bytes: Uint8Array, offset: number): { payload: Uint8Ar
 /**
  * The end of the frame at `offset`; undefined if no complete and valid frame begins there. The caller must decide from
  * the rest of the log whether that is a torn write or corruption.
+ *
+ * @example
+ * const torn = writeFrame(Uint8Array.of(1, 2, 3)).subarray(0, 10);
+ * endOfFrame(torn, 0); // undefined
  */
 export function endOfFrame(bytes: Uint8Array, offset: number): number | undefined {
   const begin = offset + frameOverheadBytes;
@@ -32,12 +48,22 @@ export function endOfFrame(bytes: Uint8Array, offset: number): number | undefine
   return end > bytes.length || computedChecksum(bytes, offset, end) !== storedChecksum(bytes, offset) ? undefined : end;
 }
 
-/** The end of a frame that is known to be valid, for example because it is inside another valid frame. */
+/**
+ * The end of a frame that is known to be valid, for example because it is inside another valid frame.
+ *
+ * @example
+ * endOfValidFrame(writeFrame(Uint8Array.of(1, 2, 3)), 0); // 11
+ */
 export function endOfValidFrame(bytes: Uint8Array, offset: number): number {
   return offset + frameOverheadBytes + u32At(bytes, offset);
 }
 
-/** The checksum stored in the frame at `offset`, not verified. */
+/**
+ * The checksum stored in the frame at `offset`, not verified.
+ *
+ * @example
+ * const isSameEntry = storedChecksum(log, offset) === storedChecksum(frame, 0);
+ */
 export function storedChecksum(bytes: Uint8Array, offset: number): number {
   return u32At(bytes, offset + 4);
 }

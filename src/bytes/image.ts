@@ -3,6 +3,11 @@ import { newBytes } from './slab.ts';
 /**
  * An in-memory copy of one file, which a `DiskReader` builds from the changes that it receives. The buffer grows by
  * doubling, so an append costs only the appended bytes.
+ *
+ * @example
+ * const image = new FileImage();
+ * image.change(0, 2, Uint8Array.of(1, 2));
+ * image.bytes; // Uint8Array.of(1, 2)
  */
 export class FileImage {
   #buffer = newBytes(0);

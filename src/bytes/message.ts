@@ -7,7 +7,12 @@ import { latinText } from './text.ts';
 
 const space = 0x20;
 
-/** The message id: the bytes before the first space, or all bytes, as Latin-1. Never throws. */
+/**
+ * The message id: the bytes before the first space, or all bytes, as Latin-1. Never throws.
+ *
+ * @example
+ * tokenOf(new TextEncoder().encode('c1-7 hello')); // 'c1-7'
+ */
 export function tokenOf(bytes: Uint8Array): MessageId {
   let end = 0;
   while (end < bytes.length && bytes[end] !== space) end++;
@@ -17,6 +22,9 @@ export function tokenOf(bytes: Uint8Array): MessageId {
 /**
  * An integer in [0, 2^53) that depends on every byte and on the length. Each step over a word of four bytes is
  * invertible, so bytes that differ in one word never collide.
+ *
+ * @example
+ * const isIntact = digest(stored) === digest(message.bytes);
  */
 export function digest(bytes: Uint8Array): number {
   const { length } = bytes;
@@ -36,7 +44,12 @@ export function digest(bytes: Uint8Array): number {
   return (b & 0x1fffff) * 0x1_0000_0000 + (a >>> 0);
 }
 
-/** The bytes are not copied. */
+/**
+ * The message with these bytes. They are not copied.
+ *
+ * @example
+ * messageOf(new TextEncoder().encode('c1-7 hello')).token; // 'c1-7'
+ */
 export function messageOf(bytes: Uint8Array): Message {
   return { token: tokenOf(bytes), bytes };
 }

@@ -5,6 +5,11 @@ import { utf8Text } from './text.ts';
 /**
  * A cursor over bytes. Never throws: a read past the end, invalid UTF-8 or a number above 2^53 sets `failed`.
  * From then on all numbers are 0, and all texts and bytes are empty.
+ *
+ * @example
+ * const reader = new ByteReader(Uint8Array.of(7));
+ * reader.u32(); // 0
+ * reader.failed; // true
  */
 export class ByteReader {
   readonly #bytes: Uint8Array;

@@ -11,7 +11,12 @@ const largestInArena = arenaBytes / 8;
 let arena = new ArrayBuffer(arenaBytes);
 let usedBytes = 0;
 
-/** An array of zeros. */
+/**
+ * An array of zeros.
+ *
+ * @example
+ * newBytes(2); // Uint8Array.of(0, 0)
+ */
 export function newBytes(length: number): Uint8Array {
   if (length > largestInArena) return new Uint8Array(length);
   if (usedBytes + length > arenaBytes) newArena();
@@ -21,14 +26,25 @@ export function newBytes(length: number): Uint8Array {
   return bytes;
 }
 
-/** A copy of `from` (inclusive, by default 0) to `to` (exclusive, by default the end). */
+/**
+ * A copy of `from` (inclusive, by default 0) to `to` (exclusive, by default the end).
+ *
+ * @example
+ * copyOf(Uint8Array.of(1, 2, 3), 1); // Uint8Array.of(2, 3)
+ */
 export function copyOf(bytes: Uint8Array, from = 0, to = bytes.length): Uint8Array {
   const copy = newBytes(Math.max(0, to - from));
   copy.set(from === 0 && to === bytes.length ? bytes : bytes.subarray(from, to));
   return copy;
 }
 
-/** Begins a new buffer, so that a run's allocations do not depend on earlier runs. */
+/**
+ * Begins a new buffer, so that a run's allocations do not depend on earlier runs.
+ *
+ * @example
+ * newArena();
+ * newBytes(8).byteOffset; // 0
+ */
 export function newArena(): void {
   arena = new ArrayBuffer(arenaBytes);
   usedBytes = 0;

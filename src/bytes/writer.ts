@@ -18,6 +18,8 @@ function putShortAscii(bytes: Uint8Array, at: number, text: string): boolean {
  * A growing byte string. Every method but `finish` appends and returns the writer itself.
  *
  * @throws RangeError if a number is not an integer that fits its width.
+ * @example
+ * new ByteWriter().u8(7).u16(1).finish(); // Uint8Array.of(7, 1, 0)
  */
 export class ByteWriter {
   #bytes: Uint8Array;

@@ -24,14 +24,24 @@ export interface Guarantees {
 
 export type StatedGuarantees = { readonly [Key in keyof Guarantees]?: Guarantees[Key] | undefined };
 
-/** Fills in omitted keys so that they fit the stated ones. */
+/**
+ * Fills in omitted keys so that they fit the stated ones.
+ *
+ * @example
+ * completeGuarantees({ to: 'one' }).order; // 'none'
+ */
 export function completeGuarantees(stated: StatedGuarantees): Guarantees {
   const { delivery = 'exactly-once', to = 'members' } = stated;
   const { order = to === 'one' ? 'none' : 'total', persisted = !isLossy({ delivery, to }) } = stated;
   return { delivery, order, to, persisted };
 }
 
-/** The stated key that contradicts another one, and why. Undefined for a valid combination. */
+/**
+ * The stated key that contradicts another one, and why. Undefined for a valid combination.
+ *
+ * @example
+ * findContradiction({ to: 'one', order: 'total' })?.key; // 'order'
+ */
 export function findContradiction(stated: StatedGuarantees): { key: keyof Guarantees; reason: string } | undefined {
   const { delivery, order, to, persisted } = completeGuarantees(stated);
   if (to === 'one' && order !== 'none') {
@@ -45,11 +55,22 @@ export function findContradiction(stated: StatedGuarantees): { key: keyof Guaran
   };
 }
 
-/** Whether a client may miss messages because it was offline. */
+/**
+ * Whether a client may miss messages because it was offline.
+ *
+ * @example
+ * isLossy({ delivery: 'exactly-once', to: 'connected' }); // true
+ */
 export function isLossy({ delivery, to }: Pick<Guarantees, 'delivery' | 'to'>): boolean {
   return delivery === 'at-most-once' || to === 'connected';
 }
 
+/**
+ * Whether these are the default guarantees, which are the strongest.
+ *
+ * @example
+ * isAtomicBroadcast(completeGuarantees({ order: 'per-sender' })); // false
+ */
 export function isAtomicBroadcast({ delivery, order, to, persisted }: Guarantees): boolean {
   return delivery === 'exactly-once' && order === 'total' && to === 'members' && persisted;
 }

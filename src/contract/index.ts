@@ -13,6 +13,7 @@ export {
 export {
   type ArgumentKind,
   type ObservationName,
+  type ObservationSpec,
   type Observer,
   type Outcome,
   observationNames,

@@ -87,7 +87,7 @@ export type ArgumentKind =
   | 'own shard'
   | 'declared name';
 
-interface Observation {
+export interface ObservationSpec {
   /** Which nodes may report it; undefined: all. */
   readonly role?: Role;
   /** Identifies the observation in digests, so it never changes. Numbers below 32 are kinds of events. */
@@ -105,7 +105,7 @@ const message = ['message', 'message'] as const;
 const client = ['client', 'client'] as const;
 
 /** Every observation, with the role that may report it and its arguments. */
-export const observations: Readonly<Record<ObservationName, Observation>> = {
+export const observations: Readonly<Record<ObservationName, ObservationSpec>> = {
   broadcast: { role: 'client', tag: 32, arguments: [room, token] },
   outcome: { role: 'client', tag: 33, arguments: [room, token, ['outcome', 'outcome'], ['reason', 'optional text']] },
   delivered: { role: 'client', tag: 34, arguments: [room, position, message] },

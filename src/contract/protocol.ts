@@ -113,6 +113,12 @@ export type CommandArgument = (typeof commandArgumentKinds)[number] | readonly (
 
 export const commandArgumentKinds = ['room', 'next room', 'shard', 'replicas'] as const;
 
+/**
+ * The name of a command in either form.
+ *
+ * @example
+ * commandName({ name: 'compact' }); // 'compact'
+ */
 export function commandName(command: string | CommandSpec): string {
   return typeof command === 'string' ? command : command.name;
 }

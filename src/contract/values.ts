@@ -24,7 +24,12 @@ export function holdsRooms(role: Role | undefined): boolean {
  */
 export type RoomId = string;
 
-/** The name without the generation: `general` for `general~2`. */
+/**
+ * The name without the generation.
+ *
+ * @example
+ * nameOfRoom('general~2'); // 'general'
+ */
 export function nameOfRoom(room: RoomId): string {
   return room.split('~', 1)[0] as string;
 }
@@ -61,6 +66,8 @@ const encoder = new TextEncoder();
  * A message whose bytes are the token, one space, and the body.
  *
  * @throws RangeError when the token is empty or has a character outside `!`..`~`.
+ * @example
+ * new TextDecoder().decode(makeMessage('c1-7', 'hello').bytes); // 'c1-7 hello'
  */
 export function makeMessage(token: MessageId, body: string): Message {
   if (!/^[!-~]+$/.test(token)) {
@@ -69,7 +76,12 @@ export function makeMessage(token: MessageId, body: string): Message {
   return { token, bytes: encoder.encode(`${token} ${body}`) };
 }
 
-/** Whether the message is a probe: a broadcast after all faults are healed, to check that a room works again. */
+/**
+ * Whether the message is a probe: a broadcast after all faults are healed, to check that a room works again.
+ *
+ * @example
+ * isProbe('c1-7'); // false
+ */
 export function isProbe(token: MessageId): boolean {
   return token.startsWith('probe-');
 }
@@ -105,12 +117,22 @@ export type Operation =
 
 export type OperationKind = Operation['kind'];
 
-/** Whether a number can be a message's position in its room: an integer from 1 to 2^31 - 2. */
+/**
+ * Whether a number can be a message's position in its room: an integer from 1 to 2^31 - 2.
+ *
+ * @example
+ * isPosition(0); // false
+ */
 export function isPosition(position: number): boolean {
   return Number.isInteger(position) && position >= 1 && position < 0x7fff_ffff;
 }
 
-/** As `isPosition`, or 0 for no message. */
+/**
+ * As `isPosition`, or 0 for no message.
+ *
+ * @example
+ * isPositionOrZero(0); // true
+ */
 export function isPositionOrZero(position: number): boolean {
   return position === 0 || isPosition(position);
 }

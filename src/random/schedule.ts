@@ -47,6 +47,12 @@ export interface Schedule {
   readonly healAtUs?: number;
 }
 
+/**
+ * The schedule that takes every decision from this seed.
+ *
+ * @example
+ * simulate('tutti.yaml', { schedule: { ...scheduleOfSeed('7'), healAtUs: 500_000 } });
+ */
 export function scheduleOfSeed(seed: string): Schedule {
   return { base: { seed }, overrides: [] };
 }

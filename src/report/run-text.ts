@@ -202,7 +202,12 @@ function formatWallTime(wallMs: number): string {
   return shortDuration(Math.round(wallMs) * 1000);
 }
 
-/** One run: verdict, violations, and what it exercised. Without a final line end. */
+/**
+ * One run: verdict, violations, and what it exercised. Without a final line end.
+ *
+ * @example
+ * console.log(runText(simulate('tutti.yaml')));
+ */
 export function runText(run: RunResult, colors: Colors = noColors): string {
   const violation = violationLines(run, colors);
   const lines = [runHeadline(run, colors), ...(violation.length === 0 ? [] : ['', ...violation])];
@@ -221,7 +226,12 @@ export interface CounterexampleTextOptions {
   readonly file?: string | undefined;
 }
 
-/** A replayed failure: the violation, the events that led to it, what it needs, and how to repeat it. */
+/**
+ * A replayed failure: the violation, the events that led to it, what it needs, and how to repeat it.
+ *
+ * @example
+ * console.log(counterexampleText(replay('failures/lost.json')));
+ */
 export function counterexampleText(
   { failure, result }: Pick<Replay, 'failure' | 'result'>,
   { colors = noColors, file }: CounterexampleTextOptions = {},

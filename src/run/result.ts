@@ -67,7 +67,7 @@ export interface DecisiveMoment {
   readonly replicas: readonly ReplicaCopy[];
 }
 
-interface RunViolation extends Violation {
+export interface RunViolation extends Violation {
   /** The name of the client that lacks a message of the kind `not-delivered`. */
   readonly missedBy?: string | undefined;
 }

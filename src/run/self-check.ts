@@ -103,7 +103,7 @@ function eventAt(index: number, events: readonly DescribedEvent[]): DescribedEve
 export type Execute = (executionOptions: ExecutionOptions) => Execution;
 
 /** A trace entry in words. */
-interface DescribedEvent {
+export interface DescribedEvent {
   readonly atUs: number;
   readonly text: string;
 }
@@ -154,7 +154,7 @@ export function divergenceView(one: Execute, other: Execute, around = 0): Diverg
 }
 
 /** Events after `after`, up to and including `by`. */
-interface EventWindow {
+export interface EventWindow {
   readonly after: number;
   readonly by: number;
 }

@@ -9,8 +9,18 @@ import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
 import { joinShortened } from './fields.ts';
 import type { Path, SourceDocument } from './source.ts';
 import { clientPattern } from './targets.ts';
-import type { Expectation, FaultRule, ParseOptions, PlannedOperation } from './types.ts';
+import type { Expectation, FaultRule, PlannedOperation } from './types.ts';
 import { didYouMean } from './wording.ts';
+
+/** Command-line options that change how a file is parsed. */
+export interface ParseOptions {
+  /** Name of the protocol to use instead of the file's own. */
+  readonly protocol?: string | undefined;
+  /** Overrides such as `network.loss=5%`. */
+  readonly set?: readonly string[] | undefined;
+  /** Accept an unknown protocol and its names: to describe a scenario, not to run it. */
+  readonly allowUnknownProtocol?: boolean;
+}
 
 /** The valid parts of a file that hold names. */
 export interface NamedParts {

@@ -1,5 +1,5 @@
 export { allowedClasses, faultClasses } from './chaos.ts';
-export type { KnownNames, ProtocolNames, SettingBounds } from './check-names.ts';
+export type { KnownNames, ParseOptions, ProtocolNames, SettingBounds } from './check-names.ts';
 export { targetsOf, triggerEventsOf, triggerTargetsOf } from './checks.ts';
 export { linkClasses, perLinkKeys } from './environment.ts';
 export { formatError, type ScenarioError, type SourceLocation } from './errors.ts';

@@ -1,7 +1,7 @@
 /** Parses the text of a scenario file into a scenario, or into a list of all its errors. */
 import { isScalar } from 'yaml';
 import type { z } from 'zod';
-import { checkNames, type KnownNames } from './check-names.ts';
+import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
 import { checkPrograms, checkSubject } from './check-programs.ts';
 import { checkSections } from './checks.ts';
 import { errorAt, type ScenarioError, sortErrors } from './errors.ts';
@@ -11,7 +11,7 @@ import { completePrograms, programsProtocol, resolveTargets, withProgramNodes } 
 import { fileSchema, sections } from './schema.ts';
 import { describeIssues } from './schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from './source.ts';
-import type { ParseOptions, Scenario } from './types.ts';
+import type { Scenario } from './types.ts';
 import { operationSchema } from './workload.ts';
 
 /** A valid scenario, with the source location of each value. */

@@ -300,14 +300,14 @@ export type FaultAct =
   | DiskAct;
 
 /** A fault of nodes. `durationUs` is the time until it ends; unused if it never does. */
-interface ActOnNodes<Verb extends string> {
+export interface ActOnNodes<Verb extends string> {
   readonly verb: Verb;
   readonly target: Target;
   readonly durationUs: Range;
 }
 
 /** A fault of the links that cross a cut, which is a division of the nodes into sides. */
-interface ActOnCut<Verb extends string> {
+export interface ActOnCut<Verb extends string> {
   readonly verb: Verb;
   readonly cut: CutShape;
   readonly durationUs: Range;
@@ -417,18 +417,8 @@ export interface AtLeast {
   readonly ofPpm: number;
 }
 
-/** Command-line options that change how a file is parsed. */
-export interface ParseOptions {
-  /** Name of the protocol to use instead of the file's own. */
-  readonly protocol?: string | undefined;
-  /** Overrides such as `network.loss=5%`. */
-  readonly set?: readonly string[] | undefined;
-  /** Accept an unknown protocol and its names: to describe a scenario, not to run it. */
-  readonly allowUnknownProtocol?: boolean;
-}
-
 /** `count` messages of one client, `everyUs` apart. With `sizeBytes`, their bodies are generated. */
-interface PlannedBroadcasts {
+export interface PlannedBroadcasts {
   readonly kind: 'broadcast';
   readonly room: string;
   readonly text: string;

@@ -2,7 +2,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { catalogue, counterNames } from '../../src/faults/index.ts';
-import { knownNamesOf, parseScenario, registry, replay, simulate } from '../../src/index.ts';
+import { registry, replay, simulate } from '../../src/index.ts';
+import { knownNamesOf } from '../../src/run/index.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
 
 /**
  * A run depends only on code, scenario and schedule. The digests of every shipped scenario with its own seed, and

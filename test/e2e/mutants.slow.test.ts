@@ -1,7 +1,6 @@
 /** The controls of `mutants.test.ts`: the pinned run holds without the bug, and without the fault that the bug needs. */
 import { describe, expect, it } from 'vitest';
-import { run } from '../../src/index.ts';
-import { violatedPropertiesOf } from '../../src/run/index.ts';
+import { run, violatedPropertiesOf } from '../../src/run/index.ts';
 import { mutants, pinnedRun } from '../support/mutants.ts';
 
 describe.each(mutants)('$protocol.name with $name', ({ protocol, name }) => {

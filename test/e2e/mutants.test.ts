@@ -1,7 +1,6 @@
 /** Each mutant is caught in its pinned scenario and seed. `mutants.slow.test.ts` has the controls. */
 import { expect, it } from 'vitest';
-import { run } from '../../src/index.ts';
-import { violatedPropertiesOf } from '../../src/run/index.ts';
+import { run, violatedPropertiesOf } from '../../src/run/index.ts';
 import { mutants, pinnedRun, pins } from '../support/mutants.ts';
 
 it('every mutant has a pin, and every pin a mutant', () => {

@@ -3,7 +3,8 @@
  * by decision, without its seed and without its fault plan's timings, it is the same run.
  */
 import { describe, expect, it } from 'vitest';
-import { materialize, type RunOptions, registry, run, type Schedule, scheduleOfSeed } from '../../src/index.ts';
+import { registry, type Schedule, scheduleOfSeed } from '../../src/index.ts';
+import { materialize, type RunOptions, run } from '../../src/run/index.ts';
 import { prepareText } from '../support/failures.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 import { isThorough } from './runs.ts';

@@ -5,10 +5,11 @@
  */
 
 import type { AnyPacket } from '../../src/contract/index.ts';
-import { type RunOptions, registry, scheduleOfSeed } from '../../src/index.ts';
+import { registry, scheduleOfSeed } from '../../src/index.ts';
 import { packetId } from '../../src/random/decision-id.ts';
 import { hashText, uniformBelow } from '../../src/random/index.ts';
 import { execute } from '../../src/run/execution.ts';
+import type { RunOptions } from '../../src/run/index.ts';
 import { Sealer } from '../../src/simulator/digest/seal.ts';
 import type { TraceEntry } from '../../src/simulator/engine/events.ts';
 import { shipped } from './shipped.ts';

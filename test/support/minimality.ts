@@ -1,8 +1,9 @@
 import { expect } from 'vitest';
 import type { Failure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
-import { run, type Schedule } from '../../src/index.ts';
+import type { Schedule } from '../../src/index.ts';
 import { runOptionsOf } from '../../src/loader/prepare.ts';
+import { run } from '../../src/run/index.ts';
 import { shrink } from '../../src/shrink/index.ts';
 import { failing, prepareText } from './failures.ts';
 

@@ -68,7 +68,14 @@ export interface ChatClient {
   close(): void;
 }
 
-/** Resolves when a gateway has accepted the token. @throws Error if none does in time. */
+/**
+ * Resolves when a gateway has accepted the token.
+ *
+ * @throws Error if none does in time.
+ * @example
+ * const client = await connect({ url: 'ws://127.0.0.1:7400', token, onMessage: ({ text }) => console.log(text) });
+ * const { outcome } = await client.send('general', 'hello');
+ */
 export async function connect(options: ConnectOptions): Promise<ChatClient> {
   const { token, timeoutMs = 10_000, protocol } = options;
   const urls = [options.url].flat();

@@ -6,14 +6,13 @@ import {
   InputError,
   loadProtocol,
   loadScenario,
-  materialize,
   registry,
   replay,
-  run,
   scheduleOfSeed,
   shrink,
   simulate,
 } from '../../../src/index.ts';
+import { materialize, run } from '../../../src/run/index.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

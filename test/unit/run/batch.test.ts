@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { run, scheduleOfSeed } from '../../../src/index.ts';
+import { scheduleOfSeed } from '../../../src/index.ts';
 import { evaluateBatch } from '../../../src/run/batch.ts';
+import { run } from '../../../src/run/index.ts';
 import type { UnmetExpectation } from '../../../src/run/result.ts';
 import { describeNonDeterminism } from '../../../src/run/self-check.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';

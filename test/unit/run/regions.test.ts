@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { knownNamesOf, parseScenario, registry, run, scheduleOfSeed } from '../../../src/index.ts';
+import { registry, scheduleOfSeed } from '../../../src/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
 import { networkOf, topologyOf } from '../../../src/run/config.ts';
+import { knownNamesOf, run } from '../../../src/run/index.ts';
 import { layOut, nodesByRegionOf } from '../../../src/run/layout.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
 
 function scenario(network: string) {
   const head = 'summary: s\nprotocol: rooms\ntopology: { clients: 4 }\nworkload: { broadcasts: 3 }\n';

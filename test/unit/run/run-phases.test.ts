@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { knownNamesOf, parseScenario, registry, run, scheduleOfSeed } from '../../../src/index.ts';
+import { registry, scheduleOfSeed } from '../../../src/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
+import { knownNamesOf, run } from '../../../src/run/index.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
 
 /** The probes of a run with a new room, given more lines of its scenario. */
 function probesOf(more: string) {

@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type AnyPacket, type NodeSpec, type Protocol, run, scheduleOfSeed } from '../../../src/index.ts';
+import { type AnyPacket, type NodeSpec, type Protocol, scheduleOfSeed } from '../../../src/index.ts';
 import { loadProtocol } from '../../../src/loader/load.ts';
 import type { RunOptions } from '../../../src/run/index.ts';
+import { run } from '../../../src/run/index.ts';
 import { describeNonDeterminism, selfCheck } from '../../../src/run/self-check.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type AnyPacket, type Host, type Operation, type Protocol, run, scheduleOfSeed } from '../../../src/index.ts';
+import { type AnyPacket, type Host, type Operation, type Protocol, scheduleOfSeed } from '../../../src/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms, roomsWith } from '../../../src/protocols/rooms/index.ts';
 import { correctRules } from '../../../src/protocols/rooms/state/rules.ts';
+import { run } from '../../../src/run/index.ts';
 import { type Packet, relay } from '../../fixtures/protocols/relay.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 

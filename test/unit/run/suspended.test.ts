@@ -3,7 +3,8 @@ import type { AnyPacket, Process, Protocol } from '../../../src/contract/index.t
 import { explain } from '../../../src/explore/explain/index.ts';
 import { failureOf } from '../../../src/failures/failure.ts';
 import { replay } from '../../../src/failures/replay.ts';
-import { run, scheduleOfSeed } from '../../../src/index.ts';
+import { scheduleOfSeed } from '../../../src/index.ts';
+import { run } from '../../../src/run/index.ts';
 import { selfCheck } from '../../../src/run/self-check.ts';
 import { shrink } from '../../../src/shrink/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';

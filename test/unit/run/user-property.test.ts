@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Property, type PropertyFactory, run, SetupError, scheduleOfSeed } from '../../../src/index.ts';
+import { type Property, type PropertyFactory, scheduleOfSeed } from '../../../src/index.ts';
+import { run, SetupError } from '../../../src/run/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const { scenario, protocol } = inlineScenario(

@@ -1,6 +1,7 @@
 /** A fault that hits no node makes a run vacuous. */
 import { describe, expect, it } from 'vitest';
-import { run, scheduleOfSeed } from '../../../src/index.ts';
+import { scheduleOfSeed } from '../../../src/index.ts';
+import { run } from '../../../src/run/index.ts';
 import type { FaultAct, FaultRule, Target } from '../../../src/scenario/types.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 

@@ -5,7 +5,8 @@ import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/
 import { tool } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
-import { materialize, simulate } from '../../../../src/index.ts';
+import { simulate } from '../../../../src/index.ts';
+import { materialize } from '../../../../src/run/index.ts';
 import { formatError } from '../../../../src/scenario/index.ts';
 import soundRelay from '../../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
