@@ -163,7 +163,9 @@ export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring
 }).describe(`Where: ${examples}.`);
 
 function isGroup(target: Target): boolean {
-  return target.kind === 'named' ? target.names.length >= 3 : target.kind !== 'one' && target.kind !== 'leader';
+  return target.kind === 'named'
+    ? target.names.length >= 3
+    : !['one', 'copy', 'leader', 'it', 'gateway-of'].includes(target.kind);
 }
 
 /** `sometimes` has a pattern of its own. */
