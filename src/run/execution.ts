@@ -23,11 +23,11 @@ import {
   type Checker,
   type CheckerOptions,
   type CheckerWithReaders,
-  checkDiskReaders,
   createChecker,
   observationsOf,
 } from './checker.ts';
 import { diskOf, networkOf, topologyOf } from './config.ts';
+import { checkDiskReaders } from './disk-readers.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { FinalReadPlan } from './final-read.ts';
 import {

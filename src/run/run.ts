@@ -3,7 +3,6 @@ import type { Violation } from '../contract/index.ts';
 import type { RecordedDecision } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
-import { unusedNotes } from './checker.ts';
 import { decisiveMomentOf } from './decisive-moment.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import { type Histogram, type Percentiles, type RunResult, withKindFirst } from './result.ts';
@@ -11,6 +10,7 @@ import { warningsOf } from './stuck.ts';
 import { DiskDamage } from './timeline/disk-damage.ts';
 import type { TimelineFinding } from './timeline/subject.ts';
 import { timelineOf } from './timeline/timeline.ts';
+import { unusedNotes } from './unused-notes.ts';
 import { decideVerdict, unmetExpectations } from './verdict.ts';
 
 /**

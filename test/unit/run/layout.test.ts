@@ -6,7 +6,7 @@ import {
   type NodeSpec,
   type Protocol,
 } from '../../../src/contract/index.ts';
-import { SafeDiskReader } from '../../../src/run/checker.ts';
+import { SafeDiskReader } from '../../../src/run/disk-readers.ts';
 import { checkCommands, checkNodeNames, layOut, SetupError } from '../../../src/run/layout.ts';
 import type { FaultRule, Target } from '../../../src/scenario/index.ts';
 import { scenarioWith } from '../../support/results.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { unusedNotes } from '../../../src/run/checker.ts';
 import { topologyOf } from '../../../src/run/config.ts';
 import { layOut } from '../../../src/run/layout.ts';
+import { unusedNotes } from '../../../src/run/unused-notes.ts';
 import { prepareText } from '../../support/failures.ts';
 
 /** `other` replaces the protocol of the scenario. */

@@ -1,0 +1,209 @@
+import type { ContractBreach, DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../contract/index.ts';
+import { getOrCreate } from '../contract/maps.ts';
+import type { SystemUnderTest } from '../simulator/index.ts';
+import { callSite, describeThrown, type Simulator } from '../simulator/index.ts';
+import { callUserCode, diskReaderOf, type Layout, UserCodeError } from './layout.ts';
+
+/**
+ * Protects a run from a user's disk reader. If the reader throws, that is a contract violation, and the disk counts as
+ * empty.
+ */
+export class SafeDiskReader implements DiskReader {
+  readonly #reader: DiskReader;
+  readonly #onBreach: (breach: ContractBreach) => void;
+
+  constructor(reader: DiskReader, onBreach: (breach: ContractBreach) => void) {
+    this.#reader = reader;
+    this.#onBreach = onBreach;
+  }
+
+  changed(file: string, from: number, to: number, bytes: Uint8Array): void {
+    this.#answerOr(undefined, () => this.#reader.changed(file, from, to, bytes));
+  }
+
+  removed(file: string): void {
+    this.#answerOr(undefined, () => this.#reader.removed(file));
+  }
+
+  head(): Slot | undefined {
+    return this.#answerOr(undefined, () => this.#reader.head());
+  }
+
+  holds(slot: Slot): boolean {
+    return this.#answerOr(false, () => this.#reader.holds(slot));
+  }
+
+  votersAt(slot: Slot): readonly (readonly NodeId[])[] {
+    return this.#answerOr([], () => this.#reader.votersAt(slot));
+  }
+
+  slotOf(room: RoomId, token: MessageId): Slot | undefined {
+    return this.#answerOr(undefined, () => this.#reader.slotOf(room, token));
+  }
+
+  contents(above?: Slot): Iterable<DurableMessage> {
+    const contents = this.#answerOr([], () => this.#reader.contents(above));
+    return Array.isArray(contents) ? contents : this.#safeContents(contents);
+  }
+
+  /** An iterator may throw late. */
+  *#safeContents(contents: Iterable<DurableMessage>): Iterable<DurableMessage> {
+    try {
+      yield* contents;
+    } catch (thrown) {
+      this.#reportThrown(thrown);
+    }
+  }
+
+  #answerOr<Answer>(otherwise: Answer, ask: () => Answer): Answer {
+    try {
+      return ask();
+    } catch (thrown) {
+      this.#reportThrown(thrown);
+      return otherwise;
+    }
+  }
+
+  #reportThrown(thrown: unknown): void {
+    const where = callSite(thrown);
+    const description = `throws ${describeThrown(thrown)} in its disk reader`;
+    this.#onBreach({
+      clause: 'threw',
+      description,
+      error: describeThrown(thrown),
+      ...(where === undefined ? {} : { where }),
+    });
+  }
+}
+
+/**
+ * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
+ * reader that gets the whole disk at once, and must hold every message that it lists. A reader that is wrong in the
+ * same way both times is found by the property *persisted*.
+ */
+export interface DiskReaderCheckOptions {
+  readonly protocol: SystemUnderTest;
+  readonly layout: Layout;
+  readonly simulator: Simulator;
+  /** By node id; they got every durable change during the run. */
+  readonly diskReaders: readonly (DiskReader | undefined)[];
+  /** Every message that was broadcast. */
+  readonly messages: readonly { readonly room: RoomId; readonly token: MessageId }[];
+  /** Milliseconds of processor time for each reader. */
+  readonly timeLimitMs: number;
+  onBreach(node: NodeId, breach: ContractBreach): void;
+}
+
+/** Reports the first difference of each wrong reader. Returns whether all are correct. */
+export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
+  let areCorrect = true;
+  const { protocol, layout, simulator, diskReaders, messages, timeLimitMs } = options;
+  for (const [index, spec] of layout.nodes.entries()) {
+    const id = index + 1;
+    const incremental = diskReaders[id];
+    // The reader of a wiped disk keeps its old answers.
+    if (incremental === undefined || simulator.node(id).disk.isWiped) continue;
+    const report = (breach: ContractBreach) => {
+      areCorrect = false;
+      options.onBreach(id, { ...breach, description: `${spec.name} ${breach.description}` });
+    };
+    try {
+      const { value, breaches } = callUserCode(() => {
+        const made = diskReaderOf(protocol, spec);
+        if (made === undefined) return 'exists at the start of the run, but not at its end';
+        const rebuilt = new SafeDiskReader(made, report);
+        for (const [file, bytes] of simulator.node(id).disk.durable()) rebuilt.changed(file, 0, bytes.length, bytes);
+        return firstMismatch(incremental, rebuilt, messages);
+      }, timeLimitMs);
+      for (const breach of breaches) report(breach);
+      if (value !== undefined) report({ clause: 'misread', description: `has a disk reader that ${value}` });
+    } catch (error) {
+      if (!(error instanceof UserCodeError)) throw error;
+      report({
+        clause: 'misread',
+        description: `has a disk reader that fails at the end of the run: ${error.message}`,
+      });
+    }
+  }
+  return areCorrect;
+}
+
+/** The first difference between the two readers, or contradiction within one. */
+function firstMismatch(
+  incremental: DiskReader,
+  rebuilt: DiskReader,
+  messages: DiskReaderCheckOptions['messages'],
+): string | undefined {
+  const [head, rebuiltHead] = [incremental.head(), rebuilt.head()];
+  if (!isSameSlot(head, rebuiltHead)) return describeMismatch('its head', slotText(head), slotText(rebuiltHead));
+
+  const held = new Map<RoomId, Set<MessageId>>();
+  const rebuiltContents = rebuilt.contents()[Symbol.iterator]();
+  let nth = 0;
+  for (const durable of incremental.contents()) {
+    const next: DurableMessage | undefined = rebuiltContents.next().value;
+    nth++;
+    if (!isSameMessage(durable, next))
+      return describeMismatch(`message ${nth}`, durableText(durable), durableText(next));
+    const { room, token, slot } = durable;
+    getOrCreate(held, room, () => new Set()).add(token);
+    if (!incremental.holds(slot) || !rebuilt.holds(slot))
+      return `lists ${token} at ${slotText(slot)}, but does not hold that slot`;
+    const voters = incremental.votersAt(slot);
+    const rebuiltVoters = rebuilt.votersAt(slot);
+    if (!areSameSets(voters, rebuiltVoters)) {
+      return describeMismatch(`who votes at ${slotText(slot)}`, votersText(voters), votersText(rebuiltVoters));
+    }
+  }
+  const extra: DurableMessage | undefined = rebuiltContents.next().value;
+  if (extra !== undefined) return describeMismatch(`message ${nth + 1}`, durableText(undefined), durableText(extra));
+
+  for (const { room, token } of messages) {
+    const slot = incremental.slotOf(room, token);
+    const rebuiltSlot = rebuilt.slotOf(room, token);
+    if (!isSameSlot(slot, rebuiltSlot))
+      return describeMismatch(`the slot of ${token}`, slotText(slot), slotText(rebuiltSlot));
+    const isHeld = held.get(room)?.has(token) ?? false;
+    if (isHeld !== (slot !== undefined)) {
+      return isHeld
+        ? `lists ${token}, but has no slot for it`
+        : `has a slot for ${token}, ${slotText(slot)}, but does not list it`;
+    }
+  }
+  return undefined;
+}
+
+function describeMismatch(what: string, ofIncremental: string, ofRebuilt: string): string {
+  return `says that ${what} is ${ofIncremental} after each sync one by one, but ${ofRebuilt} after the whole disk at once`;
+}
+
+function isSameMessage(a: DurableMessage, b: DurableMessage | undefined): boolean {
+  return a.room === b?.room && a.token === b.token && a.digest === b.digest && isSameSlot(a.slot, b.slot);
+}
+
+function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
+  return a?.index === b?.index && a?.epoch === b?.epoch && a?.log === b?.log;
+}
+
+function areSameSets(a: readonly (readonly NodeId[])[], b: readonly (readonly NodeId[])[]): boolean {
+  if (a === b) return true;
+  return a.length === b.length && a.every((set, at) => isSameSet(set, b[at] as readonly NodeId[]));
+}
+
+function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+  return a.length === b.length && a.every((voter, at) => voter === b[at]);
+}
+
+function slotText(slot: Slot | undefined): string {
+  return slot === undefined ? 'none' : `${slot.log} ${slot.epoch}/${slot.index}`;
+}
+
+function durableText(durable: DurableMessage | undefined): string {
+  if (durable === undefined) return 'none';
+  const { room, token, slot, digest } = durable;
+  return `${token} in ${room} at ${slotText(slot)} with digest ${digest}`;
+}
+
+function votersText(sets: readonly (readonly NodeId[])[]): string {
+  return sets.map((set) => set.join('+')).join(' and ');
+}

@@ -1,0 +1,67 @@
+import type { Role } from '../contract/index.ts';
+import { holdsRooms } from '../contract/values.ts';
+import { type LinkClass, linkClasses, perLinkKeys, type Scenario, triggerEventsOf } from '../scenario/index.ts';
+import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
+import { observationsOf } from './checker.ts';
+
+/** By node id. Empty if the layout broke the contract. */
+type Nodes = readonly ({ readonly spec: Pick<SimNodeSpec, 'role'> } | undefined)[];
+
+/** Warnings about parts of the scenario that have no effect with this protocol. */
+export function unusedNotes(scenario: Scenario, protocol: SystemUnderTest, nodes: Nodes): readonly string[] {
+  return [
+    ...unusedTopology(scenario, protocol),
+    ...missingLinks(scenario, protocol, nodes),
+    ...unreportedEvents(scenario, protocol),
+  ];
+}
+
+/** Parts of the topology that the protocol ignores. Only for a scenario written for another protocol. */
+function unusedTopology(
+  { protocol, topology }: Scenario,
+  { name, topologyOptions }: SystemUnderTest,
+): readonly string[] {
+  if (name === protocol || topologyOptions === undefined) return [];
+  const parts = ['shards', 'replicas', 'gateways', 'retention'] as const;
+  return parts
+    .filter((part) => !topologyOptions.includes(part))
+    .map((part) => `${name} ignores topology.${part} (${topology[part]})`);
+}
+
+/** Settings for a class of links that this run does not have. */
+function missingLinks({ network }: Scenario, { name }: SystemUnderTest, nodes: Nodes): readonly string[] {
+  return linkClasses.flatMap((link) => {
+    const keys = perLinkKeys(network, link);
+    if (keys.length === 0 || nodes.length < 2 || hasLinks(link, nodes)) return [];
+    return keys.map((key) => `${name} has no ${link} links, but network.${key} has settings for them`);
+  });
+}
+
+/** The first role is at one end of the link. Any of these roles is at the other end. */
+const rolesAtEnds: Readonly<Record<LinkClass, readonly [Role, ...Role[]]>> = {
+  'client-gateway': ['client', 'gateway', 'replica'],
+  'gateway-replica': ['gateway', 'replica'],
+  'replica-replica': ['replica'],
+};
+
+function hasLinks(link: LinkClass, nodes: Nodes): boolean {
+  const [one, ...others] = rolesAtEnds[link];
+  const fits = (actual: Role | undefined, role: Role) => (role === 'replica' ? holdsRooms(actual) : actual === role);
+  const count = (role: Role) => nodes.filter((node) => fits(node?.spec.role, role)).length;
+  const ones = count(one);
+  return ones > 1 || (ones > 0 && others.some((role) => count(role) > 0));
+}
+
+/** Faults that wait for an observation which the protocol never reports. */
+function unreportedEvents({ faults }: Scenario, protocol: SystemUnderTest): readonly string[] {
+  const reported: ReadonlySet<string> = observationsOf(protocol);
+  const { sometimes = [] } = protocol;
+  const unreported = new Set<string>();
+  for (const rule of faults) {
+    for (const [event] of triggerEventsOf(rule)) {
+      if (event.kind === 'observed' && !reported.has(event.name)) unreported.add(event.name);
+      if (event.kind === 'sometimes' && !sometimes.includes(event.name)) unreported.add(event.name);
+    }
+  }
+  return Array.from(unreported, (name) => `${protocol.name} does not report ${name}, but faults wait for it`);
+}
