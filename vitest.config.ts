@@ -39,8 +39,6 @@ export default defineConfig(({ mode }) => ({
     ],
     exclude: defaultExclude,
     server: { deps: { external: [/\/dist\//] } },
-    // The default leaves one core idle.
-    maxWorkers: '100%',
     // Ends tests that hang. No test waits for time to pass.
     testTimeout: 400_000,
     hookTimeout: 400_000,

@@ -48,9 +48,11 @@ describe('the scenario', () => {
 
 describe('the regression', () => {
   for (const path of shipped.filter((name) => /regressions\/.*\.json$/.test(name))) {
-    it(`${basename(path)} runs as pinned, and uses the decisions that it used`, () => {
+    it(`${basename(path)} holds, runs as pinned, and uses the decisions that it used`, () => {
       const { outcome, result, unusedDecisions } = replay(path);
-      check(`regressions/${basename(path)}`, { outcome, digest: result.digest, idle: unusedDecisions.length });
+      // Not pinned, so that recording new digests cannot approve a bug that has returned.
+      expect(outcome).toBe('holds');
+      check(`regressions/${basename(path)}`, { digest: result.digest, idle: unusedDecisions.length });
     });
   }
 });

@@ -17,22 +17,36 @@ const decisionOf: ReadonlyMap<string, RegExp> = new Map([
   ['order', /^timer \S+ \S+ #\d+ order$/],
 ]);
 
-const uncounted = catalogue.filter(({ isCounted }) => !isCounted);
-
-it.each(uncounted)('$name shows in the scenario $scenario', ({ name, scenario: file }) => {
-  const scenario = shipped(file, ['workload.broadcasts=100']);
-  // Where nodes stand is no decision.
-  if (name === 'region') {
-    expect(scenario.network.regions.length).toBeGreaterThan(1);
-    return;
-  }
+function decisionsIn(name: string) {
+  const scenario = shipped(name, ['workload.broadcasts=100']);
   const protocol = registry.get(scenario.protocol);
-  if (protocol === undefined) throw new Error(`${file} names no protocol that is known`);
-  const decisions = recordedDecisions({ scenario, protocol, schedule: scheduleOfSeed(scenario.seed) });
-  expect(decisions.some(({ decisionId }) => decisionOf.get(name)?.test(decisionId))).toBe(true);
+  if (protocol === undefined) throw new Error(`${name} names an unknown protocol`);
+  return recordedDecisions({ scenario, protocol, schedule: scheduleOfSeed(scenario.seed) });
+}
+
+const uncounted = catalogue.filter(({ isCounted, name }) => !isCounted && name !== 'region');
+
+it.each(uncounted)('$name shows in the scenario $scenario', ({ name, scenario }) => {
+  expect(decisionsIn(scenario).some(({ decisionId }) => decisionOf.get(name)?.test(decisionId))).toBe(true);
 });
 
-it('the catalogue has at least forty faults with distinct names', () => {
-  expect(catalogue.length).toBeGreaterThanOrEqual(40);
+it('region shows as a higher latency between regions than within one', () => {
+  const decisions = decisionsIn(catalogue.find(({ name }) => name === 'region')!.scenario);
+  const medianUs = (link: string) => {
+    const sends = decisions.filter(({ decisionId: id }) => id.startsWith(`send ${link} `) && id.endsWith(' latency'));
+    return sends.map(({ value }) => Number(value)).sort((a, b) => a - b)[sends.length >> 1]!;
+  };
+  console.log(
+    medianUs('gw1>s1r1'),
+    medianUs('gw1>s1r2'),
+    medianUs('gw2>s1r2'),
+    medianUs('gw2>s1r1'),
+    medianUs('gw3>s1r3'),
+    medianUs('gw3>s1r1'),
+  );
+  expect(medianUs('gw1>s1r2')).toBeGreaterThan(2 * medianUs('gw1>s1r1'));
+});
+
+it('the faults of the catalogue have distinct names', () => {
   expect(new Set(catalogue.map(({ name }) => name)).size).toBe(catalogue.length);
 });

@@ -83,6 +83,13 @@ describe('the architecture', () => {
     const unexpected = readdirSync('.').filter((name) => !topLevel.includes(name) && !ignored.includes(name));
     expect(unexpected).toEqual([]);
   });
+
+  it('has only the documented folders in test/, and no loose files', () => {
+    const guide = readFileSync('.github/CONTRIBUTING.md', 'utf8');
+    const documented = Array.from(guide.matchAll(/^\| `test\/(\w+)` /gm), ([, name]) => name);
+    const present = readdirSync('test').filter((name) => !name.startsWith('.'));
+    expect(present.sort()).toEqual(documented.sort());
+  });
 });
 
 /** What the checker says of one planted file. */

@@ -1,28 +1,11 @@
-/** `chaos` for programs, from the drawn scenarios to the table. `npm run bugs` measures how soon it finds bugs. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/chaos/index.ts';
 import { type Scenario, scheduleOfSeed, simulate } from '../../../src/index.ts';
 import { drawnFor } from '../../../src/loader/prepare.ts';
 import { targetsOf } from '../../../src/scenario/index.ts';
-import { tutti } from '../../support/command.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-
-/** A folder with `chat.yaml`: the chat of the fixtures with these traits. */
-function chat(traits: string, keys: object = {}, serverKeys: object = {}): string {
-  const program = (name: string) => ({
-    run: resolve(`test/fixtures/programs/chat/${name}.cjs`),
-    env: { TRAITS: traits },
-    restart: '200ms',
-  });
-  const programs = {
-    server: { ...program('server'), ...serverKeys },
-    client: { ...program('client'), role: 'client', count: 2, after: ['server'] },
-  };
-  return temporaryFolder({ 'chat.yaml': JSON.stringify({ programs, chaos: 'everything', ...keys }) });
-}
+import { chaosChat } from '../../support/fixture-chat.ts';
 
 function drawn(folder: string, rounds: number): Scenario[] {
   const prepared = prepareScenario(join(folder, 'chat.yaml'), {});
@@ -46,7 +29,7 @@ function broadcastsIn({ operations }: Scenario) {
 describe('drawn scenarios', () => {
   let scenarios: Scenario[] = [];
   beforeEach(() => {
-    if (scenarios.length === 0) scenarios = drawn(chat('plain'), 10);
+    if (scenarios.length === 0) scenarios = drawn(chaosChat('plain'), 10);
   });
 
   it('have faults of the classes of their seed, and of no others', () => {
@@ -59,7 +42,7 @@ describe('drawn scenarios', () => {
 
   it('stay the same under a list that allows their classes, and otherwise keep to the list', () => {
     const chaos = ['disconnects', 'power-loss'];
-    for (const [index, scenario] of drawn(chat('plain', { chaos }), 2).entries()) {
+    for (const [index, scenario] of drawn(chaosChat('plain', { chaos }), 2).entries()) {
       expect(chaos).toEqual(expect.arrayContaining(classesIn(scenario)));
       const isAllowed = classesOfSeed(String(index + 1)).classes.every((name) => chaos.includes(name));
       if (isAllowed) expect(scenario).toEqual(scenarios[index]);
@@ -101,7 +84,7 @@ describe('drawn scenarios', () => {
   });
 
   it('keep the stated sizes and senders', () => {
-    const broadcasts = drawn(chat('plain', { workload: { size: '20B..2KiB', senders: ['c2'] } }), 3).flatMap(
+    const broadcasts = drawn(chaosChat('plain', { workload: { size: '20B..2KiB', senders: ['c2'] } }), 3).flatMap(
       broadcastsIn,
     );
     const sizes = broadcasts.map(({ sizeBytes = 0 }) => sizeBytes);
@@ -112,7 +95,7 @@ describe('drawn scenarios', () => {
   it('ask no client to send that does not listen for it', () => {
     expect(
       new Set(
-        drawn(chat('live roles'), 1)
+        drawn(chaosChat('live roles'), 1)
           .flatMap(broadcastsIn)
           .map(({ node }) => node),
       ),
@@ -121,7 +104,7 @@ describe('drawn scenarios', () => {
 
   it('hit a client that has exited because of the disconnect in the calm run', () => {
     expect(
-      drawn(chat('exit-offline', { chaos: ['disconnects'] }), 2)
+      drawn(chaosChat('exit-offline', { chaos: ['disconnects'] }), 2)
         .flatMap(({ faults }) => faults.flatMap(targetsOf))
         .map(([target]) => JSON.stringify(target))
         .join(),
@@ -129,14 +112,14 @@ describe('drawn scenarios', () => {
   });
 
   it('end within a short limit of virtual time', () => {
-    const all = drawn(chat('plain', { limits: { virtual: '30s' } }), 4).flatMap(({ operations }) => operations);
+    const all = drawn(chaosChat('plain', { limits: { virtual: '30s' } }), 4).flatMap(({ operations }) => operations);
     expect(Math.max(...all.map(({ atUs }) => atUs))).toBeLessThanOrEqual(15_000_000);
   });
 
   it('spare a reliable program', () => {
     const targetsIn = (all: Scenario[]) => JSON.stringify(all.flatMap(({ faults }) => faults.flatMap(targetsOf)));
     expect(targetsIn(scenarios)).toContain('server');
-    expect(targetsIn(drawn(chat('plain', {}, { reliable: true }), 3))).not.toContain('server');
+    expect(targetsIn(drawn(chaosChat('plain', {}, { reliable: true }), 3))).not.toContain('server');
   });
 });
 
@@ -145,12 +128,12 @@ it.each([
   [true, false],
 ])('with reliable: %s, random disk errors hit the program: %s', (reliable, isHit) => {
   const keys = { chaos: undefined, topology: { rooms: 1 }, workload: { broadcasts: 10 }, disk: { failSync: '30%' } };
-  expect(simulate(join(chat('plain', keys, { reliable }), 'chat.yaml')).faults.has('failed-sync')).toBe(isHit);
+  expect(simulate(join(chaosChat('plain', keys, { reliable }), 'chat.yaml')).faults.has('failed-sync')).toBe(isHit);
 });
 
 it('a server that exits on every disk error is not stuck, because the errors begin after the startup', () => {
   const keys = { chaos: undefined, topology: { rooms: 1 }, workload: { broadcasts: 3 }, disk: { failSync: '100%' } };
-  const { verdict, faults } = simulate(join(chat('plain', keys), 'chat.yaml'));
+  const { verdict, faults } = simulate(join(chaosChat('plain', keys), 'chat.yaml'));
   expect([verdict === 'stuck', faults.has('failed-sync')]).toEqual([false, true]);
 });
 
@@ -159,64 +142,4 @@ it('a list of classes also limits the faults of a protocol', () => {
   const scenarios = [...'123456789'].map((seed) => drawnFor(prepared, scheduleOfSeed(seed)).scenario);
   expect(['crashes', 'clocks']).toEqual(expect.arrayContaining([...new Set(scenarios.flatMap(classesIn))]));
   expect(scenarios.flatMap(classesIn)).toContain('crashes');
-});
-
-it('explore ends with a table, a file for each red cell, and settings that pass', async () => {
-  const folder = chat('memory', { chaos: ['disconnects', 'crashes'], heal: { within: '20s' } });
-  const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
-  const words = ['explore', 'chat.yaml', '--seeds', '6', '--no-shrink', '--reporter', 'json,html'];
-  const { code, out } = await tutti(folder, words, { environment });
-  const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const [{ rows, passing }] = JSON.parse(read('failures/report.json')).survival;
-  const crashes = rows.find(({ faults }: { faults: string }) => faults === 'crashes');
-  expect(code).toBe(1);
-  expect(crashes.findings).not.toEqual([]);
-  for (const { file } of crashes.findings) {
-    expect(existsSync(join(folder, file))).toBe(true);
-    for (const text of [out, read('summary.md')]) expect(text).toContain(file);
-  }
-  expect(out).toMatch(/\n {2}disconnects +\d+( +·)+\n/);
-  expect(read('failures/report.html')).toMatch(/<td>crashes<td>\d+.*<a class="bad" href="#run-0">/);
-
-  const [chaos, guarantees] = out.trimEnd().split('\n').slice(-2);
-  expect(chaos).toBe('chaos: [disconnects]');
-  const { programs, heal } = JSON.parse(read('chat.yaml'));
-  const lines = [`programs: ${JSON.stringify(programs)}`, `heal: ${JSON.stringify(heal)}`, chaos, guarantees];
-  writeFileSync(join(folder, 'chat.yaml'), lines.join('\n'));
-  expect((await tutti(folder, ['explore', 'chat.yaml', '--seeds', String(passing.seeds)])).code).toBe(0);
-});
-
-it('a run with two kinds of findings makes two cells red, each with a shrunk failure that replays', async () => {
-  const folder = chat('double no-dedupe skip', { chaos: [] });
-  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--seeds', '1', '--json']);
-  const { survival, failures } = JSON.parse(out);
-  const cells: { kind: string; file: string }[] = survival[0].rows[0].findings;
-  expect(cells.map(({ kind }) => kind)).toEqual(['not-delivered', 'duplicated']);
-  for (const failure of failures) expect(failure.counterexample.elements.length).toBeLessThan(10);
-  for (const { kind, file } of cells) {
-    expect((await tutti(folder, ['replay', file])).out).toMatch(
-      new RegExp(`reproduced.*✗ ${kind.replace('-', ' ')} `, 's'),
-    );
-  }
-});
-
-it('a failure with large messages in its schedule replays', async () => {
-  const workload = { broadcasts: 6, size: '100KiB' };
-  const folder = chat('double no-dedupe', { chaos: undefined, topology: { rooms: 1 }, workload });
-  const [{ file }] = JSON.parse((await tutti(folder, ['run', 'chat.yaml', '--json'])).out).failures;
-  await tutti(folder, ['shrink', file, '--runs', '1', '--out', 'large.json']);
-  expect(readFileSync(join(folder, 'large.json')).length).toBeGreaterThan(500_000);
-  expect((await tutti(folder, ['replay', 'large.json'])).out).toContain('reproduced');
-});
-
-it('--for ends a run that would take hours, and that is no pass', async () => {
-  const scenario =
-    '{ protocol: rooms, topology: { clients: 2000 }, workload: { broadcasts: 100000 }, limits: { events: 1000000000 } }';
-  const { code, out } = await tutti(temporaryFolder({ 'long.yaml': scenario }), [
-    'explore',
-    'long.yaml',
-    '--for',
-    '1s',
-  ]);
-  expect([code, out]).toEqual([3, expect.stringContaining('time ran out before each scenario had a result')]);
 });

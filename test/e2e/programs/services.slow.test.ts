@@ -1,7 +1,21 @@
+/** Services as their users write them, with real frameworks. Each has a bug that the variable BUG turns on. */
+import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { simulate } from '../../../src/index.ts';
 import { tutti } from '../../support/command.ts';
-import { services } from '../../support/services.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const services = [
+  ['express', 'off-by-one', 'not-delivered'],
+  ['fastify', 'forgets-streams', 'not-delivered'],
+  ['nest', 'extra-echo', 'duplicated'],
+  ['postgres', 'no-adapter', 'not-delivered'],
+  ['redis', 'extra-echo', 'duplicated'],
+  ['socket.io', 'only-sender', 'not-delivered'],
+  ['ws', 'late-to-others', 'out-of-order'],
+] as const;
+
+const scenarioOf = (service: string) => `test/fixtures/services/${service}/chat.yaml`;
 
 /** `npm run services` tries more. */
 const seeds = process.env.TUTTI_SEEDS ?? '3';
@@ -14,9 +28,19 @@ async function explore(file: string, workers: string): Promise<ReadonlyMap<strin
   return new Map(runs.map(({ seed, verdict, digest }) => [seed, `${verdict} ${digest}`]));
 }
 
-it.each(services)('a service with %s ends each seed the same way with any number of workers', async (_name, file) => {
+it.each(services)('a service with %s holds, with the same digests for any number of workers', async (name) => {
+  const file = scenarioOf(name);
   const one = await explore(file, '1');
   expect(one.size).toBe(Number(seeds));
   expect([...one.values()].filter((run) => !run.startsWith('held '))).toEqual([]);
   expect(await explore(file, '2')).toEqual(one);
+});
+
+it.each(services)('a service with %s and the bug %s fails as %s', (name, bug, kind) => {
+  const { violations } = simulate(scenarioOf(name), { set: [`programs.server.env={ BUG: ${bug} }`] });
+  expect(violations.map(({ kind }) => kind)).toContain(kind);
+});
+
+it('every service is listed', () => {
+  expect(services.map(([name]) => name)).toEqual(readdirSync('test/fixtures/services').sort());
 });

@@ -1,70 +1,7 @@
-import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../src/index.ts';
 import { evaluateBatch } from '../../../src/run/batch.ts';
-import { type RunResult, signatureOf } from '../../../src/run/result.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-
-/** Runs the chat of the fixtures with these traits. `keys` replace those of the scenario. */
-function runChat(traits: string, keys: object = {}): RunResult {
-  const program = (name: string) => ({
-    run: resolve(`test/fixtures/programs/chat/${name}.cjs`),
-    env: { TRAITS: traits },
-    restart: '200ms',
-  });
-  const scenario = {
-    programs: { server: program('server'), client: { ...program('client'), role: 'client', count: 2 } },
-    topology: { rooms: ['general'] },
-    workload: { broadcasts: 12, every: '100ms' },
-    heal: { within: '10s' },
-    ...keys,
-  };
-  return simulate(join(temporaryFolder({ 'chat.yaml': JSON.stringify(scenario) }), 'chat.yaml'));
-}
-
-/** The kinds of findings, or else the verdict. */
-function outcomeOf({ violations, verdict }: RunResult): string {
-  return violations.map(({ kind, description }) => kind ?? description).join(', ') || verdict;
-}
-
-const offline = { faults: [{ at: '450ms', disconnect: 'c2', for: '400ms' }] };
-const lateOffline = { faults: [{ at: '750ms', disconnect: 'c2', for: '250ms' }] };
-const lateCrash = { faults: [{ at: '2s', crash: 'server', restart: '100ms' }] };
-const oneSender = { workload: { broadcasts: 12, every: '100ms', senders: ['c1'] } };
-
-describe.each([
-  // Guarantees, the service that keeps them, its scenario, its outcome under atomic broadcast, a bug, and its finding.
-  [{ delivery: 'exactly-once' }, 'plain', offline, 'held', 'no-dedupe', 'duplicated'],
-  [{ delivery: 'at-least-once' }, 'no-dedupe', offline, 'duplicated', 'live', 'not-delivered'],
-  [{ delivery: 'at-most-once' }, 'live', offline, 'not-delivered', 'double no-dedupe', 'duplicated'],
-  [{ delivery: 'at-most-once' }, 'live', lateOffline, 'not-delivered', 'memory drop', 'lost'],
-  [{ order: 'total' }, 'plain', offline, 'held', 'echo', 'out-of-order'],
-  [{ order: 'per-sender' }, 'echo', offline, 'out-of-order', 'swap', 'out-of-order'],
-  [{ order: 'none' }, 'swap', {}, 'out-of-order', 'skip', 'not-delivered'],
-  [{ to: 'members' }, 'plain', offline, 'held', 'live', 'not-delivered'],
-  [{ to: 'connected' }, 'live', lateOffline, 'not-delivered', 'skip', 'not-delivered'],
-  [{ to: 'connected' }, 'live roles', oneSender, 'not-delivered', 'memory drop', 'lost'],
-  [{ to: 'one' }, 'queue', {}, 'not-delivered', 'double', 'duplicated'],
-  [{ to: 'one' }, 'queue roles', oneSender, 'not-delivered', 'memory drop', 'lost'],
-  [{ persisted: true }, 'plain', lateCrash, 'held', 'memory', 'lost'],
-  [{ persisted: false }, 'memory', lateCrash, 'lost', 'drop', 'lost'],
-])('%j, kept by the chat "%s"', (guarantees, traits, keys, strictOutcome, bug, finding) => {
-  it('holds', () => {
-    expect(outcomeOf(runChat(traits, { ...keys, guarantees }))).toBe('held');
-  });
-
-  it(`is ${strictOutcome} under atomic broadcast`, () => {
-    expect(outcomeOf(runChat(traits, keys))).toBe(strictOutcome);
-  });
-
-  it(`is ${finding} with the bug "${bug}"`, () => {
-    expect(outcomeOf(runChat(`${traits} ${bug}`, { ...keys, guarantees }))).toBe(finding);
-  });
-
-  it('does not hold if nothing is delivered', () => {
-    expect(runChat(`${traits} silent live`, { ...keys, guarantees }).verdict).not.toBe('held');
-  });
-});
+import { signatureOf } from '../../../src/run/result.ts';
+import { lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
 
 describe('reports of clients', () => {
   it('may have ids with holes, as strings', () => {

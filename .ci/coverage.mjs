@@ -1,0 +1,103 @@
+// Runs tests on the build, prints the line coverage of each folder of src, and writes coverage/lcov.info.
+// Arguments go to vitest: `npm run coverage -- --project '*'` includes the slow tests.
+// V8 measures every process and worker thread; vitest's own coverage would miss the command and its workers.
+// The figures are lower bounds, because *.isolated.test.ts run the source and do not count.
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { mergeScriptCovs } from '@bcoe/v8-coverage';
+import { convert } from 'ast-v8-to-istanbul';
+import { parseSync } from 'oxc-parser';
+
+/** V8 cannot measure this code: it runs in a browser, or in a simulated process without the real environment. */
+const unmeasured = ['visualize/browser/', 'programs/node/thread/'];
+const rawFolder = resolve('coverage/raw');
+
+rmSync('coverage', { recursive: true, force: true });
+mkdirSync(rawFolder, { recursive: true });
+const status = runTests(process.argv.length > 2 ? process.argv.slice(2) : ['--project', '!slow']);
+const scripts = readScripts();
+rmSync(rawFolder, { recursive: true });
+
+const files = [];
+for (const name of readdirSync('dist', { recursive: true }).sort()) {
+  if (name.endsWith('.js') && !unmeasured.some((folder) => name.startsWith(folder))) {
+    files.push(...(await linesOf(join('dist', name))));
+  }
+}
+writeFileSync('coverage/lcov.info', files.map(lcovOf).join(''));
+console.log('\nLines with a statement that ran:');
+for (const folder of new Set(files.map(folderOf))) {
+  printRow(
+    folder,
+    files.filter((file) => folderOf(file) === folder),
+  );
+}
+printRow('all', files);
+console.log(`Not measured: ${unmeasured.join(', ')}`);
+process.exitCode = status ?? 1;
+
+function runTests(words) {
+  // With --diagnostic-dir, vitest's processes exit normally when they are stopped, and so write their coverage.
+  const vitest = [`--diagnostic-dir=${rawFolder}`, 'node_modules/vitest/vitest.mjs'];
+  return spawnSync(process.execPath, [...vitest, 'run', '--mode', 'build', '--maxWorkers', '100%', ...words], {
+    stdio: 'inherit',
+    env: { ...process.env, NODE_V8_COVERAGE: rawFolder },
+  }).status;
+}
+
+/** The merged coverage of each script in dist, by URL. */
+function readScripts() {
+  const dist = `${pathToFileURL('dist')}/`;
+  const merged = new Map();
+  for (const name of readdirSync(rawFolder)) {
+    const text = readFileSync(join(rawFolder, name), 'utf8');
+    // A killed process may leave half a file.
+    for (const script of parseOrEmpty(text).result ?? []) {
+      if (!script.url.startsWith(dist)) continue;
+      const before = merged.get(script.url);
+      merged.set(script.url, before === undefined ? script : mergeScriptCovs([before, script]));
+    }
+  }
+  return merged;
+}
+
+function parseOrEmpty(text) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return {};
+  }
+}
+
+/** The source files of a built file, each with the execution counts of its lines. */
+async function linesOf(file) {
+  const code = readFileSync(file, 'utf8');
+  const url = pathToFileURL(file).href;
+  const coverage = scripts.get(url) ?? { url, functions: [] };
+  const sourceMap = JSON.parse(readFileSync(`${file}.map`, 'utf8'));
+  const converted = await convert({ code, coverage, sourceMap, ast: parseSync(file, code).program });
+  return Object.values(converted).map(({ path, statementMap, s: counts }) => {
+    const lines = new Map();
+    for (const [id, { start }] of Object.entries(statementMap)) {
+      lines.set(start.line, Math.max(lines.get(start.line) ?? 0, counts[id]));
+    }
+    return { path: relative('.', path), lines };
+  });
+}
+
+function folderOf({ path }) {
+  return /^src\/([^/]+)\//.exec(path)?.[1] ?? 'src/*.ts';
+}
+
+function lcovOf({ path, lines }) {
+  return `SF:${path}\n${[...lines].map(([line, count]) => `DA:${line},${count}\n`).join('')}end_of_record\n`;
+}
+
+function printRow(name, group) {
+  const counts = group.flatMap(({ lines }) => [...lines.values()]);
+  const covered = counts.filter((count) => count > 0).length;
+  const percent = ((100 * covered) / counts.length).toFixed(1);
+  console.log(`  ${name.padEnd(14)} ${percent.padStart(5)}%  ${covered} of ${counts.length}`);
+}

@@ -1,0 +1,39 @@
+/** Scenarios for `test/fixtures/programs/chat`. Its traits select guarantees and planted bugs. */
+import { join, resolve } from 'node:path';
+import { simulate } from '../../src/index.ts';
+import type { RunResult } from '../../src/run/result.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+
+function program(name: string, traits: string) {
+  return { run: resolve(`test/fixtures/programs/chat/${name}.cjs`), env: { TRAITS: traits }, restart: '200ms' };
+}
+
+/** A folder with `chat.yaml`: the chat of the fixtures with these traits, under `chaos: everything`. */
+export function chaosChat(traits: string, keys: object = {}, serverKeys: object = {}): string {
+  const programs = {
+    server: { ...program('server', traits), ...serverKeys },
+    client: { ...program('client', traits), role: 'client', count: 2, after: ['server'] },
+  };
+  return temporaryFolder({ 'chat.yaml': JSON.stringify({ programs, chaos: 'everything', ...keys }) });
+}
+
+/** Runs the chat of the fixtures with these traits. `keys` replace those of the scenario. */
+export function runChat(traits: string, keys: object = {}): RunResult {
+  const scenario = {
+    programs: { server: program('server', traits), client: { ...program('client', traits), role: 'client', count: 2 } },
+    topology: { rooms: ['general'] },
+    workload: { broadcasts: 12, every: '100ms' },
+    heal: { within: '10s' },
+    ...keys,
+  };
+  return simulate(join(temporaryFolder({ 'chat.yaml': JSON.stringify(scenario) }), 'chat.yaml'));
+}
+
+/** The kinds of findings, or else the verdict. */
+export function outcomeOf({ violations, verdict }: RunResult): string {
+  return violations.map(({ kind, description }) => kind ?? description).join(', ') || verdict;
+}
+
+export const offline = { faults: [{ at: '450ms', disconnect: 'c2', for: '400ms' }] };
+export const lateCrash = { faults: [{ at: '2s', crash: 'server', restart: '100ms' }] };
+export const oneSender = { workload: { broadcasts: 12, every: '100ms', senders: ['c1'] } };
