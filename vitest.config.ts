@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { defaultExclude, defineConfig, type Plugin } from 'vitest/config';
+import { defineConfig, type Plugin } from 'vitest/config';
 
 const source = (file: string) => fileURLToPath(new URL(`./src/${file}`, import.meta.url));
 
@@ -18,29 +18,39 @@ const slow = 'test/**/*.slow.test.ts';
 /** These tests mock modules, install the guard or send signals. They always run the source, where mocks work. */
 const isolated = 'test/**/*.isolated.test.ts';
 
-export default defineConfig(({ mode }) => ({
-  // Protocols in test/fixtures import the package by its name.
-  resolve: {
-    alias: [
-      { find: /^tutti$/, replacement: source('index.ts') },
-      { find: /^tutti\/(contract|bytes)$/, replacement: source('$1/index.ts') },
-      { find: /^tutti\/(.+)$/, replacement: source('$1.ts') },
-    ],
-  },
-  test: {
-    projects: [
-      { extends: true, test: { name: 'isolated', include: [isolated] } },
-      {
-        extends: true,
-        plugins: mode === 'build' ? [built] : [],
-        test: { name: 'shared', include: ['test/**/*.test.ts'], exclude: [slow, isolated], isolate: false },
-      },
-      { extends: true, plugins: mode === 'build' ? [built] : [], test: { name: 'slow', include: [slow] } },
-    ],
-    exclude: defaultExclude,
-    server: { deps: { external: [/\/dist\//] } },
-    // Ends tests that hang. No test waits for time to pass.
-    testTimeout: 400_000,
-    hookTimeout: 400_000,
-  },
-}));
+export default defineConfig(({ mode }) => {
+  const plugins = mode === 'build' ? [built] : [];
+  const setupFiles = mode === 'build' ? [] : ['test/support/require-source.ts'];
+  return {
+    // Protocols in test/fixtures import the package by its name.
+    resolve: {
+      alias: [
+        { find: /^tutti$/, replacement: source('index.ts') },
+        { find: /^tutti\/(contract|bytes)$/, replacement: source('$1/index.ts') },
+        { find: /^tutti\/(.+)$/, replacement: source('$1.ts') },
+      ],
+    },
+    test: {
+      projects: [
+        { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
+        { extends: true, plugins, test: { name: 'slow', include: [slow], setupFiles } },
+        {
+          extends: true,
+          plugins,
+          test: {
+            name: 'shared',
+            include: ['test/**/*.test.ts'],
+            exclude: [slow, isolated],
+            setupFiles,
+            isolate: false,
+          },
+        },
+      ],
+      exclude: ['**/node_modules/**'],
+      server: { deps: { external: [/\/dist\//] } },
+      // Ends tests that hang. No test waits for time to pass.
+      testTimeout: 400_000,
+      hookTimeout: 400_000,
+    },
+  };
+});

@@ -6,8 +6,8 @@ import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const services = [
-  ['express', 'off-by-one', 'not-delivered'],
-  ['fastify', 'forgets-streams', 'not-delivered'],
+  ['express', 'off-by-one', 'lost'],
+  ['fastify', 'forgets-streams', 'lost'],
   ['nest', 'extra-echo', 'duplicated'],
   ['postgres', 'no-adapter', 'not-delivered'],
   ['redis', 'extra-echo', 'duplicated'],

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { latencyDistribution } from '../../../../src/simulator/index.ts';
-import { type SimulatedProgram, simulatedProgram } from '../../../support/simulated-program.ts';
-import { temporaryFolder } from '../../../support/temporary-folder.ts';
+import { latencyDistribution } from '../../../src/simulator/index.ts';
+import { type SimulatedProgram, simulatedProgram } from '../../support/simulated-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const latencyUs = 2_000;
 const latency = latencyDistribution({
