@@ -54,7 +54,7 @@ class ViolationLog {
   /** Drops repetitions, and violations of a clause that already has the maximum. */
   add(violation: Violation): void {
     const name = `${violation.property}/${violation.clause}`;
-    if (violation.token !== undefined) getOrCreate(this.#messages, name, () => new Set()).add(violation.token);
+    if (violation.messageId !== undefined) getOrCreate(this.#messages, name, () => new Set()).add(violation.messageId);
     const subjects = getOrCreate(this.#subjects, name, () => new Set());
     const subject = subjectKey(violation);
     if (subjects.size === maxPerClause || subjects.has(subject)) return;
@@ -67,15 +67,15 @@ class ViolationLog {
    * violation is about one.
    */
   withAffected(violation: Violation): Violation {
-    const { property, clause, token, affected } = violation;
-    if (token === undefined || affected !== undefined) return violation;
-    const all = new Set([token, ...(this.#messages.get(`${property}/${clause}`) ?? [])]);
-    return { ...violation, affected: [...all].filter((message) => isProbe(token) || !isProbe(message)) };
+    const { property, clause, messageId, affected } = violation;
+    if (messageId === undefined || affected !== undefined) return violation;
+    const all = new Set([messageId, ...(this.#messages.get(`${property}/${clause}`) ?? [])]);
+    return { ...violation, affected: [...all].filter((message) => isProbe(messageId) || !isProbe(message)) };
   }
 }
 
-function subjectKey({ room, position, token, nodes }: Finding): string {
-  return `${room} ${position} ${position === undefined ? token : ''} ${nodes[0]}`;
+function subjectKey({ room, position, messageId, nodes }: Finding): string {
+  return `${room} ${position} ${position === undefined ? messageId : ''} ${nodes[0]}`;
 }
 
 export class PropertyChecker implements Observations, WorldEvents {
@@ -255,9 +255,9 @@ export class PropertyChecker implements Observations, WorldEvents {
 
   #verdictOfCursors(): RunFindings {
     const { broadcasts, durability, context } = this.#history;
-    const countsProbes = isProbe(this.violations[0]?.token ?? '');
+    const countsProbes = isProbe(this.violations[0]?.messageId ?? '');
     const sent = [...broadcasts.all].filter(
-      ({ token, request }) => request !== undefined && (countsProbes || !isProbe(token)),
+      ({ messageId, request }) => request !== undefined && (countsProbes || !isProbe(messageId)),
     );
     const confirmed = sent.filter(({ outcome }) => outcome === 'accepted').length;
     const hasRestarted = context.nodes.some(
@@ -296,14 +296,14 @@ export class PropertyChecker implements Observations, WorldEvents {
     this.#history.durability.synced(node);
   }
 
-  broadcast(node: NodeId, room: RoomId, token: MessageId): void {
-    this.#history.broadcast(node, room, token);
-    for (const property of this.#broadcastListeners) property.broadcast?.(node, room, token);
+  broadcast(node: NodeId, room: RoomId, messageId: MessageId): void {
+    this.#history.broadcast(node, room, messageId);
+    for (const property of this.#broadcastListeners) property.broadcast?.(node, room, messageId);
   }
 
-  outcome(node: NodeId, room: RoomId, token: MessageId, outcome: Outcome, reason?: string): void {
-    this.#history.outcome(node, room, token, outcome);
-    for (const property of this.#outcomeListeners) property.outcome?.(node, room, token, outcome, reason);
+  outcome(node: NodeId, room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void {
+    this.#history.outcome(node, room, messageId, outcome);
+    for (const property of this.#outcomeListeners) property.outcome?.(node, room, messageId, outcome, reason);
   }
 
   delivered(node: NodeId, room: RoomId, position: number, message: Message): void {

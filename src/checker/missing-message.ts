@@ -33,12 +33,12 @@ export class MissingMessage {
     const {
       nodes: [client = 0],
       room,
-      token = '',
+      messageId = '',
     } = detected;
-    const position = options.history.positionOf(token);
+    const position = options.history.positionOf(messageId);
     this.#wasLacking =
       room !== undefined && position !== undefined && options.history.room(room).members.lacks(client, position);
-    if (this.#wasLacking && detected.clause === 'gap') options.onSkipped(client, token);
+    if (this.#wasLacking && detected.clause === 'gap') options.onSkipped(client, messageId);
   }
 
   get isDecided(): boolean {
@@ -48,19 +48,19 @@ export class MissingMessage {
   /** The history must have the delivery already. */
   delivered(node: NodeId, room: RoomId, message: Message): void {
     const { history, event, findingsById } = this.#options;
-    const { nodes, clause, related, token: missing } = this.#detected;
+    const { nodes, clause, related, messageId: missing } = this.#detected;
     if (node !== nodes[0] || room !== this.#detected.room || this.isDecided) return;
-    const token = tokenOf(message.bytes);
-    if (missing === undefined ? history.report?.step !== 'behind' : token !== missing) return;
+    const messageId = tokenOf(message.bytes);
+    if (missing === undefined ? history.report?.step !== 'behind' : messageId !== missing) return;
     this.#hasArrived = true;
     // If two clients differ at a position, the other client may be the one that skipped a message.
     if (clause !== 'gap') return;
     this.#decided = this.#findAmong(findingsById(), 'out-of-order') ?? {
       ...this.#detected,
       kind: 'out-of-order',
-      description: `${this.#clientName} got ${token} after ${related}, but ${token} has the lower position`,
-      token,
-      affected: [token],
+      description: `${this.#clientName} got ${messageId} after ${related}, but ${messageId} has the lower position`,
+      messageId,
+      affected: [messageId],
       event: event(),
       atUs: history.context.nowUs(),
     };
@@ -84,8 +84,8 @@ export class MissingMessage {
   }
 
   #byCursor(): Violation {
-    const { property, kind, token, related, description } = this.#detected;
-    const isSkipped = token !== undefined && (kind === 'not-delivered' || this.#wasLacking);
+    const { property, kind, messageId, related, description } = this.#detected;
+    const isSkipped = messageId !== undefined && (kind === 'not-delivered' || this.#wasLacking);
     if (property !== 'ordered' || !isSkipped || this.#hasArrived) return this.#detected;
     return {
       ...this.#detected,
@@ -93,19 +93,19 @@ export class MissingMessage {
       clause: 'undelivered',
       kind: 'not-delivered',
       description: this.#wasLacking
-        ? `${this.#clientName} never got ${token}, and went on with ${related}`
+        ? `${this.#clientName} never got ${messageId}, and went on with ${related}`
         : description,
     };
   }
 
   /** If the cursors do not know which message is missing, any message of the room matches. */
   #findAmong(findings: readonly Violation[], kind: FindingKind): Violation | undefined {
-    const { room, token, related, clause } = this.#detected;
-    const suspects = clause === 'differs' ? [token, related] : [token];
+    const { room, messageId, related, clause } = this.#detected;
+    const suspects = clause === 'differs' ? [messageId, related] : [messageId];
     const matches = (finding: Violation) =>
-      token === undefined
+      messageId === undefined
         ? finding.room === room
-        : (finding.affected ?? [finding.token]).some((message) => suspects.includes(message));
+        : (finding.affected ?? [finding.messageId]).some((message) => suspects.includes(message));
     return findings.find((finding) => finding.kind === kind && matches(finding));
   }
 

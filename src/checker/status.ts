@@ -29,7 +29,7 @@ export type Blocker = { readonly sinceUs: number } & (
  */
 export type MissingItem =
   | { readonly client: NodeId | undefined; readonly position: number; readonly message?: MessageId | undefined }
-  | { readonly token: MessageId; readonly outcome: Outcome | undefined };
+  | { readonly messageId: MessageId; readonly outcome: Outcome | undefined };
 
 /** This many clients are searched for the lowest missing position. */
 const maxMissing = 64;
@@ -178,12 +178,12 @@ export class ClusterStatus {
   /** The room's missing step, if any. `awaited` are messages that it has not accepted yet. */
   missingItemIn(name: RoomId, awaited: readonly MessageId[]): MissingItem | undefined {
     const room = this.#history.room(name);
-    const broadcasts = awaited.flatMap((token) => this.#history.broadcasts.find(token) ?? []);
+    const broadcasts = awaited.flatMap((messageId) => this.#history.broadcasts.find(messageId) ?? []);
     // This explains more than a client that lacks something: the room delivers a message without
     // accepting it.
     const unaccepted = broadcasts.find(({ delivered, outcome }) => delivered || outcome === 'refused');
-    if (unaccepted !== undefined) return { token: unaccepted.token, outcome: unaccepted.outcome };
-    const messageIdAt = (position: number) => room.log[position]?.broadcast.token;
+    if (unaccepted !== undefined) return { messageId: unaccepted.messageId, outcome: unaccepted.outcome };
+    const messageIdAt = (position: number) => room.log[position]?.broadcast.messageId;
     const { first } = room.members.missing(maxMissing, messageIdAt, room.length);
     const [missing] = first.sort((a, b) => a.position - b.position);
     if (missing !== undefined) return { ...missing, message: messageIdAt(missing.position) };

@@ -46,7 +46,7 @@ export interface Disk {
 /** A message on a disk. `digest` is the result of `digest` in `bytes/` for its bytes. */
 export interface DurableMessage {
   readonly room: RoomId;
-  readonly token: MessageId;
+  readonly messageId: MessageId;
   readonly slot: Slot;
   readonly digest: number;
 }
@@ -73,7 +73,7 @@ export interface DiskReader {
   /** The sets of voters at `slot`: one, or two during joint consensus. A commit needs a majority of each. */
   votersAt(slot: Slot): readonly (readonly NodeId[])[];
   /** The slot of a message; undefined if the log does not have it. */
-  slotOf(room: RoomId, token: MessageId): Slot | undefined;
+  slotOf(room: RoomId, messageId: MessageId): Slot | undefined;
   /** The messages of the log in order: all, or those after a slot of the log. */
   contents(after?: Slot): Iterable<DurableMessage>;
 }

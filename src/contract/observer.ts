@@ -12,10 +12,10 @@ export type Outcome = 'accepted' | 'refused' | 'unknown';
  * not reach the checker.
  */
 export interface Observer {
-  /** A requested broadcast begins. Once per message id (`token`), in the order of the requests. */
-  broadcast(room: RoomId, token: MessageId): void;
+  /** A requested broadcast begins. Once per message id (`messageId`), in the order of the requests. */
+  broadcast(room: RoomId, messageId: MessageId): void;
   /** The result of a broadcast, as far as the client can know. */
-  outcome(room: RoomId, token: MessageId, outcome: Outcome, reason?: string): void;
+  outcome(room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void;
   /** The application receives the message. Positions count from 1. */
   delivered(room: RoomId, position: number, message: Message): void;
   /**
@@ -96,7 +96,7 @@ export interface ObservationSpec {
 }
 
 const room = ['room', 'text'] as const;
-const token = ['token', 'text'] as const;
+const messageId = ['messageId', 'text'] as const;
 const request = ['request', 'text'] as const;
 const read = ['read', 'integer'] as const;
 const position = ['position', 'position'] as const;
@@ -106,8 +106,12 @@ const client = ['client', 'client'] as const;
 
 /** Every observation, with the role that may report it and its arguments. */
 export const observations: Readonly<Record<ObservationName, ObservationSpec>> = {
-  broadcast: { role: 'client', tag: 32, arguments: [room, token] },
-  outcome: { role: 'client', tag: 33, arguments: [room, token, ['outcome', 'outcome'], ['reason', 'optional text']] },
+  broadcast: { role: 'client', tag: 32, arguments: [room, messageId] },
+  outcome: {
+    role: 'client',
+    tag: 33,
+    arguments: [room, messageId, ['outcome', 'outcome'], ['reason', 'optional text']],
+  },
   delivered: { role: 'client', tag: 34, arguments: [room, position, message] },
   resumed: { role: 'client', tag: 35, arguments: [room, ['cursor', 'position or 0']] },
   truncated: { role: 'client', tag: 36, arguments: [room, ['from', 'position'], ['to', 'position']] },

@@ -38,8 +38,8 @@ export interface History {
   /** The highest known position of a room; 0 for none. */
   lengthOf(room: RoomId): number;
   /** The position of a message in its room. */
-  positionOf(token: MessageId): number | undefined;
-  outcomeOf(token: MessageId): Outcome | undefined;
+  positionOf(messageId: MessageId): number | undefined;
+  outcomeOf(messageId: MessageId): Outcome | undefined;
   /** Whether the client is a member at this position, as far as joins and leaves have been reported. */
   isMember(room: RoomId, client: NodeId, position: number): boolean;
   /** 0 before the first boot. */
@@ -162,10 +162,10 @@ export interface Finding {
   readonly room?: RoomId;
   readonly position?: number;
   /** The id of the message that the description is about. */
-  readonly token?: MessageId;
+  readonly messageId?: MessageId;
   /** A second message that shows the violation: it overtook or replaced the first. */
   readonly related?: MessageId;
-  /** All messages with the same violation, beginning with `token`. */
+  /** All messages with the same violation, beginning with `messageId`. */
   readonly affected?: readonly MessageId[];
   /** `file:line:column` in user code. */
   readonly where?: string;

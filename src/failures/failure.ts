@@ -200,8 +200,21 @@ export function violationOf(result: RunResult, nameOf: (id: number) => string): 
       nodes: [],
     };
   }
-  const { property, description, event, atUs, nodes, room, position, token, kind, related, affected, where, error } =
-    first;
+  const {
+    property,
+    description,
+    event,
+    atUs,
+    nodes,
+    room,
+    position,
+    messageId,
+    kind,
+    related,
+    affected,
+    where,
+    error,
+  } = first;
   return {
     property,
     signature,
@@ -212,7 +225,7 @@ export function violationOf(result: RunResult, nameOf: (id: number) => string): 
     nodes: nodes.map(nameOf),
     ...(room !== undefined && { room }),
     ...(position !== undefined && { position }),
-    ...(token !== undefined && { token }),
+    ...(messageId !== undefined && { messageId }),
     ...(related !== undefined && { related }),
     ...(affected !== undefined && { affected }),
     ...(where !== undefined && { where }),

@@ -26,9 +26,9 @@ const faultTimeSchema = z.union([
   z.strictObject({ after: z.string(), delayUs: countSchema }),
 ]);
 
-/** A message is stored as its id (`token`) and the rest of its text. */
+/** A message is stored as its id (`messageId`) and the rest of its text. */
 const operationSchema = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('broadcast'), room: z.string(), token: z.string(), body: z.string() }),
+  z.strictObject({ kind: z.literal('broadcast'), room: z.string(), messageId: z.string(), body: z.string() }),
   z.strictObject({ kind: z.literal('join'), room: z.string(), request: z.string() }),
   z.strictObject({ kind: z.literal('leave'), room: z.string(), request: z.string() }),
   z.strictObject({ kind: z.literal('connect') }),
@@ -66,7 +66,7 @@ const violationSchema = z.strictObject({
   nodes: z.array(z.string()),
   room: z.string().optional(),
   position: countSchema.optional(),
-  token: z.string().optional().describe('the message that the finding is about'),
+  messageId: z.string().optional().describe('the message that the finding is about'),
   related: z.string().optional().describe('the message that overtook or replaced it'),
   affected: z.array(z.string()).optional().describe('all messages with the same violation'),
   where: z.string().optional().describe('file:line:column in user code'),
@@ -212,7 +212,7 @@ function scheduleFromJson({ operations, ...rest }: ScheduleJson): Schedule {
 
 function operationFromJson(json: OperationJson['operation']): Operation {
   if (json.kind !== 'broadcast') return json;
-  return { kind: 'broadcast', room: json.room, message: makeMessage(json.token, json.body) };
+  return { kind: 'broadcast', room: json.room, message: makeMessage(json.messageId, json.body) };
 }
 
 const decoder = new TextDecoder();
@@ -224,7 +224,7 @@ function operationToJson({
   if (operation.kind !== 'broadcast') return { ...when, operation };
   const { kind, room, message } = operation;
   const body = decoder.decode(message.bytes).slice(message.token.length + 1);
-  return { ...when, operation: { kind, room, token: message.token, body } };
+  return { ...when, operation: { kind, room, messageId: message.token, body } };
 }
 
 /** The position is as exact as the message of `JSON.parse`. */

@@ -16,9 +16,9 @@ const maxFaultLines = 3;
  */
 export function findEvidence(
   recording: Recording,
-  { token, related = token, nodes, at }: MessageFinding,
+  { messageId, related = messageId, nodes, at }: MessageFinding,
 ): readonly number[] {
-  const messages = [token, related].map((id) => recording.messages.numberOf(id));
+  const messages = [messageId, related].map((id) => recording.messages.numberOf(id));
   const shownNodes = new Set(nodes);
   const events: number[] = [];
   const faults: number[] = [];

@@ -5,7 +5,7 @@ import type { Recording } from './recording.ts';
 
 /** Undefined if the log is unlikely to be the reason. */
 export function findRemedy(recording: Recording, finding: MessageFinding): string | undefined {
-  const { kind, clause, token, related, at, nodes, room } = finding;
+  const { kind, clause, messageId, related, at, nodes, room } = finding;
   const [node = -1] = nodes;
   const name = recording.nodes.texts[node];
   const hasEarlier = (wanted: EventKind, message?: number) => {
@@ -21,13 +21,13 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
     return false;
   };
   if (at !== undefined && recording.kindOf(at) !== 'delivered') return undefined;
-  if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(token))) {
+  if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
     return `if ${name} started again with an empty screen, log \`restarted\` there`;
   }
   if (
     kind === 'out-of-order' &&
     clause !== 'sender-order' &&
-    hasEarlier('broadcast', recording.messages.numberOf(related ?? token))
+    hasEarlier('broadcast', recording.messages.numberOf(related ?? messageId))
   ) {
     return `if ${name} shows its own messages at once, log \`delivered\` when the server confirms them`;
   }

@@ -133,7 +133,7 @@ const violationSchema = z.strictObject({
   nodes: z.array(countSchema).describe('ids of the nodes concerned'),
   room: z.string().nullable(),
   position: countSchema.nullable(),
-  token: z.string().nullable().describe('id of the message'),
+  messageId: z.string().nullable().describe('the message that the finding is about'),
   related: z.string().nullable().describe('a second message that shows the violation'),
   affected: z.array(z.string()).describe('all messages with the same violation'),
 });
@@ -141,7 +141,7 @@ const violationSchema = z.strictObject({
 const decisiveMomentSchema = z.strictObject({
   atUs: countSchema,
   event: countSchema,
-  token: z.string().describe('of the message'),
+  messageId: z.string(),
   faults: z.array(z.string()).describe('faults at that time; empty if it is the time of the violation'),
   affectedNodes: z.array(z.string()),
   replicas: z.array(
@@ -335,7 +335,7 @@ function selfCheckJson({ seed, divergence }: SelfCheck): z.infer<typeof selfChec
 }
 
 function violationJson(violation: Violation): z.infer<typeof violationSchema> {
-  const { property, clause, description, event, atUs, nodes, room, position, token } = violation;
+  const { property, clause, description, event, atUs, nodes, room, position, messageId } = violation;
   return {
     kind: violation.kind ?? null,
     property,
@@ -346,7 +346,7 @@ function violationJson(violation: Violation): z.infer<typeof violationSchema> {
     nodes: [...nodes],
     room: room ?? null,
     position: position ?? null,
-    token: token ?? null,
+    messageId: messageId ?? null,
     related: violation.related ?? null,
     affected: [...(violation.affected ?? [])],
   };

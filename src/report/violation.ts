@@ -126,7 +126,7 @@ type ReplicaState = DecisiveMoment['replicas'][number];
 const maxNames = 5;
 
 /** Lists the nodes that had a copy of the message when it was lost: one to three lines. */
-export function describeMoment({ atUs, token, faults, affectedNodes, replicas }: DecisiveMoment): string[] {
+export function describeMoment({ atUs, messageId, faults, affectedNodes, replicas }: DecisiveMoment): string[] {
   const when = faults.length === 0 ? 'at the violation' : `when ${joinWords(faults)}`;
   const onDisk = replicas.filter((replica) => replica.onDisk);
   const others = replicas.filter((replica) => !replica.onDisk);
@@ -141,16 +141,16 @@ export function describeMoment({ atUs, token, faults, affectedNodes, replicas }:
       : replicas.filter(({ node }) => affectedNodes.includes(node));
   const unsyncedTexts = atRisk.flatMap((replica) => describeUnsynced(replica));
   return [
-    `at ${formatTimestamp(atUs)}, ${when}: ${describeDisks(token, onDisk, replicas)}`,
+    `at ${formatTimestamp(atUs)}, ${when}: ${describeDisks(messageId, onDisk, replicas)}`,
     ...(holderTexts.length > 0 ? [holderTexts.join('; ')] : []),
     ...(unsyncedTexts.length > 0 ? [`not synced: ${unsyncedTexts.join('; ')}`] : []),
   ];
 }
 
-function describeDisks(token: string, holders: readonly ReplicaState[], replicas: readonly ReplicaState[]): string {
-  if (holders.length === 0) return `${token} is on no disk`;
+function describeDisks(messageId: string, holders: readonly ReplicaState[], replicas: readonly ReplicaState[]): string {
+  if (holders.length === 0) return `${messageId} is on no disk`;
   const of = holders.length < replicas.length ? ` ${holders.length === 1 ? 'alone' : 'only'}` : '';
-  return `${token} is on the ${holders.length === 1 ? 'disk' : 'disks'} of ${replicaNames(holders)}${of}`;
+  return `${messageId} is on the ${holders.length === 1 ? 'disk' : 'disks'} of ${replicaNames(holders)}${of}`;
 }
 
 function describeHolders(replicas: readonly ReplicaState[], what: string): string[] {

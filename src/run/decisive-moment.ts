@@ -2,7 +2,7 @@
  * Finds out which replicas had a message on disk when it was lost: its decisive moment. Needs the disk readers of the
  * protocol.
  */
-import type { DiskReader, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
+import type { DiskReader, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent, type NameOf } from './describe.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
@@ -11,7 +11,7 @@ import { mentions } from './timeline/mentions.ts';
 
 /** The message that a violation is about. */
 interface MessageSubject {
-  readonly token: MessageId;
+  readonly messageId: MessageId;
   readonly room: RoomId | undefined;
   readonly position: number | undefined;
 }
@@ -66,7 +66,7 @@ export function decisiveMomentOf(
   return {
     atUs: decisive.atUs,
     event: decisive.event,
-    token: subject.token,
+    messageId: subject.messageId,
     faults: decisive.losses.map((entry) => describeEvent(entry, nameOf)),
     affectedNodes: decisive.losses.map(({ node }) => nameOf(node)),
     replicas: found,
@@ -78,19 +78,19 @@ export function decisiveMomentOf(
  * that the violation names.
  */
 function messageOfViolation(
-  { room, position, token }: Violation,
+  { room, position, messageId }: Violation,
   entries: readonly TraceEntry[],
 ): MessageSubject | undefined {
   const reports = entries.filter(
     ({ what, name }) => what === 'observe' && (name === 'applied' || name === 'delivered'),
   );
   // Protocol code may report anything, even a position without a message.
-  const details = reports.map(({ detail }) => detail as readonly [RoomId, number, { readonly token: MessageId }?]);
+  const details = reports.map(({ detail }) => detail as readonly [RoomId, number, Message?]);
   const first = details.find(([where, at]) => where === room && at === position);
-  const known = first?.[2]?.token ?? token;
+  const known = first?.[2]?.token ?? messageId;
   if (known === undefined) return undefined;
   const positioned = first ?? details.find(([, , message]) => message?.token === known);
-  return { token: known, room: positioned?.[0] ?? room, position: positioned?.[1] };
+  return { messageId: known, room: positioned?.[0] ?? room, position: positioned?.[1] };
 }
 
 function decisiveEventOf(
@@ -128,12 +128,12 @@ function decisiveEventOf(
 }
 
 /** Whether the node of this entry has the message from now on. */
-function showsMessage({ what, name, detail }: TraceEntry, { token, room, position }: MessageSubject): boolean {
-  if (what === 'receive' || what === 'perform') return mentions(detail, token);
+function showsMessage({ what, name, detail }: TraceEntry, { messageId, room, position }: MessageSubject): boolean {
+  if (what === 'receive' || what === 'perform') return mentions(detail, messageId);
   if (what !== 'observe') return false;
   const [where, at] = detail as readonly unknown[];
   if (name === 'restored') return where === room && position !== undefined && Number(at) >= position;
-  return name === 'applied' && mentions(detail, token);
+  return name === 'applied' && mentions(detail, messageId);
 }
 
 /** The replicas of all shards in which a node had the message or had a fault; all replicas if there are none. */
@@ -149,7 +149,7 @@ function replicasConcerned(
 
 /** Empty for a replica without a disk reader. */
 function copyOn(
-  { token, room }: MessageSubject,
+  { messageId, room }: MessageSubject,
   { name, state, retired, disk }: SimNode,
   reader: DiskReader | undefined,
   isKnown: boolean,
@@ -157,6 +157,6 @@ function copyOn(
   const { files, inFlight } = disk.unsyncedChanges();
   if (reader === undefined || room === undefined) return [];
   // The reader of a wiped disk still has its old answers.
-  const onDisk = !retired && reader.slotOf(room, token) !== undefined;
+  const onDisk = !retired && reader.slotOf(room, messageId) !== undefined;
   return [{ node: name, onDisk, inMemory: isKnown && state !== 'down', unsynced: files, pendingOperations: inFlight }];
 }

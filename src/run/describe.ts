@@ -237,10 +237,10 @@ export function describeStuckReason(
 }
 
 function describeMissing(room: RoomId, missingItem: MissingItem, nameOf: NameOf): string {
-  if ('token' in missingItem) {
-    const { token, outcome } = missingItem;
-    if (outcome === 'refused') return `${token} is refused`;
-    return `${token} is delivered and has no ${outcome === undefined ? '' : 'known '}outcome`;
+  if ('messageId' in missingItem) {
+    const { messageId, outcome } = missingItem;
+    if (outcome === 'refused') return `${messageId} is refused`;
+    return `${messageId} is delivered and has no ${outcome === undefined ? '' : 'known '}outcome`;
   }
   const { client, position, message } = missingItem;
   const missing = message === undefined ? `${room}#${position}` : `${message} (${room}#${position})`;

@@ -37,8 +37,8 @@ export class SafeDiskReader implements DiskReader {
     return this.#answerOr([], () => this.#reader.votersAt(slot));
   }
 
-  slotOf(room: RoomId, token: MessageId): Slot | undefined {
-    return this.#answerOr(undefined, () => this.#reader.slotOf(room, token));
+  slotOf(room: RoomId, messageId: MessageId): Slot | undefined {
+    return this.#answerOr(undefined, () => this.#reader.slotOf(room, messageId));
   }
 
   contents(above?: Slot): Iterable<DurableMessage> {
@@ -88,7 +88,7 @@ export interface DiskReaderCheckOptions {
   /** By node id; they got every durable change during the run. */
   readonly diskReaders: readonly (DiskReader | undefined)[];
   /** Every message that was broadcast. */
-  readonly messages: readonly { readonly room: RoomId; readonly token: MessageId }[];
+  readonly messages: readonly { readonly room: RoomId; readonly messageId: MessageId }[];
   /** Milliseconds of processor time for each reader. */
   readonly timeLimitMs: number;
   onBreach(node: NodeId, breach: ContractBreach): void;
@@ -145,10 +145,10 @@ function firstMismatch(
     nth++;
     if (!isSameMessage(durable, next))
       return describeMismatch(`message ${nth}`, durableText(durable), durableText(next));
-    const { room, token, slot } = durable;
-    getOrCreate(held, room, () => new Set()).add(token);
+    const { room, messageId, slot } = durable;
+    getOrCreate(held, room, () => new Set()).add(messageId);
     if (!incremental.holds(slot) || !rebuilt.holds(slot))
-      return `lists ${token} at ${slotText(slot)}, but does not hold that slot`;
+      return `lists ${messageId} at ${slotText(slot)}, but does not hold that slot`;
     const voters = incremental.votersAt(slot);
     const rebuiltVoters = rebuilt.votersAt(slot);
     if (!areSameSets(voters, rebuiltVoters)) {
@@ -158,16 +158,16 @@ function firstMismatch(
   const extra: DurableMessage | undefined = rebuiltContents.next().value;
   if (extra !== undefined) return describeMismatch(`message ${nth + 1}`, durableText(undefined), durableText(extra));
 
-  for (const { room, token } of messages) {
-    const slot = incremental.slotOf(room, token);
-    const rebuiltSlot = rebuilt.slotOf(room, token);
+  for (const { room, messageId } of messages) {
+    const slot = incremental.slotOf(room, messageId);
+    const rebuiltSlot = rebuilt.slotOf(room, messageId);
     if (!isSameSlot(slot, rebuiltSlot))
-      return describeMismatch(`the slot of ${token}`, slotText(slot), slotText(rebuiltSlot));
-    const isHeld = held.get(room)?.has(token) ?? false;
+      return describeMismatch(`the slot of ${messageId}`, slotText(slot), slotText(rebuiltSlot));
+    const isHeld = held.get(room)?.has(messageId) ?? false;
     if (isHeld !== (slot !== undefined)) {
       return isHeld
-        ? `lists ${token}, but has no slot for it`
-        : `has a slot for ${token}, ${slotText(slot)}, but does not list it`;
+        ? `lists ${messageId}, but has no slot for it`
+        : `has a slot for ${messageId}, ${slotText(slot)}, but does not list it`;
     }
   }
   return undefined;
@@ -178,7 +178,7 @@ function describeMismatch(what: string, ofIncremental: string, ofRebuilt: string
 }
 
 function isSameMessage(a: DurableMessage, b: DurableMessage | undefined): boolean {
-  return a.room === b?.room && a.token === b.token && a.digest === b.digest && isSameSlot(a.slot, b.slot);
+  return a.room === b?.room && a.messageId === b.messageId && a.digest === b.digest && isSameSlot(a.slot, b.slot);
 }
 
 function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
@@ -200,8 +200,8 @@ function slotText(slot: Slot | undefined): string {
 
 function durableText(durable: DurableMessage | undefined): string {
   if (durable === undefined) return 'none';
-  const { room, token, slot, digest } = durable;
-  return `${token} in ${room} at ${slotText(slot)} with digest ${digest}`;
+  const { room, messageId, slot, digest } = durable;
+  return `${messageId} in ${room} at ${slotText(slot)} with digest ${digest}`;
 }
 
 function votersText(sets: readonly (readonly NodeId[])[]): string {

@@ -81,7 +81,7 @@ function followFilter(followed: string, nodes: readonly string[], entries: reado
     return where === room && at === Number(position);
   };
   const ids = new Set(entries.flatMap((entry) => (isAtPosition(entry) ? messageIdsIn(entry) : [])));
-  return (entry: TraceEntry) => isAtPosition(entry) || [...ids].some((token) => mentions(entry.detail, token));
+  return (entry: TraceEntry) => isAtPosition(entry) || [...ids].some((messageId) => mentions(entry.detail, messageId));
 }
 
 /** The ids of the messages in a report. */

@@ -455,7 +455,7 @@ function finishChecks(parts: {
   const { protocol, layout, scenario } = plan;
   const { checker, diskReaders } = checking;
   const messages = phases.performedOperations.flatMap(({ operation }) =>
-    operation.kind === 'broadcast' ? [{ room: operation.room, token: operation.message.token }] : [],
+    operation.kind === 'broadcast' ? [{ room: operation.room, messageId: operation.message.token }] : [],
   );
   const areCorrect = checkDiskReaders({
     protocol,

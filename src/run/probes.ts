@@ -78,12 +78,12 @@ export class SingleProbes implements Probes {
     const when = isStalled ? 'stalled' : 'nothing due';
     if (this.#repeatedWhen.has(when) || (!isStalled && checker.pending() !== undefined)) return;
     this.#repeatedWhen.add(when);
-    for (const [token, node] of [...this.#refused]) {
-      const room = this.#pending.get(token);
-      this.#refused.delete(token);
+    for (const [messageId, node] of [...this.#refused]) {
+      const room = this.#pending.get(messageId);
+      this.#refused.delete(messageId);
       if (room === undefined) continue;
-      const operation = repeatedProbe(room, token);
-      this.#pending.delete(token);
+      const operation = repeatedProbe(room, messageId);
+      this.#pending.delete(messageId);
       this.#pending.set(operation.message.token, room);
       requests.perform(node, operation);
     }
@@ -98,24 +98,24 @@ export class SingleProbes implements Probes {
       if (operation.kind !== 'broadcast' || !pending.has(operation.message.token)) continue;
       const { room } = operation;
       if (this.#workingRooms.has(room) || budget.excuses({ nodes: [node], room })) continue;
-      const awaited = [...pending].flatMap(([token, probed]) => (probed === room ? [token] : []));
+      const awaited = [...pending].flatMap(([messageId, probed]) => (probed === room ? [messageId] : []));
       const reason = `liveness is undecided: ${room} accepts nothing ${describeStall(this.#context, room, awaited)}`;
       return { cause: 'probe-unaccepted', nodes: [node], reason };
     }
     return undefined;
   }
 
-  outcome(node: NodeId, _room: RoomId, token: MessageId, outcome: Outcome): void {
-    if (outcome === 'refused' && this.#pending.has(token)) this.#refused.set(token, node);
-    const room = outcome === 'accepted' ? this.#pending.get(token) : undefined;
+  outcome(node: NodeId, _room: RoomId, messageId: MessageId, outcome: Outcome): void {
+    if (outcome === 'refused' && this.#pending.has(messageId)) this.#refused.set(messageId, node);
+    const room = outcome === 'accepted' ? this.#pending.get(messageId) : undefined;
     if (room === undefined) return;
-    this.#pending.delete(token);
+    this.#pending.delete(messageId);
     this.#workingRooms.add(room);
   }
 
   /** Nothing more is expected of a deleted room, except the outcomes of its broadcasts. */
   roomDeleted(_node: NodeId, room: RoomId): void {
-    for (const [token, probed] of this.#pending) if (probed === room) this.#pending.delete(token);
+    for (const [messageId, probed] of this.#pending) if (probed === room) this.#pending.delete(messageId);
   }
 }
 

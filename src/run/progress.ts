@@ -10,7 +10,7 @@ import type { Checker } from './checker.ts';
 export class ProgressWatch implements Property {
   readonly #simulator: Simulator;
   readonly #status: ClusterStatus;
-  readonly #identify: (token: MessageId) => string;
+  readonly #identify: (messageId: MessageId) => string;
   readonly #checker: Checker;
   readonly #seen = new Set<string>();
   /** Nodes that ended by themselves after heal. Each of their processes may report everything again. */
@@ -23,7 +23,12 @@ export class ProgressWatch implements Property {
   #latestUs = 0;
 
   /** Messages with the same identity count once. */
-  constructor(simulator: Simulator, status: ClusterStatus, checker: Checker, identify: (token: MessageId) => string) {
+  constructor(
+    simulator: Simulator,
+    status: ClusterStatus,
+    checker: Checker,
+    identify: (messageId: MessageId) => string,
+  ) {
     this.#checker = checker;
     this.#identify = identify;
     this.#simulator = simulator;
@@ -57,8 +62,8 @@ export class ProgressWatch implements Property {
     this.#countOnce(`restored ${node} ${room} ${position}`);
   }
 
-  outcome(_node: NodeId, _room: RoomId, token: MessageId): void {
-    this.#countOnce(`answered ${this.#identify(token)}`);
+  outcome(_node: NodeId, _room: RoomId, messageId: MessageId): void {
+    this.#countOnce(`answered ${this.#identify(messageId)}`);
   }
 
   memberJoined(_node: NodeId, _room: RoomId, _client: NodeId, request: MessageId): void {

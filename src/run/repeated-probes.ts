@@ -112,15 +112,15 @@ export class RepeatedProbes implements Probes {
     this.#member(client, room).isJoining = false;
   }
 
-  outcome(_node: NodeId, _room: RoomId, token: MessageId, outcome: Outcome): void {
-    const probe = this.#sent.get(token);
+  outcome(_node: NodeId, _room: RoomId, messageId: MessageId, outcome: Outcome): void {
+    const probe = this.#sent.get(messageId);
     if (probe !== undefined && outcome === 'accepted') probe.sender.isProbeAccepted = true;
   }
 
-  delivered(node: NodeId, room: RoomId, _position: number, { token }: Message): void {
+  delivered(node: NodeId, room: RoomId, _position: number, { token: messageId }: Message): void {
     const { simulator, guarantees } = this.#context;
     const member = Object.assign(this.#member(node, room), { isReceiver: true, isJoining: false });
-    const probe = this.#sent.get(token);
+    const probe = this.#sent.get(messageId);
     if (probe === undefined) return;
     const isOwn = probe.sender === member;
     member[isOwn ? 'hasGotOwnProbe' : 'hasGotOtherProbe'] = true;
@@ -145,9 +145,9 @@ export class RepeatedProbes implements Probes {
     const { simulator, requests } = this.#context;
     const { node, room } = sender;
     if (!this.#unprovenRooms().some((state) => state.room === room)) return;
-    const token = `probe-${room}-${simulator.node(node).name}${round === 1 ? '' : `.${round}`}`;
-    this.#sent.set(token, { sender, atUs: simulator.nowUs });
-    requests.perform(node, { kind: 'broadcast', room, message: makeMessage(token, 'still there?') });
+    const messageId = `probe-${room}-${simulator.node(node).name}${round === 1 ? '' : `.${round}`}`;
+    this.#sent.set(messageId, { sender, atUs: simulator.nowUs });
+    requests.perform(node, { kind: 'broadcast', room, message: makeMessage(messageId, 'still there?') });
   }
 
   #unprovenRooms(): readonly RoomState[] {
@@ -199,6 +199,6 @@ function acceptsNothing({ senders, cannotSend }: RoomState): boolean {
 }
 
 /** The id of a message, without the round if it is a repeated probe. */
-export function withoutRound(token: MessageId): MessageId {
-  return token.replace(/^(probe-.*)\.\d+$/, '$1');
+export function withoutRound(messageId: MessageId): MessageId {
+  return messageId.replace(/^(probe-.*)\.\d+$/, '$1');
 }

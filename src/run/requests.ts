@@ -25,11 +25,11 @@ export class Requests {
 
   /** The ids of these messages are `c1-b1`, `c2-b2` and so on. They have the workload's smallest size. */
   sendInBurst(node: NodeId, room: RoomId, { sizeBytes, alphabet }: WorkloadPlan): void {
-    const token = `${this.#simulator.node(node).name}-b${++this.#burstCount}`;
+    const messageId = `${this.#simulator.node(node).name}-b${++this.#burstCount}`;
     this.perform(node, {
       kind: 'broadcast',
       room,
-      message: makeMessage(token, messageBody(this.#burstCount, sizeBytes.min, alphabet)),
+      message: makeMessage(messageId, messageBody(this.#burstCount, sizeBytes.min, alphabet)),
     });
   }
 }

@@ -59,7 +59,7 @@ export interface ReplicaCopy {
 export interface DecisiveMoment {
   readonly atUs: number;
   readonly event: number;
-  readonly token: string;
+  readonly messageId: string;
   /** Descriptions of the faults, and the nodes they hit. Both are empty if the moment is the violating event. */
   readonly faults: readonly string[];
   readonly affectedNodes: readonly string[];

@@ -78,8 +78,8 @@ export class RunPhases {
     const context = { ...options, membership };
     const probes = checker.usesCursors ? new SingleProbes(context) : new RepeatedProbes(context);
     // While probes repeat, they must not extend their own time limit.
-    const identify = (token: string) =>
-      token !== withoutRound(token) && probes.isPending ? withoutRound(token) : token;
+    const identify = (messageId: string) =>
+      messageId !== withoutRound(messageId) && probes.isPending ? withoutRound(messageId) : messageId;
     this.#requests = requests;
     this.#probes = probes;
     this.#finalRead = new FinalRead(context);

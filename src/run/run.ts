@@ -41,14 +41,14 @@ export function runWithDetails(
 
 /**
  * Repeats a run whose first finding is known, and finds its causes in the same execution. The timeline follows the
- * message `token`.
+ * message `messageId`.
  */
 export function runWithCauses(
   options: RunOptions,
-  { token }: Pick<TimelineFinding, 'token'>,
+  { messageId }: Pick<TimelineFinding, 'messageId'>,
   executionOptions: Pick<ExecutionOptions, 'checkpoints'>,
 ): ReturnType<typeof runWithDetails> {
-  const recorder = new TraceRecorder(token, maxExplainedEvents, false);
+  const recorder = new TraceRecorder(messageId, maxExplainedEvents, false);
   const { result, execution } = runWithDetails(options, { ...executionOptions, ...recorder.options });
   const causes = causesOf(options, result, ({ event }) => recorder.traceUntil(event, execution));
   return { result: { ...result, ...causes }, execution };
@@ -179,18 +179,18 @@ function traceUntilEndless(violation: Violation, options: RunOptions) {
 }
 
 /** Executes the run up to the event of the finding. */
-function traceUntil({ event, token }: TimelineFinding, options: RunOptions) {
-  const recorder = new TraceRecorder(token, event, true);
+function traceUntil({ event, messageId }: TimelineFinding, options: RunOptions) {
+  const recorder = new TraceRecorder(messageId, event, true);
   return recorder.traceUntil(event, execute({ ...options, keepGoing: false }, recorder.options));
 }
 
-/** Keeps the entries of an execution up to `lastEvent`, and the damage to the message `token` on disks. */
+/** Keeps the entries of an execution up to `lastEvent`, and the damage to the message `messageId` on disks. */
 class TraceRecorder {
   readonly options: Pick<ExecutionOptions, 'tracer' | 'onStart'>;
   readonly #entries: TraceEntry[] = [];
   #damage: DiskDamage | undefined;
 
-  constructor(token: TimelineFinding['token'], lastEvent: number, stopsThere: boolean) {
+  constructor(messageId: TimelineFinding['messageId'], lastEvent: number, stopsThere: boolean) {
     let running: Simulator | undefined;
     const record = (entry: TraceEntry) => {
       this.#damage?.record(entry);
@@ -199,7 +199,7 @@ class TraceRecorder {
     };
     const onStart = ({ simulator }: Pick<Execution, 'simulator'>) => {
       running = simulator;
-      this.#damage = new DiskDamage(simulator, token);
+      this.#damage = new DiskDamage(simulator, messageId);
     };
     this.options = { tracer: { record }, onStart };
   }

@@ -27,12 +27,12 @@ export class Statistics implements Property {
     this.#requestedUs.set(operation.message.token, this.#nowUs());
   }
 
-  outcome(_node: NodeId, _room: RoomId, token: MessageId, outcome: Outcome): void {
-    if (isProbe(token)) return;
-    const earlier = this.#outcomeOf.get(token);
+  outcome(_node: NodeId, _room: RoomId, messageId: MessageId, outcome: Outcome): void {
+    if (isProbe(messageId)) return;
+    const earlier = this.#outcomeOf.get(messageId);
     if (earlier === 'unknown') this.outcomes.unknown--;
     else if (earlier !== undefined) return;
-    this.#outcomeOf.set(token, outcome);
+    this.#outcomeOf.set(messageId, outcome);
     this.outcomes[outcome]++;
   }
 

@@ -50,8 +50,8 @@ function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): b
  * Whether the violation is about probes only (messages sent after heal to test liveness), and not about a message of
  * the workload.
  */
-export function isAboutProbe({ token, related }: FailureViolation): boolean {
-  return token !== undefined && isProbe(token) && isProbe(related ?? token);
+export function isAboutProbe({ messageId, related }: FailureViolation): boolean {
+  return messageId !== undefined && isProbe(messageId) && isProbe(related ?? messageId);
 }
 
 /** Drops quoted text, numbers, and names with numbers, from the message of a user's exception. */

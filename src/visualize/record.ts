@@ -34,9 +34,9 @@ export function recordTimeline(
   const { recorder } = lastEvent < result.events ? recordUntil(lastEvent) : whole;
   const { nodes } = execution.simulator;
   const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the world';
-  const { columns, tokens, spans, entries } = recorder;
+  const { columns, messageIds, spans, entries } = recorder;
   const { path } = causesOf(options, result);
-  const rows = rowsOf(entries, { columns, nameOf, tokens, path });
+  const rows = rowsOf(entries, { columns, nameOf, messageIds, path });
   const firstEvent = entries[0]?.event ?? 1;
   const hiddenNodes = nodes.length - 1 - columns.size;
   const omitted = [
@@ -62,8 +62,8 @@ function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): 
   const text = `${failureTitle(result)}: ${violation?.description ?? result.reason}`;
   const { event, atUs } = violation ?? { event: result.events, atUs: result.virtualUs };
   const node = columns.get(violation?.nodes[0] ?? 0) ?? -1;
-  const tokens = violation?.token === undefined ? [] : [violation.token];
-  return [{ event, atUs, node, kind: 'violation', label: text, text, tokens, rank: 'cause' }];
+  const messageIds = violation?.messageId === undefined ? [] : [violation.messageId];
+  return [{ event, atUs, node, kind: 'violation', label: text, text, messageIds, rank: 'cause' }];
 }
 
 type OpenSpan = { -readonly [Key in keyof Span]: Span[Key] };
@@ -71,7 +71,7 @@ type OpenSpan = { -readonly [Key in keyof Span]: Span[Key] };
 class Recorder {
   /** By node id, for the nodes that are shown. */
   readonly columns = new Map<NodeId, number>();
-  readonly tokens = new Set<string>();
+  readonly messageIds = new Set<string>();
   readonly spans: OpenSpan[] = [];
   readonly #limits: TimelineLimits;
   readonly #involved: readonly string[];
@@ -110,7 +110,7 @@ class Recorder {
   record(entry: TraceEntry): void {
     const { what, node, other } = entry;
     const operation = what === 'perform' ? (entry.detail as Operation) : undefined;
-    if (operation?.kind === 'broadcast') this.tokens.add(operation.message.token);
+    if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.token);
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
     const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
     // A packet from a hidden node is kept, without an arrow, because its handler may send other packets.

@@ -9,7 +9,7 @@ interface RowContext {
   readonly columns: ReadonlyMap<NodeId, number>;
   readonly nameOf: NameOf;
   /** The ids of all messages of the run. */
-  readonly tokens: ReadonlySet<string>;
+  readonly messageIds: ReadonlySet<string>;
   readonly path: readonly PathStep[];
 }
 
@@ -43,12 +43,12 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     if (copied.has(packet)) copied.set(packet, true);
     const step = causes.get(`${event} ${description}`);
     const words = new Set(`${description} ${step ?? ''} ${content}`.match(/probe-[\w~+-]+(?:\.\d+)?|c\d+-s?\d+/g));
-    const tokens = [...words].filter((word) => context.tokens.has(word));
+    const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;
-    const isRoutine = what === 'fire' || (isPacket && tokens.length === 0);
+    const isRoutine = what === 'fire' || (isPacket && messageIds.length === 0);
     const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
     const label = isPacket
-      ? packetLabel(entry, kind, tokens)
+      ? packetLabel(entry, kind, messageIds)
       : withoutSubject(step ?? description + unsynced, nameOf(node));
     if (eventKinds[what].number >= 0) rowOfEvent.set(event, rows.length);
     rows.push({
@@ -56,7 +56,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       atUs,
       kind,
       label: what === 'receive' && offline.has(node) ? `while offline: ${label}` : label,
-      tokens,
+      messageIds,
       node: eventKinds[what].fault === 'link' ? -1 : (columns.get(what === 'lost' ? other : node) ?? -1),
       text: `${description}${unsynced}\n${shorten(content, maxContentLength)}`.trimEnd(),
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
@@ -87,11 +87,11 @@ const lossReasons = new Map([
   ['tail-drop', 'lost, the buffer is full'],
 ]);
 
-function packetLabel({ detail, name = '' }: TraceEntry, kind: Row['kind'], tokens: readonly string[]): string {
+function packetLabel({ detail, name = '' }: TraceEntry, kind: Row['kind'], messageIds: readonly string[]): string {
   const packet = detail as { readonly kind: string; readonly summary?: unknown };
-  const words = [packet.kind, ...tokens.slice(0, 3), ...(tokens.length > 3 ? ['…'] : [])];
+  const words = [packet.kind, ...messageIds.slice(0, 3), ...(messageIds.length > 3 ? ['…'] : [])];
   const label =
-    typeof packet.summary === 'string' && tokens.length === 0 ? shorten(packet.summary, 28) : words.join(' ');
+    typeof packet.summary === 'string' && messageIds.length === 0 ? shorten(packet.summary, 28) : words.join(' ');
   if (kind === 'lost') return `${lossReasons.get(name) ?? 'lost'}: ${label}`;
   return kind === 'packet' ? label : `${kind}: ${label}`;
 }

@@ -50,9 +50,11 @@ export function mainRows(timeline: Timeline): number[] {
   const { rows } = timeline;
   const causes = rows.filter(({ rank }) => rank === 'cause');
   // Packets and reads also carry messages that have no part in the failure.
-  const tokens = new Set(causes.flatMap((row) => (row.kind === 'packet' || row.tokens.length > 1 ? [] : row.tokens)));
+  const messageIds = new Set(
+    causes.flatMap((row) => (row.kind === 'packet' || row.messageIds.length > 1 ? [] : row.messageIds)),
+  );
   const nodes = new Set(causes.map(({ node }) => node));
-  const isAboutMessage = (row: Row) => row.tokens.some((token) => tokens.has(token));
+  const isAboutMessage = (row: Row) => row.messageIds.some((messageId) => messageIds.has(messageId));
   const reports = new Set(
     rows.flatMap((row) => (row.kind === 'report' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
   );
@@ -63,7 +65,7 @@ export function mainRows(timeline: Timeline): number[] {
     ({ kind, event }) => kind === 'fault' || (kind !== 'report' && endsOfFaults.has(event)),
     ({ kind, event }) => kind === 'packet' && reports.has(event),
     (row) => isAboutMessage(row) && nodes.has(row.node),
-    ({ rank }) => tokens.size === 0 && rank === 'normal',
+    ({ rank }) => messageIds.size === 0 && rank === 'normal',
   ];
   const chosen = new Set<number>();
   const columns = new Set<number>();

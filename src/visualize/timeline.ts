@@ -25,7 +25,7 @@ export interface Row {
   /** For a packet: the index of the row in which it was sent, if the timeline has that row. */
   readonly sentIn?: number | undefined;
   /** The ids of the messages involved. */
-  readonly tokens: readonly string[];
+  readonly messageIds: readonly string[];
   /** `cause`: it led to the violation. `routine`: a timer or a heartbeat without any further effect. */
   readonly rank: 'cause' | 'normal' | 'routine';
 }

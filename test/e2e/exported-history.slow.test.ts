@@ -12,7 +12,7 @@ import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { mutants, pinnedRun } from '../support/mutants.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 
-const essence = ({ kind, token, affected }: Omit<Finding, 'nodes'>) => ({ kind, token, affected });
+const essence = ({ kind, messageId, affected }: Omit<Finding, 'nodes'>) => ({ kind, messageId, affected });
 
 /** Only the positions of joins and reads show the first violation of these mutants, and a log does not have them. */
 const needPositions = ['read-without-no-op', 'fetch-before-subscribe', 'gateway-numbers-repeat'];

@@ -166,7 +166,7 @@ describe('a shrunk failure is still the one that was found', () => {
     );
     expect(small.violation).toMatchObject({
       signature: 'exactly-once/twice-in-log',
-      token: expect.stringMatching(/^c\d-5$/),
+      messageId: expect.stringMatching(/^c\d-5$/),
     });
   });
 

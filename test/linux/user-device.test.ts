@@ -30,7 +30,7 @@ describeLinux('/dev/tutti', ['node'], () => {
         user.delivered(room, text, id);
       });`;
     const { violations } = runClient('node client.mjs', { 'client.mjs': source });
-    expect(violations).toMatchObject([{ kind: 'duplicated', token: 'c1-1' }]);
+    expect(violations).toMatchObject([{ kind: 'duplicated', messageId: 'c1-1' }]);
   });
 
   it('takes a report in parts, just before the process dies', () => {

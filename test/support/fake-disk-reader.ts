@@ -62,8 +62,9 @@ export class FakeDiskReader implements DiskReader {
     return changes.at(-1) ?? this.#formatted;
   }
 
-  slotOf(room: RoomId, token: MessageId): Slot | undefined {
-    for (const durable of this.contents()) if (durable.room === room && durable.token === token) return durable.slot;
+  slotOf(room: RoomId, messageId: MessageId): Slot | undefined {
+    for (const durable of this.contents())
+      if (durable.room === room && durable.messageId === messageId) return durable.slot;
     return undefined;
   }
 
@@ -71,7 +72,7 @@ export class FakeDiskReader implements DiskReader {
     for (const { slot, content } of this.#entries.slice(Math.max(this.#snapshot, above?.index ?? 0))) {
       if ('voters' in content) continue;
       const { room, message } = content;
-      yield { room, token: message.token, slot, digest: digest(message.bytes) };
+      yield { room, messageId: message.token, slot, digest: digest(message.bytes) };
     }
   }
 

@@ -5,7 +5,7 @@
  * c1 broadcasts a b                 asked for, and begun; `asks a`, `begins a` are the halves
  * c1 learns a accepted
  * s1 s2 apply a b at 1              at positions 1 and 2; `restores 5`
- * c2 c3 deliver a b! at 1           `!`: the token of b, with other bytes
+ * c2 c3 deliver a b! at 1           `!`: the message id of b, with other bytes
  * c2 resumes 5 · truncates 1..4     · crashes · boots · wants join j · wants leave l
  * s1 adds c4 by j behind 2         memberJoined; `removes` is memberLeft
  * s1 wants delete                   an operator's command, of this room or `wants delete side`
@@ -212,9 +212,9 @@ class ScriptRunner {
     [
       'broadcast',
       ({ node, room, objects }) => {
-        for (const token of objects) {
-          this.#ask(node, room, token);
-          this.checker.broadcast(node, room, token);
+        for (const messageId of objects) {
+          this.#ask(node, room, messageId);
+          this.checker.broadcast(node, room, messageId);
         }
       },
     ],
@@ -283,7 +283,7 @@ class ScriptRunner {
       'return',
       ({ node, number, before, numberAfter, objects }) => {
         const items = before('head').slice(objects.indexOf('items') + 1);
-        const messages = items.map((token) => this.#message(token));
+        const messages = items.map((messageId) => this.#message(messageId));
         this.checker.readReturned(
           node,
           number,
@@ -298,7 +298,7 @@ class ScriptRunner {
       'write',
       ({ name, room, before, numberAfter }) =>
         this.#sync(name, (disk) => {
-          for (const token of before('epoch')) disk.write(numberAfter('epoch'), room, this.#message(token));
+          for (const messageId of before('epoch')) disk.write(numberAfter('epoch'), room, this.#message(messageId));
         }),
     ],
     [
@@ -329,8 +329,8 @@ class ScriptRunner {
     for (const cut of this.#cuts.splice(-count)) this.checker.outageEnded(cut);
   }
 
-  #ask(node: NodeId, room: RoomId, token: MessageId): void {
-    this.checker.requested(node, { kind: 'broadcast', room, message: this.#message(token) });
+  #ask(node: NodeId, room: RoomId, messageId: MessageId): void {
+    this.checker.requested(node, { kind: 'broadcast', room, message: this.#message(messageId) });
   }
 
   #askRead(node: NodeId, room: RoomId, read: number, from: number): void {
@@ -338,8 +338,8 @@ class ScriptRunner {
   }
 
   #inTurn(act: 'applied' | 'delivered', { node, room, before, numberAfter }: Sentence): void {
-    for (const [index, token] of before('at').entries()) {
-      this.checker[act](node, room, numberAfter('at') + index, this.#message(token));
+    for (const [index, messageId] of before('at').entries()) {
+      this.checker[act](node, room, numberAfter('at') + index, this.#message(messageId));
     }
   }
 
@@ -352,8 +352,8 @@ class ScriptRunner {
   #message(word: string): Message {
     let message = this.#messages.get(word);
     if (message === undefined) {
-      const token = word.replace('!', '');
-      message = makeMessage(token, word === token ? 'as it was' : 'as it was not');
+      const messageId = word.replace('!', '');
+      message = makeMessage(messageId, word === messageId ? 'as it was' : 'as it was not');
       this.#messages.set(word, message);
     }
     const report = this.#copied ? { token: message.token, bytes: message.bytes.slice() } : message;

@@ -122,9 +122,9 @@ export class QuorumDurability {
       const { reader, durableUpTo } = log;
       if (!reader.holds(agreed)) continue;
       if (durableUpTo !== undefined && durableUpTo.log === agreed.log && durableUpTo.index >= agreed.index) continue;
-      for (const { room, token, slot } of reader.contents(durableUpTo)) {
+      for (const { room, messageId, slot } of reader.contents(durableUpTo)) {
         if (slot.index > agreed.index) break;
-        const broadcast = this.#broadcasts.of(token);
+        const broadcast = this.#broadcasts.of(messageId);
         broadcast.durable = true;
         this.#recordLog(broadcast, slot.log);
         if (!this.#logOfRoom.has(room)) this.#logOfRoom.set(room, slot.log);

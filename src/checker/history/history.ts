@@ -40,15 +40,15 @@ class Requests {
   readonly #byId = new Map<MessageId, MembershipRequest>();
   readonly #commandArguments = new Set<string>();
 
-  add(kind: 'join' | 'leave', client: NodeId, room: RoomId, token: MessageId): MembershipRequest {
+  add(kind: 'join' | 'leave', client: NodeId, room: RoomId, messageId: MessageId): MembershipRequest {
     const request = { kind, room, client, order: this.#byId.size + 1, position: undefined };
-    this.#byId.set(token, request);
+    this.#byId.set(messageId, request);
     return request;
   }
 
   /** The request with this id, if it matches the report. */
-  find(kind: 'join' | 'leave', client: NodeId, room: RoomId, token: MessageId): MembershipRequest | undefined {
-    const request = this.#byId.get(token);
+  find(kind: 'join' | 'leave', client: NodeId, room: RoomId, messageId: MessageId): MembershipRequest | undefined {
+    const request = this.#byId.get(messageId);
     const isSame = request?.kind === kind && request.client === client && request.room === room;
     return isSame ? request : undefined;
   }
@@ -176,12 +176,12 @@ export class HistoryRecorder implements History, Property {
     if (this.#isReached(room, position)) room.restore(node, position);
   }
 
-  broadcast(sender: NodeId, name: RoomId, token: MessageId): void {
-    this.broadcasts.start(token, this.room(name), sender, this.incarnationOf(sender));
+  broadcast(sender: NodeId, name: RoomId, messageId: MessageId): void {
+    this.broadcasts.start(messageId, this.room(name), sender, this.incarnationOf(sender));
   }
 
-  outcome(_client: NodeId, name: RoomId, token: MessageId, outcome: Outcome): void {
-    this.broadcasts.recordOutcome(token, this.room(name), outcome, this.context.nowUs());
+  outcome(_client: NodeId, name: RoomId, messageId: MessageId, outcome: Outcome): void {
+    this.broadcasts.recordOutcome(messageId, this.room(name), outcome, this.context.nowUs());
   }
 
   resumed(client: NodeId, name: RoomId, cursor: number): void {
@@ -201,13 +201,13 @@ export class HistoryRecorder implements History, Property {
       room.members.truncate(client, from, to);
   }
 
-  memberJoined(_node: NodeId, name: RoomId, client: NodeId, token: MessageId, position: number): void {
-    const request = this.#requestTakingEffect('join', client, name, token, position);
+  memberJoined(_node: NodeId, name: RoomId, client: NodeId, messageId: MessageId, position: number): void {
+    const request = this.#requestTakingEffect('join', client, name, messageId, position);
     if (request !== undefined) this.room(name).members.join(client, position, request.order);
   }
 
-  memberLeft(_node: NodeId, name: RoomId, client: NodeId, token: MessageId, position: number): void {
-    const request = this.#requestTakingEffect('leave', client, name, token, position);
+  memberLeft(_node: NodeId, name: RoomId, client: NodeId, messageId: MessageId, position: number): void {
+    const request = this.#requestTakingEffect('leave', client, name, messageId, position);
     if (request !== undefined) this.room(name).members.leave(client, position);
   }
 
@@ -293,12 +293,12 @@ export class HistoryRecorder implements History, Property {
     return this.#rooms.get(room)?.length ?? 0;
   }
 
-  positionOf(token: MessageId): number | undefined {
-    return this.broadcasts.find(token)?.location?.position;
+  positionOf(messageId: MessageId): number | undefined {
+    return this.broadcasts.find(messageId)?.location?.position;
   }
 
-  outcomeOf(token: MessageId): Outcome | undefined {
-    return this.broadcasts.find(token)?.outcome;
+  outcomeOf(messageId: MessageId): Outcome | undefined {
+    return this.broadcasts.find(messageId)?.outcome;
   }
 
   isMember(room: RoomId, client: NodeId, position: number): boolean {
@@ -328,8 +328,8 @@ export class HistoryRecorder implements History, Property {
   }
 
   /** The matching request, if it can take effect at this position: joins and leaves are reported in log order. */
-  #requestTakingEffect(kind: 'join' | 'leave', client: NodeId, name: RoomId, token: MessageId, position: number) {
-    const request = this.requests.find(kind, client, name, token);
+  #requestTakingEffect(kind: 'join' | 'leave', client: NodeId, name: RoomId, messageId: MessageId, position: number) {
+    const request = this.requests.find(kind, client, name, messageId);
     const room = this.room(name);
     if (request === undefined || request.position !== undefined || room.end !== undefined) return undefined;
     if (!this.#isReached(room, position) || position < room.members.changedAt(client)) return undefined;
@@ -348,7 +348,7 @@ export class HistoryRecorder implements History, Property {
     const matchesLog = match === 'same' || match === 'assigned';
     if (matchesLog) room.markDelivered(position);
     const { step, isRepeat, expected } = isPosition(position)
-      ? room.members.deliver(client, position, broadcast.token, broadcast.positionIn(room), matchesLog)
+      ? room.members.deliver(client, position, broadcast.messageId, broadcast.positionIn(room), matchesLog)
       : { step: 'ahead' as const, isRepeat: false, expected: room.members.maxCursor(client) + 1 };
     return { room, broadcast, digest: compared.digest, match, isFirst, step, isRepeat, expected };
   }

@@ -169,14 +169,20 @@ export class RoomMembers {
    * Records any delivery. `logPosition` is the position of the message in the room's log, or 0. `matchesLog` says
    * whether it equals `position`.
    */
-  deliver(client: NodeId, position: number, token: MessageId, logPosition: number, matchesLog: boolean): DeliveryOrder {
+  deliver(
+    client: NodeId,
+    position: number,
+    messageId: MessageId,
+    logPosition: number,
+    matchesLog: boolean,
+  ): DeliveryOrder {
     this.raiseHighest(position);
     if (matchesLog && this.deliverNext(client, position)) return { step: 'next', isRepeat: false, expected: position };
     const membership = this.#trackFully(client);
     this.#activeClients.add(client);
     const expected = membership.expected(position);
-    const isRepeat = membership.hasDelivered(token, logPosition);
-    return { step: membership.deliver(position, token, matchesLog), isRepeat, expected };
+    const isRepeat = membership.hasDelivered(messageId, logPosition);
+    return { step: membership.deliver(position, messageId, matchesLog), isRepeat, expected };
   }
 
   /** A join takes effect. `order` is that of its request. */

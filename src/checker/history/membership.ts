@@ -172,8 +172,8 @@ export class MembershipHistory {
   readonly #everTruncated = new RangeSet();
 
   /** Whether this incarnation delivered the message. `logPosition` is its position in the room's log, or 0. */
-  hasDelivered(token: MessageId, logPosition: number): boolean {
-    const incarnation = this.#deliveredElsewhere.get(token);
+  hasDelivered(messageId: MessageId, logPosition: number): boolean {
+    const incarnation = this.#deliveredElsewhere.get(messageId);
     if (incarnation !== undefined && (this.#isDurable || incarnation === this.#incarnation)) return true;
     return this.intervals.some((interval) => interval.wasDelivered(logPosition));
   }
@@ -183,13 +183,13 @@ export class MembershipHistory {
     return this.#truncated.nextOutside((this.#intervalAt(position)?.cursor ?? 0) + 1);
   }
 
-  deliver(position: number, token: MessageId, matchesLog: boolean): DeliveryStep {
+  deliver(position: number, messageId: MessageId, matchesLog: boolean): DeliveryStep {
     let interval = this.#intervalAt(position);
     if (interval === undefined && this.isJoinUnreported) {
       interval = new MembershipInterval(position - 1, false);
       this.intervals.push(interval);
     }
-    if (interval === undefined || !matchesLog) this.#deliveredElsewhere.set(token, this.#incarnation);
+    if (interval === undefined || !matchesLog) this.#deliveredElsewhere.set(messageId, this.#incarnation);
     if (!matchesLog) this.#wrongPositions.add(position);
     return interval === undefined ? 'non-member' : interval.deliver(position, matchesLog, this.#truncated);
   }
@@ -261,9 +261,9 @@ export class MembershipHistory {
    */
   firstMissing(highest: number, messageIdAt: (position: number) => MessageId | undefined | null): number | undefined {
     const isExcused = (position: number) => {
-      const token = messageIdAt(position);
-      if (token === null) return true;
-      return token === undefined ? this.#wrongPositions.has(position) : this.#deliveredElsewhere.has(token);
+      const messageId = messageIdAt(position);
+      if (messageId === null) return true;
+      return messageId === undefined ? this.#wrongPositions.has(position) : this.#deliveredElsewhere.has(messageId);
     };
     for (const { due, until, maxCursor, missing } of this.intervals) {
       if (!due) continue;

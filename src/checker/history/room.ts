@@ -237,7 +237,7 @@ export function compareWithLog(
  * The state of one message, by its id. Messages that nobody requested have a record too, so that they can be detected.
  */
 export class BroadcastRecord {
-  readonly token: MessageId;
+  readonly messageId: MessageId;
   /** Undefined if the application never requested it. */
   request: BroadcastRequest | undefined;
   /** When its sender first reported `broadcast`; undefined before. */
@@ -258,8 +258,8 @@ export class BroadcastRecord {
   /** The log in which it last became durable. */
   durableIn: string | undefined;
 
-  constructor(token: MessageId) {
-    this.token = token;
+  constructor(messageId: MessageId) {
+    this.messageId = messageId;
   }
 
   /** Whether the application requested it in this room, and its sender began to broadcast it. */
@@ -308,32 +308,32 @@ export class Broadcasts {
   #startCount = 0;
 
   /** Creates the record if there is none. */
-  of(token: MessageId): BroadcastRecord {
-    let record = this.#records.get(token);
+  of(messageId: MessageId): BroadcastRecord {
+    let record = this.#records.get(messageId);
     if (record === undefined) {
-      record = new BroadcastRecord(token);
-      this.#records.set(token, record);
+      record = new BroadcastRecord(messageId);
+      this.#records.set(messageId, record);
     }
     return record;
   }
 
   /** Undefined if nothing is known about this message. */
-  find(token: MessageId): BroadcastRecord | undefined {
-    return this.#records.get(token);
+  find(messageId: MessageId): BroadcastRecord | undefined {
+    return this.#records.get(messageId);
   }
 
   get all(): Iterable<BroadcastRecord> {
     return this.#records.values();
   }
 
-  addRequest(token: MessageId, request: BroadcastRequest): void {
-    this.latestRequested = this.of(token);
+  addRequest(messageId: MessageId, request: BroadcastRequest): void {
+    this.latestRequested = this.of(messageId);
     this.latestRequested.request ??= request;
   }
 
   /** Only the sender's first report counts, and only if the message was requested. */
-  start(token: MessageId, room: RoomRecord, sender: NodeId, incarnation: number): void {
-    const record = this.of(token);
+  start(messageId: MessageId, room: RoomRecord, sender: NodeId, incarnation: number): void {
+    const record = this.of(messageId);
     if (record.start !== undefined || record.request?.room !== room || record.request.sender !== sender) return;
     record.start = {
       order: ++this.#startCount,
@@ -344,8 +344,8 @@ export class Broadcasts {
   }
 
   /** `unknown` may still change to another outcome. */
-  recordOutcome(token: MessageId, room: RoomRecord, outcome: Outcome, nowUs: number): void {
-    const record = this.of(token);
+  recordOutcome(messageId: MessageId, room: RoomRecord, outcome: Outcome, nowUs: number): void {
+    const record = this.of(messageId);
     this.previousOutcome = record.outcome;
     if (record.outcome === 'accepted' || record.outcome === 'refused') return;
     record.outcome = outcome;
@@ -360,8 +360,8 @@ export function storedDeliveries(client: NodeId, disk: DiskReader, room: RoomRec
   let upTo = Math.min(room.members.maxCursor(client), cursor);
   const missing: number[] = [];
   for (let position = upTo + 1; position <= Math.min(cursor, room.length); position++) {
-    const token = room.log[position]?.broadcast.token;
-    if (token !== undefined && disk.slotOf(room.name, token) !== undefined) upTo = position;
+    const messageId = room.log[position]?.broadcast.messageId;
+    if (messageId !== undefined && disk.slotOf(room.name, messageId) !== undefined) upTo = position;
     else missing.push(position);
   }
   return { upTo, holes: missing.filter((position) => position < upTo) };

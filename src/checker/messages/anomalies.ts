@@ -27,7 +27,7 @@ export const messageClauses = {
 
 export interface Anomaly {
   readonly clause: keyof typeof messageClauses;
-  readonly token: MessageId;
+  readonly messageId: MessageId;
   readonly related?: MessageId | undefined;
   readonly room: RoomId;
   /** Undefined for the end of the history. */
@@ -63,8 +63,8 @@ export class Anomalies {
   /** Keeps the earliest anomaly of each kind and message. */
   add(anomaly: Anomaly): void {
     const known = getOrCreate(this.#violated, messageClauses[anomaly.clause][1], () => new Map<MessageId, Anomaly>());
-    const earlier = known.get(anomaly.token);
-    if (earlier === undefined || (anomaly.at ?? never) < (earlier.at ?? never)) known.set(anomaly.token, anomaly);
+    const earlier = known.get(anomaly.messageId);
+    if (earlier === undefined || (anomaly.at ?? never) < (earlier.at ?? never)) known.set(anomaly.messageId, anomaly);
   }
 
   tolerate(kind: FindingKind, message: MessageId): void {
@@ -79,7 +79,7 @@ export class Anomalies {
   findings(): readonly MessageFinding[] {
     const findings = [...this.#violated].flatMap(([kind, byMessage]): MessageFinding[] => {
       const own = [...byMessage.values()].filter((anomaly) => !this.#isFollowUp(kind, anomaly));
-      const ofWorkload = own.filter(({ token }) => !isProbe(token));
+      const ofWorkload = own.filter(({ messageId }) => !isProbe(messageId));
       const anomalies = (ofWorkload.length > 0 ? ofWorkload : own).sort(byEvent);
       if (anomalies[0] === undefined) return [];
       const { describe, related, ...first } = anomalies[0];
@@ -92,16 +92,16 @@ export class Anomalies {
           kind,
           description,
           nodes: [...new Set(nodes)].filter((node) => node !== undefined),
-          affected: anomalies.map(({ token }) => token),
+          affected: anomalies.map(({ messageId }) => messageId),
         },
       ];
     });
-    const ofWorkload = findings.filter(({ token }) => !isProbe(token));
+    const ofWorkload = findings.filter(({ messageId }) => !isProbe(messageId));
     return (ofWorkload.length > 0 ? ofWorkload : findings).sort(byEvent);
   }
 
-  #isFollowUp(kind: FindingKind, { token, related = token }: Anomaly): boolean {
-    const messages = kind === 'out-of-order' ? [token, related] : [token];
+  #isFollowUp(kind: FindingKind, { messageId, related = messageId }: Anomaly): boolean {
+    const messages = kind === 'out-of-order' ? [messageId, related] : [messageId];
     const anomaliesOf = (cause: FindingKind) => messages.flatMap((id) => this.#violated.get(cause)?.get(id) ?? []);
     return (causes[kind] ?? []).some((cause) => anomaliesOf(cause).some((each) => !this.#isFollowUp(cause, each)));
   }

@@ -66,12 +66,12 @@ export type FaultScope = 'crash' | 'server' | 'client' | 'network';
 
 export type HistoryEvent = HistoryFact & Moment;
 
-/** All violations of one clause. `description`, `token` and `nodes` are those of the first. */
+/** All violations of one clause. `description`, `messageId` and `nodes` are those of the first. */
 export interface MessageFinding extends Finding {
   readonly property: string;
   readonly clause: string;
   readonly kind: FindingKind;
-  readonly token: MessageId;
+  readonly messageId: MessageId;
   readonly affected: readonly MessageId[];
   /** The event that shows the violation; undefined for the end of the history. */
   readonly at: number | undefined;

@@ -117,7 +117,7 @@ export class LossCheck {
     const lostClause = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
       clause: isLost ? lostClause : 'undelivered',
-      token: message.id,
+      messageId: message.id,
       related: overtaker?.id,
       room: message.room.name,
       at: skippedAt,
@@ -187,7 +187,7 @@ export class LossCheck {
               : `${message} was delivered, but never confirmed to ${name}, although nothing failed`;
           return { description, nodes: [sender] };
         };
-        anomalies.add({ clause: 'unresolved', token: id, room: room.name, at: undefined, describe });
+        anomalies.add({ clause: 'unresolved', messageId: id, room: room.name, at: undefined, describe });
       }
     }
   }

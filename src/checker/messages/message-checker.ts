@@ -101,7 +101,7 @@ export class MessageChecker {
     const anomalies = new Anomalies(this.#anomalies);
     for (const room of this.#rooms.values()) this.#losses.check(room, isFinished, anomalies);
     const findings = anomalies.findings();
-    const countsProbes = findings.some(({ token }) => isProbe(token));
+    const countsProbes = findings.some(({ messageId }) => isProbe(messageId));
     const messages = [...this.#messages.values()].filter(({ id }) => countsProbes || !isProbe(id));
     return {
       findings: findings.filter((finding) => !this.#followsLoss(finding, findings)),
@@ -378,16 +378,16 @@ export class MessageChecker {
 
   #report(
     clause: Anomaly['clause'],
-    token: MessageId,
+    messageId: MessageId,
     { node, room, at }: Omit<Receipt, 'node'> & { readonly node: NodeId | undefined },
     text: (message: string, node: string) => string,
   ): void {
     const { nameOfMessage, nameOfNode } = this.#options;
     const describe = () => ({
-      description: text(nameOfMessage(token), node === undefined ? '' : nameOfNode(node)),
+      description: text(nameOfMessage(messageId), node === undefined ? '' : nameOfNode(node)),
       nodes: [node],
     });
-    this.#anomalies.add({ clause, token, room, at, describe });
+    this.#anomalies.add({ clause, messageId, room, at, describe });
   }
 }
 

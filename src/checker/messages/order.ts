@@ -80,7 +80,7 @@ export class OrderCheck {
     message.room.isOrderViolated = true;
     this.#anomalies.add({
       clause: by === 'positions' || by === 'receivers' ? 'total-order' : by,
-      token: message.id,
+      messageId: message.id,
       related: earlier.id,
       room: message.room.name,
       at,

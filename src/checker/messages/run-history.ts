@@ -144,7 +144,7 @@ export class RunHistory implements Property {
     log.slice(done + 1).forEach((entry, index) => {
       const position = done + 1 + index;
       if (entry === undefined) return;
-      const message = entry.broadcast.token;
+      const message = entry.broadcast.messageId;
       if (this.#skipped.get(message) === node) return;
       if (members.lacks(node, position)) firstLacking = Math.min(firstLacking, position);
       else if (this.checker.mayOwe(node, message)) this.add({ type: 'excused', node, message });
@@ -160,7 +160,7 @@ export class RunHistory implements Property {
   /** A message that has a position and is still on a disk is not lost, even if no client got it. */
   ended(): void {
     const { broadcasts, context } = this.#history;
-    for (const { token: message, location, delivered } of broadcasts.all) {
+    for (const { messageId: message, location, delivered } of broadcasts.all) {
       if (delivered || location === undefined) continue;
       const holder = context.nodes.find(
         (node) =>
@@ -186,8 +186,8 @@ export class RunHistory implements Property {
   requested(node: NodeId, operation: Operation): void {
     switch (operation.kind) {
       case 'broadcast': {
-        const { token, request } = this.#history.broadcasts.latestRequested!;
-        this.add({ type: 'sent', node, room: operation.room, message: token, digest: request?.digest });
+        const { messageId, request } = this.#history.broadcasts.latestRequested!;
+        this.add({ type: 'sent', node, room: operation.room, message: messageId, digest: request?.digest });
         break;
       }
       case 'join':
@@ -216,7 +216,7 @@ export class RunHistory implements Property {
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
     const { isRoutine, deliveredEntry: entry } = this.#history;
     const { message, digest } = isRoutine
-      ? { message: entry!.broadcast.token, digest: entry!.digest }
+      ? { message: entry!.broadcast.messageId, digest: entry!.digest }
       : copyOf(delivered);
     this.add({ type: 'delivered', node, room, message, digest, position: position || undefined });
   }

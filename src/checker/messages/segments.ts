@@ -47,7 +47,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
   const names = conflict.map(({ id }) => options.nameOfMessage(id)).join(' and ');
   return {
     clause: message.firstReceiver === undefined ? 'validity' : 'undelivered',
-    token: message.id,
+    messageId: message.id,
     related: other.id,
     room: room.name,
     at: undefined,

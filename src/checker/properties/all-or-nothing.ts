@@ -27,7 +27,7 @@ interface PendingItem {
   readonly clause: 'undelivered' | 'unapplied';
   readonly nodes: readonly NodeId[];
   readonly position: number;
-  readonly token: MessageId;
+  readonly messageId: MessageId;
   readonly description: string;
 }
 
@@ -42,9 +42,9 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     this.#checkDurableAndNotRefused(node, room, position, 'delivered');
     const { end = position } = report.room;
     if (report.step !== 'non-member' && position <= end) return;
-    const { token } = report.broadcast;
-    const description = `${this.nameOf(node)} got ${token} (${formatPosition(room, position)}), but was no member at that position`;
-    this.context.reportViolation('delivered-to-non-member', { description, nodes: [node], room, position, token });
+    const { messageId } = report.broadcast;
+    const description = `${this.nameOf(node)} got ${messageId} (${formatPosition(room, position)}), but was no member at that position`;
+    this.context.reportViolation('delivered-to-non-member', { description, nodes: [node], room, position, messageId });
   }
 
   memberLeft(_node: NodeId, name: RoomId, client: NodeId, _request: MessageId, position: number): void {
@@ -58,24 +58,24 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     }
   }
 
-  outcome(node: NodeId, name: RoomId, token: MessageId, outcome: Outcome): void {
+  outcome(node: NodeId, name: RoomId, messageId: MessageId, outcome: Outcome): void {
     const { history } = this.context;
     const before = history.broadcasts.previousOutcome;
     if (outcome !== 'refused' && (before === undefined || before === 'unknown')) return;
-    const finding = { nodes: [node], room: name, token };
+    const finding = { nodes: [node], room: name, messageId };
     const who = this.nameOf(node);
     if (outcome !== 'unknown' && before !== undefined && before !== 'unknown' && before !== outcome) {
-      const description = `${who} learned that ${token} is ${outcome}, after it was ${before}`;
+      const description = `${who} learned that ${messageId} is ${outcome}, after it was ${before}`;
       this.context.reportViolation('outcome-changed', { description, ...finding });
     }
     if (outcome !== 'refused') return;
-    const { applied, delivered } = history.broadcasts.of(token);
+    const { applied, delivered } = history.broadcasts.of(messageId);
     if (applied) {
-      const description = `${who} learned that ${token} is refused, but a replica has applied it`;
+      const description = `${who} learned that ${messageId} is refused, but a replica has applied it`;
       this.context.reportViolation('refused-yet-applied', { description, ...finding });
     }
     if (delivered) {
-      const description = `${who} learned that ${token} is refused, but it was delivered`;
+      const description = `${who} learned that ${messageId} is refused, but it was delivered`;
       this.context.reportViolation('refused-yet-delivered', { description, ...finding });
     }
   }
@@ -110,8 +110,8 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     const { broadcast, isFirst } = report;
     const isVolatile = isFirst && !durability.isDurable(broadcast);
     if (!isVolatile && broadcast.outcome !== 'refused') return;
-    const finding = { nodes: [node], room: name, position, token: broadcast.token };
-    const action = `${this.nameOf(node)} ${verb === 'applied' ? verb : 'got'} ${broadcast.token}`;
+    const finding = { nodes: [node], room: name, position, messageId: broadcast.messageId };
+    const action = `${this.nameOf(node)} ${verb === 'applied' ? verb : 'got'} ${broadcast.messageId}`;
     if (isVolatile) {
       const description = `${action} before a majority of disks had it`;
       this.context.reportViolation(`${verb}-before-durable`, { description, ...finding });
@@ -124,7 +124,7 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
 
   #pendingIn(room: RoomRecord, limit: number): PendingItem[] {
     const items: PendingItem[] = [];
-    const { first, count } = room.members.missing(limit, (position) => room.log[position]?.broadcast.token);
+    const { first, count } = room.members.missing(limit, (position) => room.log[position]?.broadcast.messageId);
     if (first[0] !== undefined) {
       const parts = first.map(
         ({ client, position }) => `${this.nameOf(client)} lacks ${describeMessageAt(room, position)}`,
@@ -132,15 +132,15 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
       if (count > first.length && limit > 1) parts.push(`and ${count - first.length} more lack something`);
       const nodes = first.map(({ client }) => client);
       const { position } = first[0];
-      const token = room.log[position]?.broadcast.token ?? '';
-      items.push({ clause: 'undelivered', nodes, position, token, description: parts.join(', ') });
+      const messageId = room.log[position]?.broadcast.messageId ?? '';
+      items.push({ clause: 'undelivered', nodes, position, messageId, description: parts.join(', ') });
     }
     const position = room.members.highestDelivered;
-    const highest = room.log[position]?.broadcast.token ?? '';
+    const highest = room.log[position]?.broadcast.messageId ?? '';
     for (const node of this.appliedIsReported && position > 0 ? this.#votersOf(room) : []) {
       if ((room.replicas.get(node)?.highest ?? 0) >= position) continue;
       const description = `${this.nameOf(node)} has not applied ${describeMessageAt(room, position)}, which was delivered`;
-      items.push({ clause: 'unapplied', nodes: [node], position, token: highest, description });
+      items.push({ clause: 'unapplied', nodes: [node], position, messageId: highest, description });
     }
     return items;
   }

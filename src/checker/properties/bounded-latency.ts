@@ -96,7 +96,11 @@ class BoundedLatency extends CommonProperty<Clause> {
     const { sessions } = health;
     if (!sessions.isConnected(client)) return;
     for (const room of rooms) {
-      const position = room.members.firstMissing(client, room.length, (missing) => room.log[missing]?.broadcast.token);
+      const position = room.members.firstMissing(
+        client,
+        room.length,
+        (missing) => room.log[missing]?.broadcast.messageId,
+      );
       if (position === undefined || room.log[position] === undefined) continue;
       if (this.#waitedUs(client, room, position, room.advanceTimes.get(client)) <= this.#deadlineUs) continue;
       this.#reportUncovered(client, room, position, `; ${this.#limit}`);
@@ -136,7 +140,8 @@ class BoundedLatency extends CommonProperty<Clause> {
 
   /** Only positions with a message can be late. */
   #missingIn(room: RoomRecord, limit: number): readonly { readonly client: NodeId; readonly position: number }[] {
-    return room.members.missing(limit, (position) => room.log[position]?.broadcast.token ?? null, room.length).first;
+    return room.members.missing(limit, (position) => room.log[position]?.broadcast.messageId ?? null, room.length)
+      .first;
   }
 
   #reportUncovered(client: NodeId, room: RoomRecord, position: number, limit = ''): void {

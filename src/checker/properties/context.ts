@@ -32,23 +32,28 @@ export function formatPosition(room: RoomId, position: number): string {
 }
 
 /** A message that does not match the room's log at this position: "b instead of a (general#1)". */
-export function describeMisplaced(token: MessageId, { name, log }: RoomRecord, position: number): string {
-  const expected = log[position]?.broadcast.token;
+export function describeMisplaced(messageId: MessageId, { name, log }: RoomRecord, position: number): string {
+  const expected = log[position]?.broadcast.messageId;
   const where = formatPosition(name, position);
-  if (expected === undefined) return `${token} as ${where}, which is not its position`;
-  return expected === token ? `${token} (${where}) with other content` : `${token} instead of ${expected} (${where})`;
+  if (expected === undefined) return `${messageId} as ${where}, which is not its position`;
+  return expected === messageId
+    ? `${messageId} (${where}) with other content`
+    : `${messageId} instead of ${expected} (${where})`;
 }
 
 /** "a (general#1)", or only the position if its message is unknown. */
 export function describeMessageAt({ name, log }: RoomRecord, position: number): string {
-  const token = log[position]?.broadcast.token;
-  return token === undefined ? formatPosition(name, position) : `${token} (${formatPosition(name, position)})`;
+  const messageId = log[position]?.broadcast.messageId;
+  return messageId === undefined ? formatPosition(name, position) : `${messageId} (${formatPosition(name, position)})`;
 }
 
 /** The part of a finding that names a position, and its message if that is known. */
-export function subjectAt({ name, log }: RoomRecord, position: number): Pick<Finding, 'room' | 'position' | 'token'> {
-  const token = log[position]?.broadcast.token;
-  return { room: name, position, ...(token !== undefined && { token }) };
+export function subjectAt(
+  { name, log }: RoomRecord,
+  position: number,
+): Pick<Finding, 'room' | 'position' | 'messageId'> {
+  const messageId = log[position]?.broadcast.messageId;
+  return { room: name, position, ...(messageId !== undefined && { messageId }) };
 }
 
 /** In whole milliseconds. */

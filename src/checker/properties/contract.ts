@@ -39,9 +39,9 @@ export const contract: PropertyFactory = {
         for (const { name: room, log } of context.history.rooms) {
           for (const [position, entry] of log.entries()) {
             if (entry === undefined || entry.isIntact) continue;
-            const { token } = entry.broadcast;
-            const description = `the bytes of ${token}, ${formatPosition(room, position)}, changed after it was reported`;
-            context.reportViolation('impure', { description, nodes: [], room, position, token });
+            const { messageId } = entry.broadcast;
+            const description = `the bytes of ${messageId}, ${formatPosition(room, position)}, changed after it was reported`;
+            context.reportViolation('impure', { description, nodes: [], room, position, messageId });
           }
         }
       },

@@ -38,9 +38,9 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
     if (report === undefined) return;
     this.#checkMessage(node, report, position, 'got');
     if (!report.isRepeat) return;
-    const { token } = report.broadcast;
-    const description = `${this.nameOf(node)} got ${token} twice`;
-    this.context.reportViolation('delivered-twice', { description, nodes: [node], room: name, position, token });
+    const { messageId } = report.broadcast;
+    const description = `${this.nameOf(node)} got ${messageId} twice`;
+    this.context.reportViolation('delivered-twice', { description, nodes: [node], room: name, position, messageId });
   }
 
   resumed(node: NodeId, room: RoomId, cursor: number): void {
@@ -83,11 +83,11 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
 
   #checkMessage(node: NodeId, report: MessageReport, position: number, verb: 'applied' | 'got'): void {
     const { room, broadcast, digest, match, isFirst } = report;
-    const { token, request, location } = broadcast;
+    const { messageId, request, location } = broadcast;
     const isUnknown = (isFirst || match !== 'same') && !broadcast.wasBroadcastIn(room);
     if (match === 'same' && !isUnknown) return;
-    const finding = { nodes: [node], room: room.name, position, token };
-    const action = `${this.nameOf(node)} ${verb} ${token}`;
+    const finding = { nodes: [node], room: room.name, position, messageId };
+    const action = `${this.nameOf(node)} ${verb} ${messageId}`;
     if (isUnknown) {
       const description = `${action} in ${room.name}, but nobody sent it there`;
       this.context.reportViolation('never-broadcast', { description, ...finding });
@@ -97,7 +97,7 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
       this.context.reportViolation('bytes-changed', { description, ...finding });
     }
     if (match === 'assigned' && location?.room === room && location.position !== position) {
-      const description = `${token} is in ${room.name} twice, at #${location.position} and #${position}`;
+      const description = `${messageId} is in ${room.name} twice, at #${location.position} and #${position}`;
       this.context.reportViolation('twice-in-log', { description, ...finding });
     }
   }
@@ -107,14 +107,14 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
     node: NodeId,
     room: RoomId,
     client: NodeId,
-    token: MessageId,
+    messageId: MessageId,
     position: number,
   ): void {
-    const request = this.context.history.requests.find(kind, client, room, token);
-    const finding = { nodes: [node, client], room, position, token };
+    const request = this.context.history.requests.find(kind, client, room, messageId);
+    const finding = { nodes: [node, client], room, position, messageId };
     const name = this.nameOf(client);
     if (request === undefined) {
-      const description = `${name}'s ${kind} ${token} took effect after ${formatPosition(room, position)}; it never requested that`;
+      const description = `${name}'s ${kind} ${messageId} took effect after ${formatPosition(room, position)}; it never requested that`;
       this.context.reportViolation(kind === 'join' ? 'joined-unasked' : 'left-unasked', { description, ...finding });
     } else if (request.position === undefined) {
       const { members, length, end } = this.context.history.room(room);
@@ -123,13 +123,13 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
       else if (position < members.changedAt(client)) {
         why = `it joined or left after #${members.changedAt(client)} before`;
       }
-      const description = `${name}'s ${kind} ${token} took effect after ${formatPosition(room, position)}, but ${why}`;
+      const description = `${name}'s ${kind} ${messageId} took effect after ${formatPosition(room, position)}, but ${why}`;
       this.context.reportViolation(kind === 'join' ? 'joined-out-of-place' : 'left-out-of-place', {
         description,
         ...finding,
       });
     } else if (request.position !== position) {
-      const description = `${name}'s ${kind} ${token} took effect after ${formatPosition(room, request.position)} and again after #${position}`;
+      const description = `${name}'s ${kind} ${messageId} took effect after ${formatPosition(room, request.position)} and again after #${position}`;
       this.context.reportViolation(kind === 'join' ? 'joined-twice' : 'left-twice', { description, ...finding });
     }
   }

@@ -44,7 +44,7 @@ interface PendingItem {
   readonly description: string;
   readonly client: NodeId;
   readonly room: RoomId;
-  readonly token?: MessageId;
+  readonly messageId?: MessageId;
 }
 
 class Liveness extends CommonProperty<Clause> {
@@ -74,7 +74,7 @@ class Liveness extends CommonProperty<Clause> {
         const broadcast = history.broadcasts.latestRequested;
         if (broadcast === undefined) break;
         this.#broadcasts.add(broadcast);
-        if (isProbe(broadcast.token)) this.#addProbe(broadcast);
+        if (isProbe(broadcast.messageId)) this.#addProbe(broadcast);
         break;
       }
       case 'join':
@@ -94,8 +94,8 @@ class Liveness extends CommonProperty<Clause> {
     }
   }
 
-  outcome(client: NodeId, room: RoomId, token: MessageId, outcome: Outcome): void {
-    const broadcast = this.context.history.broadcasts.of(token);
+  outcome(client: NodeId, room: RoomId, messageId: MessageId, outcome: Outcome): void {
+    const broadcast = this.context.history.broadcasts.of(messageId);
     const { request } = broadcast;
     if (request === undefined || request.sender !== client || request.room.name !== room) return;
     const isProbing = this.#unacceptedProbes.has(broadcast);
@@ -103,8 +103,8 @@ class Liveness extends CommonProperty<Clause> {
     this.#checkLateness(broadcast, request);
     this.#recordAnswer(request.atUs);
     if (outcome === 'unknown' && this.#healthySinceUs(client) <= request.atUs) {
-      const description = `${this.nameOf(client)} does not know the outcome of ${token}, although nothing failed since its request`;
-      this.context.reportViolation('unknown', { description, nodes: [client], room, token });
+      const description = `${this.nameOf(client)} does not know the outcome of ${messageId}, although nothing failed since its request`;
+      this.context.reportViolation('unknown', { description, nodes: [client], room, messageId });
     }
     if (isProbing && outcome === 'refused') this.#refusedProbes.add(broadcast);
     if (!isProbing || outcome !== 'accepted') return;
@@ -122,7 +122,8 @@ class Liveness extends CommonProperty<Clause> {
 
   roomDeleted(_node: NodeId, room: RoomId): void {
     if (this.context.history.room(room).end === undefined) return;
-    for (const [token, { operation }] of this.#requests) if (operation.room === room) this.#requests.delete(token);
+    for (const [messageId, { operation }] of this.#requests)
+      if (operation.room === room) this.#requests.delete(messageId);
     for (const [read, { operation }] of this.#reads) if (operation.room === room) this.#reads.delete(read);
   }
 
@@ -137,7 +138,7 @@ class Liveness extends CommonProperty<Clause> {
     for (const broadcasts of [this.#broadcasts, this.#unacceptedProbes]) {
       for (const broadcast of broadcasts) if (broadcast.request?.sender === node) broadcasts.delete(broadcast);
     }
-    for (const [token, { client }] of this.#requests) if (client === node) this.#requests.delete(token);
+    for (const [messageId, { client }] of this.#requests) if (client === node) this.#requests.delete(messageId);
     for (const [read, { client }] of this.#unreturned) if (client === node) this.#unreturned.delete(read);
     for (const [read, { client }] of this.#reads) if (client === node) this.#reads.delete(read);
   }
@@ -173,19 +174,19 @@ class Liveness extends CommonProperty<Clause> {
     // A probe must be accepted, not just answered, unless its room is deleted.
     const isProbing = ({ request }: BroadcastRecord) => request?.room.end === undefined;
     for (const broadcast of this.#broadcasts) {
-      const { request, token } = broadcast;
+      const { request, messageId } = broadcast;
       if (request === undefined || (this.#unacceptedProbes.has(broadcast) && isProbing(broadcast))) continue;
-      const finding = { client: request.sender, room: request.room.name, token };
-      yield { clause: 'unresolved', description: `${token} has no outcome`, ...finding };
+      const finding = { client: request.sender, room: request.room.name, messageId };
+      yield { clause: 'unresolved', description: `${messageId} has no outcome`, ...finding };
     }
     for (const broadcast of [...this.#unacceptedProbes, ...this.#acceptedProbes]) {
-      const { request, token } = broadcast;
+      const { request, messageId } = broadcast;
       const isAccepted = this.#acceptedProbes.has(broadcast);
       if (request === undefined || !isProbing(broadcast) || (isAccepted && !isDeliveryDue(broadcast, request)))
         continue;
       const clause = isAccepted ? 'probe-undelivered' : 'probe-unaccepted';
-      const description = `${request.room.name} does not ${isAccepted ? 'deliver' : 'accept'} ${token}`;
-      yield { clause, description, client: request.sender, room: request.room.name, token };
+      const description = `${request.room.name} does not ${isAccepted ? 'deliver' : 'accept'} ${messageId}`;
+      yield { clause, description, client: request.sender, room: request.room.name, messageId };
     }
     for (const { client, operation } of [...this.#requests.values(), ...this.#reads.values()]) {
       const { kind, room } = operation;
@@ -199,13 +200,13 @@ class Liveness extends CommonProperty<Clause> {
         const description = `${whose} ${operation.read} of ${room} returned nothing${behind}`;
         yield { clause: 'read-unreturned', description, client, room: awaited };
       } else {
-        const { request: token } = operation;
+        const { request: messageId } = operation;
         yield {
           clause: `${kind}-unreported`,
-          description: `${whose} ${token} in ${room} took no effect`,
+          description: `${whose} ${messageId} in ${room} took no effect`,
           client,
           room,
-          token,
+          messageId,
         };
       }
     }
@@ -261,14 +262,14 @@ class Liveness extends CommonProperty<Clause> {
     }
   }
 
-  #checkLateness({ token }: BroadcastRecord, { sender, room, atUs }: BroadcastRequest): void {
+  #checkLateness({ messageId }: BroadcastRecord, { sender, room, atUs }: BroadcastRequest): void {
     const { nowUs, deadlines } = this.context;
     if (nowUs() - atUs <= deadlines.responseUs) return;
     const advancedUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
     const waitedUs = nowUs() - Math.max(atUs, advancedUs, room.copiedUs, this.#healthySinceUs(sender));
     if (waitedUs <= deadlines.responseUs) return;
-    const description = `${this.nameOf(sender)} waited ${formatMs(waitedUs)} for the outcome of ${token}, although nothing failed; the limit is ${formatMs(deadlines.responseUs)} (deadlines.response)`;
-    this.context.reportViolation('late', { description, nodes: [sender], room: room.name, token });
+    const description = `${this.nameOf(sender)} waited ${formatMs(waitedUs)} for the outcome of ${messageId}, although nothing failed; the limit is ${formatMs(deadlines.responseUs)} (deadlines.response)`;
+    this.context.reportViolation('late', { description, nodes: [sender], room: room.name, messageId });
   }
 
   /** Since when nothing fails that this client depends on, while its user wants it to be connected. */

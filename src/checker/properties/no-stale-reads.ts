@@ -60,7 +60,7 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
         nodes: [node],
         room: room.name,
         position,
-        token: item.token,
+        messageId: item.token,
       });
     }
   }

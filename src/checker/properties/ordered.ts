@@ -26,7 +26,7 @@ const clauses = {
 interface LatestMessage {
   readonly order: number;
   readonly position: number;
-  readonly token: MessageId;
+  readonly messageId: MessageId;
 }
 
 class Ordered extends CommonProperty<keyof typeof clauses> {
@@ -41,18 +41,18 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     const { end = Number.POSITIVE_INFINITY } = report.room;
     if (match === 'assigned') this.#checkNewPosition(node, report, position);
     if (position === expected && match !== 'differs' && position <= end) return;
-    const finding = { nodes: [node], room, position, token: broadcast.token };
+    const finding = { nodes: [node], room, position, messageId: broadcast.messageId };
     const name = this.nameOf(node);
     if (position > end) {
       const description = `${name} applied ${formatPosition(room, position)}, but ${room} was deleted after #${end}`;
       this.context.reportViolation('applied-behind-end', { description, ...finding });
     }
     if (position !== expected) {
-      const description = `${name} applied ${broadcast.token} as ${formatPosition(room, position)}, but #${expected} was next`;
+      const description = `${name} applied ${broadcast.messageId} as ${formatPosition(room, position)}, but #${expected} was next`;
       this.context.reportViolation('applied-gap', { description, ...finding });
     }
     if (match === 'differs') {
-      const description = `${name} applied ${describeMisplaced(report.broadcast.token, report.room, position)}`;
+      const description = `${name} applied ${describeMisplaced(report.broadcast.messageId, report.room, position)}`;
       this.context.reportViolation('applied-differs', { description, ...finding });
     }
   }
@@ -70,12 +70,12 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     const { step, broadcast, match } = report;
     if (match === 'assigned') this.#checkNewPosition(node, report, position);
     if (match === 'same' && step === 'next') return;
-    const finding = { nodes: [node], room, position, token: broadcast.token };
+    const finding = { nodes: [node], room, position, messageId: broadcast.messageId };
     const name = this.nameOf(node);
     if (step === 'ahead' || step === 'behind') this.context.reportViolation('gap', this.#gap(node, report, position));
     if (match === 'differs') this.context.reportViolation('differs', this.#difference(node, report, position));
     if (match === 'unplaced') {
-      const description = `${name} got ${broadcast.token} as ${formatPosition(room, position)}, which no replica has applied`;
+      const description = `${name} got ${broadcast.messageId} as ${formatPosition(room, position)}, which no replica has applied`;
       this.context.reportViolation('unplaced', { description, ...finding });
     }
   }
@@ -85,57 +85,57 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
    * room.
    */
   #checkNewPosition(node: NodeId, { room, broadcast }: MessageReport, position: number): void {
-    const { start, request, token } = broadcast;
+    const { start, request, messageId } = broadcast;
     if (start === undefined || request?.room !== room || broadcast.positionIn(room) !== position) return;
-    const finding = { nodes: [node], room: room.name, position, token };
+    const finding = { nodes: [node], room: room.name, position, messageId };
     const where = formatPosition(room.name, position);
 
     const latest = getOrCreate(this.#latestBySender, room, () => new Map<string, LatestMessage>());
     const sender = `${request.sender}.${start.incarnation}`;
     const previous = latest.get(sender);
     if (previous !== undefined && start.order < previous.order !== position < previous.position) {
-      const description = `${token} (${where}) comes ${position < previous.position ? 'before' : 'after'} ${previous.token}, but ${this.nameOf(request.sender)} sent them in the other order`;
-      this.context.reportViolation('sender-order', { description, related: previous.token, ...finding });
+      const description = `${messageId} (${where}) comes ${position < previous.position ? 'before' : 'after'} ${previous.messageId}, but ${this.nameOf(request.sender)} sent them in the other order`;
+      this.context.reportViolation('sender-order', { description, related: previous.messageId, ...finding });
     }
     if (previous === undefined || start.order > previous.order)
-      latest.set(sender, { order: start.order, position, token });
+      latest.set(sender, { order: start.order, position, messageId });
 
     const latestStarted = this.#latestStarted.get(room);
     const acceptedCount = latestStarted?.start?.acceptedCount ?? 0;
     if (position <= start.highWaterMark) {
-      const description = `${token} is at ${where}, but was broadcast after ${formatPosition(room.name, start.highWaterMark)} had been accepted or delivered`;
+      const description = `${messageId} is at ${where}, but was broadcast after ${formatPosition(room.name, start.highWaterMark)} had been accepted or delivered`;
       this.context.reportViolation('real-time', { description, ...finding });
     } else if (
       broadcast.acceptanceOrder > 0 &&
       broadcast.acceptanceOrder <= acceptedCount &&
       latestStarted?.isBefore(room, position)
     ) {
-      const description = `${token} is at ${where}, after ${latestStarted?.token}, which was broadcast after ${token} had been accepted`;
+      const description = `${messageId} is at ${where}, after ${latestStarted?.messageId}, which was broadcast after ${messageId} had been accepted`;
       this.context.reportViolation('real-time', { description, ...finding });
     }
     if (latestStarted === undefined || start.acceptedCount > acceptedCount) this.#latestStarted.set(room, broadcast);
   }
 
   /** The finding is about the missing message, not the one that came instead. */
-  #gap(node: NodeId, { room, broadcast: { token }, expected, step }: MessageReport, position: number): Finding {
+  #gap(node: NodeId, { room, broadcast: { messageId }, expected, step }: MessageReport, position: number): Finding {
     const finding = { nodes: [node], room: room.name, position };
-    const got = `${this.nameOf(node)} got ${token} (${formatPosition(room.name, position)})`;
+    const got = `${this.nameOf(node)} got ${messageId} (${formatPosition(room.name, position)})`;
     if (step === 'behind')
-      return { ...finding, kind: 'out-of-order', token, description: `${got} after later messages` };
-    const missing = room.log[expected]?.broadcast.token;
+      return { ...finding, kind: 'out-of-order', messageId, description: `${got} after later messages` };
+    const missing = room.log[expected]?.broadcast.messageId;
     const description = `${got}, but skipped ${missing ?? `the message at #${expected}`}`;
-    return { ...finding, description, related: token, ...(missing !== undefined && { token: missing }) };
+    return { ...finding, description, related: messageId, ...(missing !== undefined && { messageId: missing }) };
   }
 
   #difference(node: NodeId, { room, broadcast, step, isRepeat }: MessageReport, position: number): Finding {
-    const related = broadcast.token;
-    const token = room.log[position]?.broadcast.token ?? related;
-    const finding = { nodes: [node], room: room.name, position, token, ...(token !== related && { related }) };
+    const related = broadcast.messageId;
+    const messageId = room.log[position]?.broadcast.messageId ?? related;
+    const finding = { nodes: [node], room: room.name, position, messageId, ...(messageId !== related && { related }) };
     const name = this.nameOf(node);
-    if (step !== 'again' || isRepeat || token === related || broadcast.positionIn(room) !== 0) {
+    if (step !== 'again' || isRepeat || messageId === related || broadcast.positionIn(room) !== 0) {
       return { ...finding, description: `${name} got ${describeMisplaced(related, room, position)}` };
     }
-    const description = `${name} got ${token} as ${formatPosition(room.name, position)}, and later ${related} replaced it there`;
+    const description = `${name} got ${messageId} as ${formatPosition(room.name, position)}, and later ${related} replaced it there`;
     return { ...finding, kind: 'lost', description };
   }
 }

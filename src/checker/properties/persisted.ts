@@ -26,12 +26,12 @@ const clauses = {
 };
 
 class DurableConfirmations extends CommonProperty<keyof typeof clauses> {
-  outcome(node: NodeId, name: RoomId, token: MessageId, outcome: Outcome): void {
+  outcome(node: NodeId, name: RoomId, messageId: MessageId, outcome: Outcome): void {
     const { history } = this.context;
     if (outcome !== 'accepted' || history.broadcasts.previousOutcome === 'accepted') return;
-    if (history.durability.isDurable(history.broadcasts.of(token))) return;
-    const description = `${token} was confirmed to ${this.nameOf(node)} before a majority of disks had it`;
-    this.context.reportViolation('accepted-before-durable', { description, nodes: [node], room: name, token });
+    if (history.durability.isDurable(history.broadcasts.of(messageId))) return;
+    const description = `${messageId} was confirmed to ${this.nameOf(node)} before a majority of disks had it`;
+    this.context.reportViolation('accepted-before-durable', { description, nodes: [node], room: name, messageId });
   }
 }
 
@@ -39,17 +39,17 @@ class Persisted extends DurableConfirmations {
   applied(node: NodeId, name: RoomId, position: number): void {
     const { report } = this.context.history;
     if (report?.match !== 'differs') return;
-    const { token } = report.broadcast;
-    const committed = report.room.log[position]?.broadcast.token ?? token;
-    const description = `${committed} was committed at ${formatPosition(name, position)}, and ${this.nameOf(node)} replaced it with ${committed === token ? 'other content' : token}`;
+    const { messageId } = report.broadcast;
+    const committed = report.room.log[position]?.broadcast.messageId ?? messageId;
+    const description = `${committed} was committed at ${formatPosition(name, position)}, and ${this.nameOf(node)} replaced it with ${committed === messageId ? 'other content' : messageId}`;
     this.context.reportViolation('overwritten', {
-      kind: committed === token ? 'altered' : 'lost',
+      kind: committed === messageId ? 'altered' : 'lost',
       description,
       nodes: [node],
       room: name,
       position,
-      token: committed,
-      related: token,
+      messageId: committed,
+      related: messageId,
     });
   }
 
@@ -83,30 +83,30 @@ class Persisted extends DurableConfirmations {
   ended(): void {
     const { history, nodes } = this.context;
     for (const node of nodes) {
-      for (const { room, token, digest } of node?.role === 'replica' ? (node.disk?.contents() ?? []) : []) {
-        const location = history.broadcasts.find(token)?.location;
+      for (const { room, messageId, digest } of node?.role === 'replica' ? (node.disk?.contents() ?? []) : []) {
+        const location = history.broadcasts.find(messageId)?.location;
         if (node === undefined || location?.room.name !== room) continue;
         const { position } = location;
         if (location.room.log[position]?.digest === digest) continue;
-        const description = `${node.name}'s disk holds ${token} with other bytes than at ${formatPosition(room, position)}`;
-        this.context.reportViolation('stored-differs', { description, nodes: [node.id], room, position, token });
+        const description = `${node.name}'s disk holds ${messageId} with other bytes than at ${formatPosition(room, position)}`;
+        this.context.reportViolation('stored-differs', { description, nodes: [node.id], room, position, messageId });
       }
     }
   }
 
   pending(): string | undefined {
     for (const room of this.context.history.rooms) {
-      for (const { token } of this.#lostIn(room)) return `${token} was confirmed, but is not in ${room.name}`;
+      for (const { messageId } of this.#lostIn(room)) return `${messageId} was confirmed, but is not in ${room.name}`;
     }
     return undefined;
   }
 
   onDeadline(): void {
     for (const room of this.context.history.rooms) {
-      for (const { token, request } of this.#lostIn(room)) {
-        const description = `${token} was confirmed, but is not in ${room.name}`;
+      for (const { messageId, request } of this.#lostIn(room)) {
+        const description = `${messageId} was confirmed, but is not in ${room.name}`;
         const nodes = request === undefined ? [] : [request.sender];
-        this.context.reportViolation('accepted-lost', { description, nodes, room: room.name, token });
+        this.context.reportViolation('accepted-lost', { description, nodes, room: room.name, messageId });
       }
     }
   }
@@ -127,8 +127,8 @@ class Persisted extends DurableConfirmations {
       if (entry?.matches(item)) continue;
       if (entry === undefined && !this.appliedIsReported) continue;
       const description = `the final read of ${this.nameOf(node)} returns ${describeMisplaced(item.token, room, position)}`;
-      const finding = { description, nodes: [node], token: item.token, ...subjectAt(room, position) };
-      const kind = entry === undefined ? 'unexpected' : finding.token === item.token ? 'altered' : 'lost';
+      const finding = { description, nodes: [node], messageId: item.token, ...subjectAt(room, position) };
+      const kind = entry === undefined ? 'unexpected' : finding.messageId === item.token ? 'altered' : 'lost';
       this.context.reportViolation('read-back-differs', { ...finding, kind });
     }
   }

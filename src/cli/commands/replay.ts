@@ -139,7 +139,7 @@ function listEvents(
   if (follow === undefined || listing.steps.length > 0) return listing;
   const near = nearest(follow, listing.nodes);
   const message = `no event concerns ${JSON.stringify(follow)}${near === undefined ? '' : `; did you mean "${near}"?`}`;
-  throw InputError.of('--follow', message, "give a node's name, a message's token, or ROOM#POSITION");
+  throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
 
 function replayExitCode({ outcome }: Replay): ExitCode {

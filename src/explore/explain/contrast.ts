@@ -48,7 +48,7 @@ const maxRows = { first: 14, last: 10 };
 export function contrastOf(
   prepared: PreparedScenario,
   schedule: Schedule,
-  violation: Pick<FailureViolation, 'event' | 'atUs' | 'token' | 'room' | 'position'>,
+  violation: Pick<FailureViolation, 'event' | 'atUs' | 'messageId' | 'room' | 'position'>,
 ): Contrast | undefined {
   const optionsFor = (tried: Schedule): RunOptions => ({
     ...runOptionsOf(prepared, tried),
@@ -92,9 +92,9 @@ export function contrastOf(
 }
 
 /** The message of a violation, and the room position concerned. */
-function followedItems({ token, room, position }: Partial<FailureViolation>): readonly string[] {
+function followedItems({ messageId, room, position }: Partial<FailureViolation>): readonly string[] {
   return [
-    ...(token === undefined ? [] : [token]),
+    ...(messageId === undefined ? [] : [messageId]),
     ...(room === undefined || position === undefined ? [] : [`${room}#${position}`]),
   ];
 }

@@ -16,13 +16,13 @@ export class LogReader implements DiskReader {
 
   changed(_file: string, from: number, to: number, bytes: Uint8Array): void {
     this.#file.change(from, to, bytes);
-    while (this.#end() > from) this.#slots.delete(this.#changes.pop()?.message?.token ?? '');
+    while (this.#end() > from) this.#slots.delete(this.#changes.pop()?.message?.messageId ?? '');
     for (const { entries, end } of readBatches(this.#file.bytes, this.#end())) {
       for (const change of entries.flatMap(({ request }) => request.changes)) {
         const slot = this.#slot(this.#changes.length + 1);
         const message = change.kind === 'message' ? messageAt(slot, change) : undefined;
         this.#changes.push({ end, message });
-        if (message !== undefined) this.#slots.set(message.token, slot);
+        if (message !== undefined) this.#slots.set(message.messageId, slot);
       }
     }
   }
@@ -43,8 +43,8 @@ export class LogReader implements DiskReader {
     return [[this.#server]];
   }
 
-  slotOf(_room: RoomId, token: MessageId): Slot | undefined {
-    return this.#slots.get(token);
+  slotOf(_room: RoomId, messageId: MessageId): Slot | undefined {
+    return this.#slots.get(messageId);
   }
 
   *contents(above?: Slot): Iterable<DurableMessage> {
@@ -61,5 +61,5 @@ export class LogReader implements DiskReader {
 }
 
 function messageAt(slot: Slot, { room, bytes }: { room: RoomId; bytes: Uint8Array }): DurableMessage {
-  return { room, token: tokenOf(bytes), slot, digest: digest(bytes) };
+  return { room, messageId: tokenOf(bytes), slot, digest: digest(bytes) };
 }

@@ -87,9 +87,9 @@ export class RoomsDiskReader implements DiskReader {
     return this.#configurations.at(index).sets;
   }
 
-  slotOf(room: RoomId, token: MessageId): Slot | undefined {
+  slotOf(room: RoomId, messageId: MessageId): Slot | undefined {
     this.#currentLog();
-    return this.#rooms.get(room)?.get(token)?.slot;
+    return this.#rooms.get(room)?.get(messageId)?.slot;
   }
 
   contents(above?: Slot): readonly DurableMessage[] {
@@ -151,10 +151,10 @@ export class RoomsDiskReader implements DiskReader {
     const logged = messageOfEntry(body);
     if (logged === undefined) return undefined;
     const { room, bytes } = logged;
-    const message = { room, token: tokenOf(bytes), slot: this.#slot(index, term), digest: digest(bytes) };
+    const message = { room, messageId: tokenOf(bytes), slot: this.#slot(index, term), digest: digest(bytes) };
     this.#messages.push(message);
     const messages = getOrCreate(this.#rooms, room, () => new Map<MessageId, DurableMessage>());
-    if (!messages.has(message.token)) messages.set(message.token, message);
+    if (!messages.has(message.messageId)) messages.set(message.messageId, message);
     return message;
   }
 
@@ -166,7 +166,7 @@ export class RoomsDiskReader implements DiskReader {
   #removeLastMessage(): void {
     const message = this.#messages.pop()!;
     const messages = this.#rooms.get(message.room);
-    if (messages?.get(message.token) === message) messages.delete(message.token);
+    if (messages?.get(message.messageId) === message) messages.delete(message.messageId);
   }
 
   #slot(index: number, epoch: number): Slot {

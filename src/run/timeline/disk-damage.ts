@@ -18,20 +18,21 @@ export class DiskDamage {
   /** In words, by the number of the event. */
   readonly byEvent = new Map<number, string>();
   readonly #simulator: Simulator;
-  readonly #token: MessageId | undefined;
+  readonly #messageId: MessageId | undefined;
   #message: Message | undefined;
   readonly #counts = new Map<string, number>();
   /** A power loss is traced before the disk loses anything, so its damage is known only at the next event. */
   #powerLoss: { readonly event: number; describe(): string } | undefined;
 
-  constructor(simulator: Simulator, token: MessageId | undefined) {
+  constructor(simulator: Simulator, messageId: MessageId | undefined) {
     this.#simulator = simulator;
-    this.#token = token;
+    this.#messageId = messageId;
   }
 
   record({ what, event, node, detail }: TraceEntry): void {
     const operation = what === 'perform' ? (detail as Operation) : undefined;
-    if (operation?.kind === 'broadcast' && operation.message.token === this.#token) this.#message = operation.message;
+    if (operation?.kind === 'broadcast' && operation.message.token === this.#messageId)
+      this.#message = operation.message;
     if (event !== this.#powerLoss?.event) this.flush();
     for (const [name, text] of silentFaults) {
       const count = this.#simulator.counters.of(name);
@@ -72,13 +73,13 @@ function describeLosses(before: Files, after: Files, message: Message | undefine
  * Empty if the file lacks the message, or is intact up to the end of the message. Recovery of a log often stops at the
  * first damage.
  */
-function describeFate({ token, bytes }: Message, before: Uint8Array, after: Uint8Array | undefined): string {
-  if (!mentions(before, token)) return '';
-  if (!mentions(after, token)) return `, including ${token}`;
+function describeFate({ token: messageId, bytes }: Message, before: Uint8Array, after: Uint8Array | undefined): string {
+  if (!mentions(before, messageId)) return '';
+  if (!mentions(after, messageId)) return `, including ${messageId}`;
   const intact = before.subarray(
     0,
     before.findIndex((byte, at) => after?.[at] !== byte),
   );
-  if (!mentions(intact, token)) return `, starting before ${token}`;
-  return mentions(intact.subarray(1 - bytes.length), token) ? `, including a part of ${token}` : '';
+  if (!mentions(intact, messageId)) return `, starting before ${messageId}`;
+  return mentions(intact.subarray(1 - bytes.length), messageId) ? `, including a part of ${messageId}` : '';
 }

@@ -5,11 +5,11 @@
 import type { MessageId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
-export function mentions(value: unknown, token: MessageId): boolean {
-  if (typeof value === 'string') return value === token || value.includes(`${token} `);
+export function mentions(value: unknown, messageId: MessageId): boolean {
+  if (typeof value === 'string') return value === messageId || value.includes(`${messageId} `);
   if (typeof value !== 'object' || value === null) return false;
-  if (value instanceof Uint8Array) return [value, ...maskedPayloads(value)].some((bytes) => contains(bytes, token));
-  return Object.values(value).some((inner) => mentions(inner, token));
+  if (value instanceof Uint8Array) return [value, ...maskedPayloads(value)].some((bytes) => contains(bytes, messageId));
+  return Object.values(value).some((inner) => mentions(inner, messageId));
 }
 
 interface Segment {
@@ -19,7 +19,7 @@ interface Segment {
 }
 
 /** The entries that mention the message. An id that straddles two TCP segments counts for the second one. */
-export function entriesAbout(entries: readonly TraceEntry[], token: MessageId): readonly TraceEntry[] {
+export function entriesAbout(entries: readonly TraceEntry[], messageId: MessageId): readonly TraceEntry[] {
   const keyOf = ({ node, what, detail }: TraceEntry, offset: number) =>
     `${node} ${what === 'receive'} ${(detail as Segment).connection} ${offset}`;
   const bytesByEnd = new Map<string, Uint8Array>();
@@ -29,14 +29,14 @@ export function entriesAbout(entries: readonly TraceEntry[], token: MessageId): 
   }
   return entries.filter((entry) => {
     const { detail, inputs } = entry;
-    if (mentions(detail, token) || mentions(inputs, token)) return true;
+    if (mentions(detail, messageId) || mentions(inputs, messageId)) return true;
     if (!isSegment(detail)) return false;
     const before = bytesByEnd.get(keyOf(entry, detail.sequence));
-    if (before === undefined || mentions(before, token)) return false;
+    if (before === undefined || mentions(before, messageId)) return false;
     const joined = new Uint8Array(before.length + detail.bytes.length);
     joined.set(before);
     joined.set(detail.bytes, before.length);
-    return mentions(joined, token);
+    return mentions(joined, messageId);
   });
 }
 
@@ -46,8 +46,8 @@ function isSegment(value: unknown): value is Segment {
 }
 
 /** `c1-12` and `c1-1.2` do not contain `c1-1`. */
-function contains(bytes: Uint8Array, token: MessageId): boolean {
-  const codes = Array.from(token, (character) => character.charCodeAt(0));
+function contains(bytes: Uint8Array, messageId: MessageId): boolean {
+  const codes = Array.from(messageId, (character) => character.charCodeAt(0));
   const [first = -1] = codes;
   for (let at = bytes.indexOf(first); at >= 0; at = bytes.indexOf(first, at + 1)) {
     if (!codes.every((code, nth) => bytes[at + nth] === code)) continue;

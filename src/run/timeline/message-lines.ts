@@ -20,15 +20,15 @@ import type { Line, TimelineSubject } from './subject.ts';
 const maxServers = 5;
 
 /** The lines are not sorted. */
-export function messageLines(token: MessageId, subject: TimelineSubject): readonly Line[] {
+export function messageLines(messageId: MessageId, subject: TimelineSubject): readonly Line[] {
   const { entries, finding, isClient } = subject;
-  const about = entriesAbout(entries, token);
+  const about = entriesAbout(entries, messageId);
   const servers = [...new Set(about.map(({ node }) => node).filter((node) => !isClient(node)))].slice(0, maxServers);
   const sender = about.find(({ what }) => what === 'perform')?.node;
   const victims = victimsOf(about, subject);
   const shown = new Set([0, sender, ...victims, ...finding.nodes, ...servers]);
   const near = about.filter(({ node, other }) => shown.has(node) && shown.has(other));
-  const reports = reportLines(token, about, subject);
+  const reports = reportLines(messageId, about, subject);
   const reported = new Set(about.flatMap(({ what, event }) => (what === 'observe' ? event : [])));
   // A client's report says more than the packet that caused it.
   const packets = near.filter(
@@ -37,10 +37,10 @@ export function messageLines(token: MessageId, subject: TimelineSubject): readon
   const writes = near.filter(({ what, detail }) => what === 'disk' && detail === undefined);
   return [
     ...reports,
-    ...withoutRepetitions(packets.flatMap((entry) => packetLine(entry, token, victims, subject) ?? [])),
-    ...withoutRepetitions(firstOfEachProcess(writes, entries).map((entry) => writeLine(entry, token, subject))).flatMap(
-      (line) => withSync(line, subject),
-    ),
+    ...withoutRepetitions(packets.flatMap((entry) => packetLine(entry, messageId, victims, subject) ?? [])),
+    ...withoutRepetitions(
+      firstOfEachProcess(writes, entries).map((entry) => writeLine(entry, messageId, subject)),
+    ).flatMap((line) => withSync(line, subject)),
   ];
 }
 
@@ -55,21 +55,21 @@ function victimsOf(about: readonly TraceEntry[], { finding, isClient }: Timeline
 }
 
 /** For a message that only exposes the violation: its report in the violating event. */
-export function witnessLines(token: MessageId, subject: TimelineSubject): readonly Line[] {
+export function witnessLines(messageId: MessageId, subject: TimelineSubject): readonly Line[] {
   const { entries, finding } = subject;
   return reportLines(
-    token,
-    entries.filter(({ event, detail }) => event === finding.event && mentions(detail, token)),
+    messageId,
+    entries.filter(({ event, detail }) => event === finding.event && mentions(detail, messageId)),
     subject,
   ).slice(0, 1);
 }
 
 /** All reports of the nodes that the finding names, and the first report of each kind. */
-function reportLines(token: MessageId, about: readonly TraceEntry[], subject: TimelineSubject): readonly Line[] {
+function reportLines(messageId: MessageId, about: readonly TraceEntry[], subject: TimelineSubject): readonly Line[] {
   const { finding, nameOf } = subject;
   const names = new Set<string | undefined>();
   const lines = about.flatMap((entry) => {
-    const text = describeReport(entry, token);
+    const text = describeReport(entry, messageId);
     if (text === undefined || (names.has(entry.name) && !finding.nodes.includes(entry.node))) return [];
     names.add(entry.name);
     return { entry, text: `${nameOf(entry.node)} ${text}` };
@@ -83,19 +83,19 @@ const outcomeWords: Readonly<Record<Outcome, string>> = {
   unknown: 'stops waiting for the confirmation of',
 };
 
-function describeReport({ what, name, detail }: TraceEntry, token: MessageId): string | undefined {
+function describeReport({ what, name, detail }: TraceEntry, messageId: MessageId): string | undefined {
   if (what === 'perform')
-    return `sends ${token}${isProbe(token) ? ', which tests whether the system still works' : ''}`;
+    return `sends ${messageId}${isProbe(messageId) ? ', which tests whether the system still works' : ''}`;
   if (what !== 'observe') return undefined;
   const [room, position, outcome] = detail as readonly [string, number, Outcome];
-  if (name === 'outcome') return `${outcomeWords[outcome]} ${token}`;
-  if (name === 'applied') return `applies ${token} at ${room}#${position}`;
-  return name === 'delivered' ? `gets ${token}` : undefined;
+  if (name === 'outcome') return `${outcomeWords[outcome]} ${messageId}`;
+  if (name === 'applied') return `applies ${messageId} at ${room}#${position}`;
+  return name === 'delivered' ? `gets ${messageId}` : undefined;
 }
 
 function packetLine(
   entry: TraceEntry,
-  token: MessageId,
+  messageId: MessageId,
   victims: readonly NodeId[],
   { entries, finding, nameOf, isClient }: TimelineSubject,
 ): Line | undefined {
@@ -104,16 +104,17 @@ function packetLine(
   if (what === 'send' && !isVictim(other)) return undefined;
   if (what === 'receive' && isClient(node) && (!isVictim(node) || finding.kind === 'duplicated')) return undefined;
   if (what === 'receive' && isClient(node) && isOffline(entry, entries)) {
-    return { entry, text: `a packet with ${token} arrives while ${nameOf(node)} is offline` };
+    return { entry, text: `a packet with ${messageId} arrives while ${nameOf(node)} is offline` };
   }
   if (what === 'receive' && isReset(entry, entries)) {
     return {
       entry,
-      text: `${nameOf(node)} drops a packet with ${token} from ${nameOf(other)}, because the connection is gone`,
+      text: `${nameOf(node)} drops a packet with ${messageId} from ${nameOf(other)}, because the connection is gone`,
     };
   }
   // A packet to a client may be a delivery, or a confirmation that quotes the message.
-  const summary = (what === 'receive' && !isClient(node) ? token : `a packet with ${token}`) + commandOf(entry, token);
+  const summary =
+    (what === 'receive' && !isClient(node) ? messageId : `a packet with ${messageId}`) + commandOf(entry, messageId);
   return {
     entry,
     text: describeEvent({ ...entry, detail: { summary } }, nameOf),
@@ -122,10 +123,10 @@ function packetLine(
 }
 
 /** The name of the command that carries the message in a TCP segment, such as ` (XADD)`. */
-function commandOf({ detail }: TraceEntry, token: MessageId): string {
+function commandOf({ detail }: TraceEntry, messageId: MessageId): string {
   const { summary } = (detail ?? {}) as { readonly summary?: unknown };
   const commands = typeof summary === 'string' ? summary.split('; ') : [];
-  const command = commands.length === 1 ? commands[0] : commands.find((each) => mentions(each, token));
+  const command = commands.length === 1 ? commands[0] : commands.find((each) => mentions(each, messageId));
   const [name] = /^(?:HTTP \d+|[A-Z]+ \/[^?\s]*|[A-Za-z]{3,}(?= )|"[^"]+"(?= ))/.exec(command ?? '') ?? [];
   return name === undefined ? '' : ` (${name})`;
 }
@@ -156,8 +157,8 @@ function firstOfEachProcess(writes: readonly TraceEntry[], entries: readonly Tra
   return writes.filter((_, nth) => bootOfEach.indexOf(bootOfEach[nth]) === nth);
 }
 
-function writeLine(entry: TraceEntry, token: MessageId, { nameOf }: TimelineSubject): Line {
-  return { entry, text: `${nameOf(entry.node)} writes ${token} to ${entry.inputs?.[0]}` };
+function writeLine(entry: TraceEntry, messageId: MessageId, { nameOf }: TimelineSubject): Line {
+  return { entry, text: `${nameOf(entry.node)} writes ${messageId} to ${entry.inputs?.[0]}` };
 }
 
 /** Adds the first sync and the first rename of the written file by the same process. */
@@ -199,7 +200,7 @@ function withoutRepetitions(lines: readonly Line[]): readonly Line[] {
 }
 
 /** The read that shows the violation: one in the violating event, or the final read of a lost message. */
-export function readLines(token: MessageId, { entries, finding, nameOf }: TimelineSubject): readonly Line[] {
+export function readLines(messageId: MessageId, { entries, finding, nameOf }: TimelineSubject): readonly Line[] {
   const healedIn = entries.find(({ what }) => what === 'heal')?.event ?? finding.event;
   const reports = (name: string) => entries.filter((entry) => entry.what === 'observe' && entry.name === name);
   const argumentsOf = ({ detail }: TraceEntry) => detail as readonly unknown[];
@@ -214,11 +215,16 @@ export function readLines(token: MessageId, { entries, finding, nameOf }: Timeli
   );
   const entry = pages.at(-1);
   if (entry === undefined) return [];
-  const tokens = pages
+  const messageIds = pages
     .flatMap((page) => (page.node === entry.node ? (argumentsOf(page)[2] as readonly Message[]) : []))
     .map((message) => message.token)
-    .filter((each) => isProbe(token) || !isProbe(each));
+    .filter((each) => isProbe(messageId) || !isProbe(each));
   const read = entry.event > healedIn ? 'the final read' : `a read of ${nameOf(entry.node)}`;
-  const count = tokens.length === 1 ? '1 message' : `${tokens.length} messages`;
-  return [{ entry, text: `${read} returns ${count}, ${tokens.includes(token) ? 'including' : 'and not'} ${token}` }];
+  const count = messageIds.length === 1 ? '1 message' : `${messageIds.length} messages`;
+  return [
+    {
+      entry,
+      text: `${read} returns ${count}, ${messageIds.includes(messageId) ? 'including' : 'and not'} ${messageId}`,
+    },
+  ];
 }

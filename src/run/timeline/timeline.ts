@@ -36,7 +36,7 @@ export function timelineOf(given: TimelineSubject): readonly PathStep[] {
   const steps = (subject.needsAllFaults ? ordered : foldFaults(ordered)).map(({ entry, text, role }): PathStep => {
     const mark = entry === last ? 'violation' : role === 'fault' ? role : undefined;
     const skips = entry === last && isMissing(subject) && entry.name === 'delivered' && finding.related !== undefined;
-    const lack = skips ? `, a later message, without having got ${finding.token}` : '';
+    const lack = skips ? `, a later message, without having got ${finding.messageId}` : '';
     return { atUs: entry.atUs, event: entry.event, text: text + lack, mark, detail: describeEvent(entry, nameOf) };
   });
   if (last !== undefined) return steps;
@@ -61,7 +61,7 @@ function lateStart(subject: TimelineSubject, own: readonly Line[]): readonly Lin
  */
 function withMissedMessage(subject: TimelineSubject): TimelineSubject {
   const { entries, finding } = subject;
-  if (finding.kind !== 'stuck' || finding.token !== undefined) return subject;
+  if (finding.kind !== 'stuck' || finding.messageId !== undefined) return subject;
   const last = entries.findLastIndex(({ name, node }) => name === 'delivered' && node === finding.nodes[0]);
   const [room] = (entries[last]?.detail ?? []) as readonly unknown[];
   let isOffline = false;
@@ -71,21 +71,21 @@ function withMissedMessage(subject: TimelineSubject): TimelineSubject {
     const changesNetwork = operation.kind === 'connect' || operation.kind === 'disconnect';
     if (changesNetwork && node === finding.nodes[0]) isOffline = operation.kind === 'disconnect';
     if (isOffline || operation.kind !== 'broadcast' || operation.room !== room) continue;
-    return { ...subject, finding: { ...finding, token: operation.message.token } };
+    return { ...subject, finding: { ...finding, messageId: operation.message.token } };
   }
   return subject;
 }
 
 function findingLines(subject: TimelineSubject): readonly Line[] {
-  const { token, related, kind } = subject.finding;
+  const { messageId, related, kind } = subject.finding;
   const causes = isOverdue(subject) ? [] : causeChain(subject).map((entry) => plainLine(entry, subject));
-  if (token === undefined) return causes;
+  if (messageId === undefined) return causes;
   const followRelated = kind === 'out-of-order' ? messageLines : witnessLines;
   return [
     ...(kind === undefined ? causes : []),
     ...(related === undefined ? [] : followRelated(related, subject)),
-    ...messageLines(token, subject),
-    ...readLines(token, subject),
+    ...messageLines(messageId, subject),
+    ...readLines(messageId, subject),
   ];
 }
 
@@ -112,17 +112,17 @@ function describeEnd(subject: TimelineSubject): string {
   const { finding, entries, nameOf, isClient } = subject;
   const {
     kind,
-    token,
+    messageId,
     nodes: [victim = 0],
   } = finding;
-  const isDelivered = entries.some(({ name, detail }) => name === 'delivered' && mentions(detail, token ?? ''));
-  if (kind === 'lost' && token !== undefined && !isDelivered) return `no client has got ${token}`;
+  const isDelivered = entries.some(({ name, detail }) => name === 'delivered' && mentions(detail, messageId ?? ''));
+  if (kind === 'lost' && messageId !== undefined && !isDelivered) return `no client has got ${messageId}`;
   const hasGot = entries.some(
-    ({ name, node, detail }) => name === 'delivered' && node === victim && mentions(detail, token ?? ''),
+    ({ name, node, detail }) => name === 'delivered' && node === victim && mentions(detail, messageId ?? ''),
   );
-  if (token !== undefined && (isMissing(subject) || kind === 'stuck') && isClient(victim) && !hasGot)
-    return `${nameOf(victim)} still has not got ${token}`;
-  if (token !== undefined && kind === 'lost') return `${token} is missing`;
+  if (messageId !== undefined && (isMissing(subject) || kind === 'stuck') && isClient(victim) && !hasGot)
+    return `${nameOf(victim)} still has not got ${messageId}`;
+  if (messageId !== undefined && kind === 'lost') return `${messageId} is missing`;
   return kind === 'stuck' || kind === 'late' ? 'tutti stops waiting' : 'the check fails';
 }
 

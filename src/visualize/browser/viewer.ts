@@ -36,7 +36,8 @@ class Viewer {
     this.#selected = rows.at(-1)?.kind === 'violation' ? rows.length - 1 : 0;
     this.#mainRows = new Set(section.dataset.main?.split(',').map(Number));
     this.#controls.level.value = this.#selected === 0 ? 'news' : 'main';
-    for (const token of new Set(rows.flatMap(({ tokens }) => tokens))) this.#controls.message.add(new Option(token));
+    for (const messageId of new Set(rows.flatMap(({ messageIds }) => messageIds)))
+      this.#controls.message.add(new Option(messageId));
     for (const [node, name] of nodes.entries()) this.#controls.node.add(new Option(name, String(node)));
   }
 
@@ -80,7 +81,7 @@ class Viewer {
       ArrowUp: step(-1),
       k: step(-1),
       ArrowLeft: () => this.#reveal(row?.sentIn ?? this.#selected),
-      m: () => this.#follow(message, row?.tokens[0]),
+      m: () => this.#follow(message, row?.messageIds[0]),
       f: () => this.#follow(node, row?.node === -1 ? undefined : row?.node),
       h: () => {
         level.selectedIndex = (level.selectedIndex + 1) % level.length;
@@ -138,7 +139,7 @@ class Viewer {
       if (index === this.#selected || row.kind === 'violation') return true;
       if (node !== '' && row.node >= 0 && ![row.node, rows[row.sentIn ?? -1]?.node].includes(Number(node)))
         return false;
-      if (message !== '') return row.kind === 'fault' || row.tokens.includes(message);
+      if (message !== '') return row.kind === 'fault' || row.messageIds.includes(message);
       return level === 'main' && node === '' ? this.#mainRows.has(index) : level === 'all' || row.rank !== 'routine';
     };
     this.#diagram = new Diagram(this.#timeline, selectRows(this.#timeline, isShown), this.#scroller.clientWidth);

@@ -29,12 +29,12 @@ function* beforeDurable(view: HistoryView): Generator<string> {
 
 /** "refused messages are never delivered"; "`refused` only if it provably never commits" */
 function* refused(view: HistoryView): Generator<string> {
-  for (const { token, room, outcome } of view.of('outcome')) {
+  for (const { messageId, room, outcome } of view.of('outcome')) {
     if (outcome !== 'refused') continue;
     const placed = [...view.of('delivered'), ...view.of('applied')];
-    const isPlaced = placed.some((each) => each.room === room && each.message.token === token);
-    const isAccepted = view.of('outcome').some((each) => each.token === token && each.outcome === 'accepted');
-    if (isPlaced || isAccepted) yield `${token} was refused, and stands or was accepted`;
+    const isPlaced = placed.some((each) => each.room === room && each.message.token === messageId);
+    const isAccepted = view.of('outcome').some((each) => each.messageId === messageId && each.outcome === 'accepted');
+    if (isPlaced || isAccepted) yield `${messageId} was refused, and stands or was accepted`;
   }
 }
 

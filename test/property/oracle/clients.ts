@@ -124,8 +124,8 @@ export class Clients {
     else this.#emit({ kind: 'disconnected', node: client.id });
   }
 
-  ask(client: Client, room: RoomId, token = `m${++this.#tokens}`): Broadcast {
-    const message = makeMessage(token, 'hello');
+  ask(client: Client, room: RoomId, messageId = `m${++this.#tokens}`): Broadcast {
+    const message = makeMessage(messageId, 'hello');
     this.#emit({ kind: 'asked', node: client.id, operation: { kind: 'broadcast', room, message } });
     const { incarnation } = client;
     const broadcast = {
@@ -148,7 +148,7 @@ export class Clients {
       const { sender, incarnation, room, message } = broadcast;
       if (sender !== client || incarnation !== client.incarnation || broadcast.isBegun) continue;
       broadcast.isBegun = true;
-      this.#emit({ kind: 'broadcast', node: client.id, room, token: message.token });
+      this.#emit({ kind: 'broadcast', node: client.id, room, messageId: message.token });
     }
   }
 
@@ -192,8 +192,8 @@ export class Clients {
   pendingRequests(client: Client, room: RoomId): readonly Request[] {
     if (this.#cluster.isDeleted(room)) return [];
     const { requests } = client.places.get(room)!;
-    const isLogged = (token: MessageId) =>
-      this.#cluster.entries.some((entry) => 'request' in entry && entry.request === token);
+    const isLogged = (messageId: MessageId) =>
+      this.#cluster.entries.some((entry) => 'request' in entry && entry.request === messageId);
     return requests.filter(({ request }) => !isLogged(request));
   }
 

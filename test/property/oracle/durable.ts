@@ -10,12 +10,12 @@ type Change = Extract<Fact, { readonly kind: 'writes' | 'votes' | 'cuts' }>;
 
 interface LogEntry {
   readonly epoch: number;
-  readonly content: { readonly token: MessageId } | { readonly sets: Voters };
+  readonly content: { readonly messageId: MessageId } | { readonly sets: Voters };
 }
 
 /** See the head of this file. */
 export class Durable {
-  /** By token, when it was durable. */
+  /** By message id, when it was durable. */
   readonly since = new Map<MessageId, number>();
   /** Those of the configuration that last became durable. */
   voters: readonly NodeId[];
@@ -43,7 +43,7 @@ export class Durable {
       if (!sets.every((set) => set.filter((voter) => holders.includes(voter)).length * 2 > set.length)) continue;
       this.voters = sets.flat();
       for (const { content } of log.slice(0, slot + 1)) {
-        if ('token' in content && !this.since.has(content.token)) this.since.set(content.token, at);
+        if ('messageId' in content && !this.since.has(content.messageId)) this.since.set(content.messageId, at);
       }
     }
   }
@@ -57,5 +57,5 @@ export class Durable {
 function change(log: LogEntry[], fact: Change): void {
   if (fact.kind === 'cuts') log.length = fact.index - 1;
   else if (fact.kind === 'votes') log.push({ epoch: fact.epoch, content: { sets: fact.sets } });
-  else log.push({ epoch: fact.epoch, content: { token: fact.message.token } });
+  else log.push({ epoch: fact.epoch, content: { messageId: fact.message.token } });
 }

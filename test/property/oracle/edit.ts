@@ -53,9 +53,9 @@ export function move(history: History, from: number, to: number): History {
   return { ...history, facts: history.facts.toSpliced(from, 1).toSpliced(to, 0, fact) };
 }
 
-/** The same token with other bytes. */
-export function altered({ token }: Message): Message {
-  return makeMessage(token, 'jello');
+/** The same message id with other bytes. */
+export function altered({ token: messageId }: Message): Message {
+  return makeMessage(messageId, 'jello');
 }
 
 /** Replaces a message wherever something is said to stand, and on disks; not what was asked for. */

@@ -5,21 +5,23 @@ import { type HistoryView, same } from './history-view.ts';
 export function* exactlyOnceBreaches(view: HistoryView): Generator<string> {
   for (const room of view.rooms) {
     for (const { position, message } of view.sequence(room)) {
-      // "a token stands at most once in `L(r)`"
+      // "a message id stands at most once in `L(r)`"
       const first = view.positionOf(room, message.token);
       if (first !== position) yield `${message.token} stands at ${room}#${first} and ${position}`;
     }
   }
   // Who applies or delivers a message says that it stands there.
   for (const { room, message, at } of [...view.of('applied'), ...view.of('delivered')]) {
-    const { token } = message;
+    const { token: messageId } = message;
     // "only if it was broadcast there"
-    const begun = view.of('broadcast').filter((each) => each.room === room && each.token === token && each.at < at);
-    if (begun.length === 0) yield `${token} stands in ${room} and was not broadcast there`;
+    const begun = view
+      .of('broadcast')
+      .filter((each) => each.room === room && each.messageId === messageId && each.at < at);
+    if (begun.length === 0) yield `${messageId} stands in ${room} and was not broadcast there`;
     // "bytes unchanged"
     const asks = view.asked('broadcast').map(({ operation }) => operation);
-    const asked = asks.find((each) => each.room === room && each.message.token === token);
-    if (asked !== undefined && !same(asked.message, message)) yield `${token} stands with other bytes`;
+    const asked = asks.find((each) => each.room === room && each.message.token === messageId);
+    if (asked !== undefined && !same(asked.message, message)) yield `${messageId} stands with other bytes`;
   }
   yield* deliveredOnce(view);
   yield* effectiveOnce(view);
@@ -37,14 +39,14 @@ function* deliveredOnce(view: HistoryView): Generator<string> {
     yield `${view.name(resumed.node)} reports a cursor of ${resumed.room} after deliveries`;
   }
   for (const { node, room, message, at } of view.of('delivered')) {
-    const { token } = message;
+    const { token: messageId } = message;
     const former = view
       .of('delivered')
-      .filter((each) => each.node === node && each.room === room && each.message.token === token && each.at < at)
+      .filter((each) => each.node === node && each.room === room && each.message.token === messageId && each.at < at)
       .some((each) => view.isDurable(node) || view.incarnation(node, each.at) === view.incarnation(node, at));
-    const fixed = view.fixed(room, view.positionOf(room, token) ?? 0);
+    const fixed = view.fixed(room, view.positionOf(room, messageId) ?? 0);
     const resumed = fixed !== undefined && view.resumedTo(room, node, fixed, at);
-    if (former || resumed) yield `${view.name(node)} delivered ${token} again`;
+    if (former || resumed) yield `${view.name(node)} delivered ${messageId} again`;
   }
 }
 

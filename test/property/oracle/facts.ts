@@ -32,8 +32,8 @@ export type Fact =
   | { readonly kind: 'healed' }
   | { readonly kind: 'settled' }
   | { readonly kind: 'overdue' }
-  | ({ readonly kind: 'broadcast'; readonly token: MessageId } & InRoom)
-  | ({ readonly kind: 'outcome'; readonly token: MessageId; readonly outcome: Outcome } & InRoom)
+  | ({ readonly kind: 'broadcast'; readonly messageId: MessageId } & InRoom)
+  | ({ readonly kind: 'outcome'; readonly messageId: MessageId; readonly outcome: Outcome } & InRoom)
   | ({ readonly kind: 'delivered' } & Placed)
   | ({ readonly kind: 'applied' } & Placed)
   | ({ readonly kind: 'resumed'; readonly cursor: number } & InRoom)

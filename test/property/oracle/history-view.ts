@@ -111,9 +111,9 @@ export class HistoryView {
     });
   }
 
-  /** Where the token stands first. */
-  positionOf(room: RoomId, token: MessageId): number | undefined {
-    return this.sequence(room).find(({ message }) => message.token === token)?.position;
+  /** Where the message id stands first. */
+  positionOf(room: RoomId, messageId: MessageId): number | undefined {
+    return this.sequence(room).find(({ message }) => message.token === messageId)?.position;
   }
 
   /** The highest position fixed by then. */
@@ -272,16 +272,16 @@ export class HistoryView {
     const isResumed =
       fixed === undefined ? cursors.some(({ cursor }) => position <= cursor) : this.resumedTo(room, client, fixed);
     if (isResumed) return false;
-    const token = fixed?.message.token;
+    const messageId = fixed?.message.token;
     return !this.of('delivered').some((each) => {
       if (each.node !== client || each.room !== room) return false;
-      if (each.position === position) return token === undefined || each.message.token === token;
-      return each.message.token === token && this.fixed(room, each.position)?.message.token !== token;
+      if (each.position === position) return messageId === undefined || each.message.token === messageId;
+      return each.message.token === messageId && this.fixed(room, each.position)?.message.token !== messageId;
     });
   }
 
-  isDeliveredAnywhere(room: RoomId, token: MessageId): boolean {
-    return this.of('delivered').some((delivery) => delivery.room === room && delivery.message.token === token);
+  isDeliveredAnywhere(room: RoomId, messageId: MessageId): boolean {
+    return this.of('delivered').some((delivery) => delivery.room === room && delivery.message.token === messageId);
   }
 
   /** Whether anyone is a member, and due, to the end. */
@@ -348,22 +348,22 @@ export class HistoryView {
     return this.asked('read').find(({ node, operation, at }) => node === client && operation.read === read && at < by);
   }
 
-  #holds(client: NodeId, room: RoomId, token: MessageId, by: number): boolean {
+  #holds(client: NodeId, room: RoomId, messageId: MessageId, by: number): boolean {
     return this.of('writes').some(
-      (write) => write.node === client && write.room === room && write.message.token === token && write.at < by,
+      (write) => write.node === client && write.room === room && write.message.token === messageId && write.at < by,
     );
   }
 
   /** Whether it reported other deliveries, at this position or beyond it. */
   #hasPassed(client: NodeId, room: RoomId, { position, message, at }: Fixed): boolean {
-    const { token } = message;
+    const { token: messageId } = message;
     return this.of('delivered').some(
       (delivery) =>
         delivery.node === client &&
         delivery.room === room &&
         delivery.at < at &&
         delivery.position >= position &&
-        delivery.message.token !== token,
+        delivery.message.token !== messageId,
     );
   }
 
@@ -372,9 +372,9 @@ export class HistoryView {
   }
 
   /** Whether it was durable by then. */
-  wasDurable(token: MessageId, by: number): boolean {
+  wasDurable(messageId: MessageId, by: number): boolean {
     this.#durable ??= new Durable(this.setup, this.replicas, this.#facts);
-    return (this.#durable.since.get(token) ?? Number.POSITIVE_INFINITY) < by;
+    return (this.#durable.since.get(messageId) ?? Number.POSITIVE_INFINITY) < by;
   }
 
   /** The voters of the configuration that last became durable, or of all replicas where no disk can be read. */
@@ -384,7 +384,7 @@ export class HistoryView {
   }
 }
 
-/** "In token and digest": the bytes begin with the token. */
+/** "In message id and digest": the bytes begin with the message id. */
 export function same(a: Message, b: Message): boolean {
   return a.bytes.length === b.bytes.length && a.bytes.every((byte, index) => byte === b.bytes[index]);
 }

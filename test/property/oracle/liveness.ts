@@ -10,24 +10,24 @@ import type { HistoryView } from './history-view.ts';
 export function* livenessBreaches(view: HistoryView): Generator<string> {
   const overdue = view.first('overdue');
   // "while nothing fails … no `unknown`"
-  for (const { node, token, outcome, at } of view.of('outcome')) {
-    if (outcome === 'unknown' && isCalm(view, node, token, at)) yield `${token} is unknown, and nothing failed`;
+  for (const { node, messageId, outcome, at } of view.of('outcome')) {
+    if (outcome === 'unknown' && isCalm(view, node, messageId, at)) yield `${messageId} is unknown, and nothing failed`;
   }
   if (overdue === Number.POSITIVE_INFINITY) return;
   const isRunning = (node: number, at: number) => view.incarnation(node, at) === view.incarnation(node, overdue);
   // "after heal every pending one is resolved": the application that asked went with its process
   for (const { node, at, operation } of view.asked('broadcast')) {
     if (!isRunning(node, at) || at > overdue) continue;
-    const { token } = operation.message;
+    const { token: messageId } = operation.message;
     const outcomes = view
       .of('outcome')
-      .filter((each) => each.room === operation.room && each.token === token && each.at > at);
-    if (outcomes.length === 0) yield `${token} has no outcome`;
+      .filter((each) => each.room === operation.room && each.messageId === messageId && each.at > at);
+    if (outcomes.length === 0) yield `${messageId} has no outcome`;
     // "a probe broadcast per room is accepted and delivered": by one of those who lack it, where there are any
-    if (!isProbe(token) || view.isDeleted(operation.room, overdue)) continue;
-    if (!outcomes.some(({ outcome }) => outcome === 'accepted')) yield `probe ${token} was not accepted`;
-    if (!view.isDeliveredAnywhere(operation.room, token) && isLacked(view, operation.room, token))
-      yield `probe ${token} was not delivered`;
+    if (!isProbe(messageId) || view.isDeleted(operation.room, overdue)) continue;
+    if (!outcomes.some(({ outcome }) => outcome === 'accepted')) yield `probe ${messageId} was not accepted`;
+    if (!view.isDeliveredAnywhere(operation.room, messageId) && isLacked(view, operation.room, messageId))
+      yield `probe ${messageId} was not delivered`;
   }
   // "What it declares is due: a join asked for and never reported is a breach of answered"
   for (const { node, at, operation } of view.of('asked')) {
@@ -49,15 +49,15 @@ export function* livenessBreaches(view: HistoryView): Generator<string> {
 }
 
 /** Nobody lacks what was truncated rightly: but the newest message of a room never is. */
-function isLacked(view: HistoryView, room: RoomId, token: MessageId): boolean {
-  const position = view.positionOf(room, token);
+function isLacked(view: HistoryView, room: RoomId, messageId: MessageId): boolean {
+  const position = view.positionOf(room, messageId);
   if (position === undefined) return view.hasMembers(room);
   return view.clients.some((client) => view.lacks(room, client, position));
 }
 
 /** Whether nothing was down, and nothing crashed, from the broadcast on until then. Other clients do not matter. */
-function isCalm(view: HistoryView, client: NodeId, token: MessageId, by: number): boolean {
-  const since = view.asked('broadcast').find(({ operation }) => operation.message.token === token)?.at;
+function isCalm(view: HistoryView, client: NodeId, messageId: MessageId, by: number): boolean {
+  const since = view.asked('broadcast').find(({ operation }) => operation.message.token === messageId)?.at;
   if (since === undefined) return false;
   const matters = (node: NodeId) => node === client || !view.clients.includes(node);
   const crashes = view.of('crashed').filter(({ node, at }) => matters(node) && at < by);

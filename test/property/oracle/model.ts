@@ -96,7 +96,7 @@ export class HistoryModel {
     const { room, message, sender } = broadcast;
     const outcome = (word: 'accepted' | 'refused' | 'unknown') => {
       broadcast.hasOutcome = true;
-      this.facts.push({ kind: 'outcome', node: sender.id, room, token: message.token, outcome: word });
+      this.facts.push({ kind: 'outcome', node: sender.id, room, messageId: message.token, outcome: word });
     };
     const isIn = (count: number) => this.cluster.messages(room, count).includes(message);
     const { applied, committed, entries } = this.cluster;

@@ -18,7 +18,7 @@ export const answerMutations: readonly Mutation[] = [
     name: 'a probe is not accepted',
     breaks: 'liveness',
     apply(history, choices) {
-      const outcome = pick(history, choices, 'outcome', ({ token }) => isProbe(token));
+      const outcome = pick(history, choices, 'outcome', ({ messageId }) => isProbe(messageId));
       return (
         outcome && replace(history, outcome.at, { ...outcome.fact, outcome: choices.once(2) ? 'refused' : 'unknown' })
       );
@@ -28,7 +28,12 @@ export const answerMutations: readonly Mutation[] = [
     name: 'an outcome is unknown',
     breaks: 'liveness',
     apply(history, choices) {
-      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome === 'accepted' && !isProbe(fact.token));
+      const outcome = pick(
+        history,
+        choices,
+        'outcome',
+        (fact) => fact.outcome === 'accepted' && !isProbe(fact.messageId),
+      );
       return outcome && replace(history, outcome.at, { ...outcome.fact, outcome: 'unknown' });
     },
   },
@@ -46,12 +51,12 @@ export const answerMutations: readonly Mutation[] = [
     breaks: 'all-or-nothing',
     apply(history, choices) {
       const applied = pick(history, choices, 'applied');
-      const token = applied?.fact.message.token ?? '';
-      const begun = find(history, 'broadcast', (fact) => fact.token === token)[0];
+      const messageId = applied?.fact.message.token ?? '';
+      const begun = find(history, 'broadcast', (fact) => fact.messageId === messageId)[0];
       if (begun === undefined) return undefined;
       const isLater = (fact: Fact) =>
-        (fact.kind === 'delivered' && fact.message.token === token) ||
-        (fact.kind === 'outcome' && fact.token === token);
+        (fact.kind === 'delivered' && fact.message.token === messageId) ||
+        (fact.kind === 'outcome' && fact.messageId === messageId);
       const end = history.facts.findIndex(isLater);
       const facts = history.facts.slice(0, end < 0 ? history.facts.length : end);
       return { ...history, facts: [...facts, { ...begun.fact, kind: 'outcome', outcome: 'refused' }] };

@@ -13,13 +13,14 @@ export const deletionMutations: readonly Mutation[] = [
       if (deleted === undefined) return undefined;
       const { node, room, position } = deleted.fact;
       // Best one that found no place in the room before it was gone.
-      const isPlaced = (token: string) => find(history, 'applied', ({ message }) => message.token === token).length > 0;
+      const isPlaced = (messageId: string) =>
+        find(history, 'applied', ({ message }) => message.token === messageId).length > 0;
       const begun = find(history, 'broadcast', (fact, at) => fact.room === room && at < deleted.at);
-      const { token } = (begun.find(({ fact }) => !isPlaced(fact.token)) ?? begun[0])?.fact ?? {};
+      const { messageId } = (begun.find(({ fact }) => !isPlaced(fact.messageId)) ?? begun[0])?.fact ?? {};
       const asked = history.facts.flatMap((fact) =>
         fact.kind === 'asked' && fact.operation.kind === 'broadcast' ? [fact.operation.message] : [],
       );
-      const message = asked.find((each) => each.token === token);
+      const message = asked.find((each) => each.token === messageId);
       const applied = message && ({ kind: 'applied', node, room, position: position + 1, message } as const);
       return applied && insert(history, deleted.at + 1, applied);
     },

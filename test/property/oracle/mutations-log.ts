@@ -44,12 +44,12 @@ export const logMutations: readonly Mutation[] = [
     breaks: 'ordered',
     apply(history, choices) {
       const pairs = find(history, 'broadcast').flatMap((begun) => {
-        const { token, room } = begun.fact;
-        const applied = firstApplied(history, token);
+        const { messageId, room } = begun.fact;
+        const applied = firstApplied(history, messageId);
         if (applied === undefined || applied.at < begun.at) return [];
         const accepted = find(history, 'outcome', (fact, at) => {
-          const isBehind = (firstApplied(history, fact.token)?.fact.position ?? 0) > applied.fact.position;
-          const isBegun = find(history, 'broadcast', (each) => each.token === fact.token).some(
+          const isBehind = (firstApplied(history, fact.messageId)?.fact.position ?? 0) > applied.fact.position;
+          const isBegun = find(history, 'broadcast', (each) => each.messageId === fact.messageId).some(
             (each) => each.at < applied.at,
           );
           return fact.outcome === 'accepted' && fact.room === room && at > begun.at && isBehind && isBegun;
@@ -93,7 +93,7 @@ export const logMutations: readonly Mutation[] = [
       const pairs = find(history, 'broadcast').flatMap((first) => {
         const { node, room } = first.fact;
         return find(history, 'broadcast', (each, at) => each.node === node && each.room === room && at > first.at).map(
-          (second) => [first.fact.token, second.fact.token] as const,
+          (second) => [first.fact.messageId, second.fact.messageId] as const,
         );
       });
       const pair = choices.pick(pairs);
@@ -121,7 +121,7 @@ export const logMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a token stands twice',
+    name: 'a message id stands twice',
     breaks: 'exactly-once',
     apply(history, choices) {
       const pair = twoMessages(history, choices);
@@ -133,10 +133,10 @@ export const logMutations: readonly Mutation[] = [
     name: 'a message stands with other bytes',
     breaks: 'exactly-once',
     apply(history, choices) {
-      const token = pick(history, choices, 'broadcast')?.fact.token;
-      return token === undefined
+      const messageId = pick(history, choices, 'broadcast')?.fact.messageId;
+      return messageId === undefined
         ? undefined
-        : exchange(history, (message) => (message.token === token ? altered(message) : message));
+        : exchange(history, (message) => (message.token === messageId ? altered(message) : message));
     },
   },
   {
@@ -144,7 +144,7 @@ export const logMutations: readonly Mutation[] = [
     breaks: 'exactly-once',
     apply(history, choices) {
       const begun = pick(history, choices, 'broadcast');
-      return begun && remove(history, (fact) => isBeginning(fact, begun.fact.token));
+      return begun && remove(history, (fact) => isBeginning(fact, begun.fact.messageId));
     },
   },
   {
@@ -155,10 +155,10 @@ export const logMutations: readonly Mutation[] = [
       const other = choices.pick(history.setup.rooms.filter(({ name }) => name !== begun?.fact.room))?.name;
       if (begun === undefined || other === undefined) return undefined;
       const facts = history.facts.map((fact): Fact => {
-        if (fact.kind === 'asked' && fact.operation.kind === 'broadcast' && isBeginning(fact, begun.fact.token)) {
+        if (fact.kind === 'asked' && fact.operation.kind === 'broadcast' && isBeginning(fact, begun.fact.messageId)) {
           return { ...fact, operation: { ...fact.operation, room: other } };
         }
-        return fact.kind === 'broadcast' && isBeginning(fact, begun.fact.token) ? { ...fact, room: other } : fact;
+        return fact.kind === 'broadcast' && isBeginning(fact, begun.fact.messageId) ? { ...fact, room: other } : fact;
       });
       return { ...history, facts };
     },
@@ -168,7 +168,8 @@ export const logMutations: readonly Mutation[] = [
     breaks: 'exactly-once',
     apply(history, choices) {
       const applied = pick(history, choices, 'applied');
-      const begun = applied && find(history, 'broadcast', ({ token }) => token === applied.fact.message.token)[0];
+      const begun =
+        applied && find(history, 'broadcast', ({ messageId }) => messageId === applied.fact.message.token)[0];
       return begun && move(history, begun.at, applied.at);
     },
   },
@@ -220,7 +221,8 @@ export const logMutations: readonly Mutation[] = [
     breaks: 'all-or-nothing',
     apply(history, choices) {
       const applied = pick(history, choices, 'applied', ({ position }) => position === 1);
-      const begun = applied && find(history, 'broadcast', ({ token }) => token === applied.fact.message.token)[0];
+      const begun =
+        applied && find(history, 'broadcast', ({ messageId }) => messageId === applied.fact.message.token)[0];
       return begun && move(history, applied.at, begun.at + 1);
     },
   },
@@ -252,7 +254,7 @@ export const logMutations: readonly Mutation[] = [
     breaks: 'persisted',
     apply(history, choices) {
       const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome === 'accepted');
-      const begun = outcome && find(history, 'broadcast', ({ token }) => token === outcome.fact.token)[0];
+      const begun = outcome && find(history, 'broadcast', ({ messageId }) => messageId === outcome.fact.messageId)[0];
       return begun && move(history, outcome.at, begun.at + 1);
     },
   },
@@ -276,8 +278,8 @@ export const logMutations: readonly Mutation[] = [
   },
 ];
 
-function firstApplied(history: History, token: string) {
-  return find(history, 'applied', ({ message }) => message.token === token)[0];
+function firstApplied(history: History, messageId: string) {
+  return find(history, 'applied', ({ message }) => message.token === messageId)[0];
 }
 
 /** The replica's next position in the room. */
@@ -303,9 +305,9 @@ function twoMessages(history: History, choices: Choices): readonly [Message, Mes
   return second && [first.fact.message, second.fact.message];
 }
 
-function isBeginning(fact: Fact, token: string): boolean {
-  if (fact.kind === 'broadcast') return fact.token === token;
-  return fact.kind === 'asked' && fact.operation.kind === 'broadcast' && fact.operation.message.token === token;
+function isBeginning(fact: Fact, messageId: string): boolean {
+  if (fact.kind === 'broadcast') return fact.messageId === messageId;
+  return fact.kind === 'asked' && fact.operation.kind === 'broadcast' && fact.operation.message.token === messageId;
 }
 
 /** Two messages change places in what was asked for and begun. */
@@ -315,9 +317,9 @@ function rename(history: History, [a, b]: readonly [string, string]): History {
       operation.kind === 'broadcast' ? [[operation.message.token, operation.message]] : [],
     ),
   );
-  const other = (token: string) => (token === a ? b : token === b ? a : token);
+  const other = (messageId: string) => (messageId === a ? b : messageId === b ? a : messageId);
   const facts = history.facts.map((fact): Fact => {
-    if (fact.kind === 'broadcast') return { ...fact, token: other(fact.token) };
+    if (fact.kind === 'broadcast') return { ...fact, messageId: other(fact.messageId) };
     if (fact.kind !== 'asked' || fact.operation.kind !== 'broadcast') return fact;
     const message = asked.get(other(fact.operation.message.token))!;
     return { ...fact, operation: { ...fact.operation, message } };

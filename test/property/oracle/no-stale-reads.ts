@@ -42,7 +42,7 @@ function seenBefore(view: HistoryView, room: string, by: number): readonly numbe
     .filter(({ node, read, at }) => at < by && view.askedRead(node, read, at)?.operation.room === room);
   return [
     ...delivered.map(({ position }) => position),
-    ...accepted.map(({ token }) => view.positionOf(room, token) ?? 0),
+    ...accepted.map(({ messageId }) => view.positionOf(room, messageId) ?? 0),
     ...returned.map(({ from, items, head }) => Math.max(head, items.length > 0 ? from + items.length - 1 : 0)),
   ];
 }

@@ -44,7 +44,7 @@ function* appliedInTurn(view: HistoryView): Generator<string> {
   }
 }
 
-/** "and match `L(r)` in token and digest" */
+/** "and match `L(r)` in message id and digest" */
 function* appliedAsFixed(view: HistoryView): Generator<string> {
   for (const { node, room, position, message } of view.of('applied')) {
     const fixed = view.fixed(room, position);
@@ -105,12 +105,12 @@ function* senderOrder(view: HistoryView, room: RoomId): Generator<string> {
   const begun = view.of('broadcast').filter((broadcast) => broadcast.room === room);
   for (const early of begun) {
     for (const late of begun) {
-      if (early.at >= late.at || early.node !== late.node || early.token === late.token) continue;
+      if (early.at >= late.at || early.node !== late.node || early.messageId === late.messageId) continue;
       if (view.incarnation(early.node, early.at) !== view.incarnation(late.node, late.at)) continue;
       const before = placeOf(view, room, early);
       const behind = placeOf(view, room, late);
       if (before !== undefined && behind !== undefined && before > behind) {
-        yield `${late.token} stands before ${early.token}, which its sender broadcast first`;
+        yield `${late.messageId} stands before ${early.messageId}, which its sender broadcast first`;
       }
     }
   }
@@ -121,24 +121,28 @@ function* realTimeOrder(view: HistoryView, room: RoomId): Generator<string> {
   const accepted = view
     .of('outcome')
     .filter((outcome) => outcome.room === room && outcome.outcome === 'accepted')
-    .map(({ token, at }) => ({ token, at, position: view.positionOf(room, token) ?? 0 }));
+    .map(({ messageId, at }) => ({ messageId, at, position: view.positionOf(room, messageId) ?? 0 }));
   const delivered = view
     .deliveredInPlace(room)
-    .map(({ message, at, position }) => ({ token: message.token, at, position }));
+    .map(({ message, at, position }) => ({ messageId: message.token, at, position }));
   const seen = [...delivered, ...accepted];
   for (const begun of view.of('broadcast')) {
     if (begun.room !== room) continue;
-    const { token, at } = begun;
+    const { messageId, at } = begun;
     const position = placeOf(view, room, begun) ?? Number.POSITIVE_INFINITY;
     const bound = Math.max(
       0,
-      ...seen.filter((each) => each.at < at && each.token !== token).map((each) => each.position),
+      ...seen.filter((each) => each.at < at && each.messageId !== messageId).map((each) => each.position),
     );
-    if (position <= bound) yield `${token} stands at ${room}#${position}, and was begun after ${bound} was seen`;
+    if (position <= bound) yield `${messageId} stands at ${room}#${position}, and was begun after ${bound} was seen`;
   }
 }
 
 /** Where a message stands that was fixed after it was broadcast. */
-function placeOf(view: HistoryView, room: RoomId, { token, at }: { token: MessageId; at: number }): number | undefined {
-  return view.sequence(room).find((fixed) => fixed.message.token === token && fixed.at > at)?.position;
+function placeOf(
+  view: HistoryView,
+  room: RoomId,
+  { messageId, at }: { messageId: MessageId; at: number },
+): number | undefined {
+  return view.sequence(room).find((fixed) => fixed.message.token === messageId && fixed.at > at)?.position;
 }

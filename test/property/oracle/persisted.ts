@@ -5,9 +5,9 @@ import { type HistoryView, same } from './history-view.ts';
 /** Every breach, in a sentence. */
 export function* persistedBreaches(view: HistoryView): Generator<string> {
   // "what was applied, accepted or delivered was durable by then"; "not durable but accepted is persisted's clause"
-  for (const { token, outcome, at } of view.of('outcome')) {
-    if (outcome !== 'accepted' || !view.hasDisks || view.wasDurable(token, at)) continue;
-    yield `${token} was accepted before it was durable`;
+  for (const { messageId, outcome, at } of view.of('outcome')) {
+    if (outcome !== 'accepted' || !view.hasDisks || view.wasDurable(messageId, at)) continue;
+    yield `${messageId} was accepted before it was durable`;
   }
   // "no replica ever applies something else at its position"
   for (const { node, room, position, message } of view.of('applied')) {
@@ -51,12 +51,13 @@ function* stored(view: HistoryView): Generator<string> {
  */
 function* gone(view: HistoryView): Generator<string> {
   if (view.first('overdue') === Number.POSITIVE_INFINITY) return;
-  for (const { room, token, outcome, at } of view.of('outcome')) {
-    if (outcome !== 'accepted' || view.positionOf(room, token) !== undefined) continue;
+  for (const { room, messageId, outcome, at } of view.of('outcome')) {
+    if (outcome !== 'accepted' || view.positionOf(room, messageId) !== undefined) continue;
     // What was refused before is none: all-or-nothing objects.
-    if (view.of('outcome').some((each) => each.token === token && each.outcome === 'refused' && each.at < at)) continue;
-    if (!view.observes('applied') && (view.isDeliveredAnywhere(room, token) || !view.hasMembers(room))) continue;
-    yield `${token} was accepted and stands nowhere`;
+    if (view.of('outcome').some((each) => each.messageId === messageId && each.outcome === 'refused' && each.at < at))
+      continue;
+    if (!view.observes('applied') && (view.isDeliveredAnywhere(room, messageId) || !view.hasMembers(room))) continue;
+    yield `${messageId} was accepted and stands nowhere`;
   }
 }
 

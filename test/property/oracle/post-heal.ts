@@ -109,7 +109,7 @@ export class PostHeal {
       const hasFailed = broadcast.sender.failures > broadcast.failures;
       const outcome = this.#model.clients.isAppended(broadcast) ? 'accepted' : hasFailed ? 'unknown' : 'refused';
       broadcast.hasOutcome = true;
-      this.#model.facts.push({ kind: 'outcome', node: sender.id, room, token: message.token, outcome });
+      this.#model.facts.push({ kind: 'outcome', node: sender.id, room, messageId: message.token, outcome });
     }
   }
 

@@ -35,7 +35,7 @@ describe('PropertyChecker', () => {
         nodes: [2],
         room: 'general',
         position: 2,
-        token: 'a',
+        messageId: 'a',
       },
     ]);
   });

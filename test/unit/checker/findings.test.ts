@@ -22,7 +22,7 @@ describe.each([
 
   it('dates a message that never comes at the delivery that skipped it', () => {
     expect(findingsOf(`${skipped}; healed; overdue`)).toMatchObject([
-      { kind: 'not-delivered', clause: 'undelivered', token: 'a', related: 'b', event: 6 },
+      { kind: 'not-delivered', clause: 'undelivered', messageId: 'a', related: 'b', event: 6 },
     ]);
   });
 
@@ -35,7 +35,7 @@ describe.each([
   ])('decides on %s, whatever follows', (kind, history) => {
     expect(check(history).isDecided).toBe(true);
     const findings = findingsOf(history, false);
-    expect(findings).toMatchObject([{ kind, token: 'a' }]);
+    expect(findings).toMatchObject([{ kind, messageId: 'a' }]);
     const { description, event } = findings[0]!;
     expect(findingsOf(`${history}; c3 delivers b at 2; healed; overdue`)).toMatchObject([{ kind, description, event }]);
   });
@@ -43,7 +43,7 @@ describe.each([
   it('does not name a stale read after a later duplicate', () => {
     const stale = `${shared}; c2 delivers a b at 1; c1 reads 7 from 1; c1 returns 7 from 1 items a head 1 oldest 1`;
     expect(findingsOf(`${stale}; c3 delivers b at 2`)).toMatchObject([
-      { clause: 'stale', token: 'b', consequences: ['exactly-once'] },
+      { clause: 'stale', messageId: 'b', consequences: ['exactly-once'] },
     ]);
   });
 
@@ -62,7 +62,7 @@ describe.each([
   it.runIf(byId)('does not call a message lost while disks have it', () => {
     const stored =
       'c1 c2 c3 c4 c5 c6 connect to g1; c1 broadcasts a; s1 s2 write a epoch 1; s1 applies a at 1; c1 learns a accepted';
-    expect(findingsOf(`${stored}; healed; overdue; ended`)).toMatchObject([{ kind: 'not-delivered', token: 'a' }]);
+    expect(findingsOf(`${stored}; healed; overdue; ended`)).toMatchObject([{ kind: 'not-delivered', messageId: 'a' }]);
   });
 });
 

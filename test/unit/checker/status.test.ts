@@ -117,12 +117,15 @@ describe('a room makes no progress', () => {
   });
 
   it('and a delivered or refused message without acceptance is named', () => {
-    expect(wanting(all, 'a')).toEqual({ token: 'a', outcome: undefined });
+    expect(wanting(all, 'a')).toEqual({ messageId: 'a', outcome: undefined });
     expect(wanting(`${all}\n c1 broadcasts c\n c1 learns b unknown`, 'c b a')).toEqual({
-      token: 'b',
+      messageId: 'b',
       outcome: 'unknown',
     });
-    expect(wanting(`${all}\n c1 broadcasts c\n c1 learns c refused`, 'c')).toEqual({ token: 'c', outcome: 'refused' });
+    expect(wanting(`${all}\n c1 broadcasts c\n c1 learns c refused`, 'c')).toEqual({
+      messageId: 'c',
+      outcome: 'refused',
+    });
   });
 
   it('and nothing is missing', () => {

@@ -72,7 +72,7 @@ describe('two runs', () => {
   });
 
   it('may differ in data that the text leaves out', () => {
-    // Bodies differ behind the token, in length or not: of a packet's bytes only their count is told.
+    // Bodies differ behind the message id, in length or not: of a packet's bytes only their count is told.
     const sized = (size: string) => running({ protocol: 'rooms', set: [`workload.size=${size}..${size}`] });
     const difference = differenceOf(sized('64B'), sized('65B'));
     expect(difference).toMatchObject({ isHidden: true });

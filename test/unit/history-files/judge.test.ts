@@ -213,5 +213,5 @@ describe('a recorded history', () => {
 
 it('finds a loss whose confirmation is in an earlier file than its broadcast', () => {
   const { violations } = judgeLogs(['2 accepted', 'a broadcast 1\na broadcast 2\nb delivered 1']);
-  expect(violations).toMatchObject([{ kind: 'lost', token: '2' }]);
+  expect(violations).toMatchObject([{ kind: 'lost', messageId: '2' }]);
 });

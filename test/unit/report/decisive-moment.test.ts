@@ -13,7 +13,15 @@ const replica = (node: string, given: Partial<ReplicaCopy> = {}): ReplicaCopy =>
 
 function told(replicas: readonly ReplicaCopy[], given: Partial<DecisiveMoment> = {}): readonly string[] {
   const faults = ['r1 loses power'];
-  return describeMoment({ atUs: 604_505, event: 9, token: 'c6-41', faults, affectedNodes: ['r1'], replicas, ...given });
+  return describeMoment({
+    atUs: 604_505,
+    event: 9,
+    messageId: 'c6-41',
+    faults,
+    affectedNodes: ['r1'],
+    replicas,
+    ...given,
+  });
 }
 
 describe('the decisive moment', () => {

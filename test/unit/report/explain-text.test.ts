@@ -17,7 +17,7 @@ const failure: Failure = {
     event: 9,
     atUs: 30,
     nodes: [],
-    token: 'c1-1',
+    messageId: 'c1-1',
   },
   counterexample: {
     elements: [{ kind: 'fault', description: 'q1 crashes', resultWithout: 'held' }],

@@ -35,7 +35,7 @@ function spoiled(reader: DiskReader, answers: Partial<DiskReader>): DiskReader {
     head: () => reader.head(),
     holds: (slot) => reader.holds(slot),
     votersAt: (slot) => reader.votersAt(slot),
-    slotOf: (room, token) => reader.slotOf(room, token),
+    slotOf: (room, messageId) => reader.slotOf(room, messageId),
     contents: () => reader.contents(),
     ...answers,
   };
@@ -95,7 +95,7 @@ describe('a disk reader', () => {
 
   it('must hold the slots that it returns', () => {
     const boastful = (reader: DiskReader): Partial<DiskReader> => ({
-      slotOf: (room, token) => reader.slotOf(room, token) ?? reader.head(),
+      slotOf: (room, messageId) => reader.slotOf(room, messageId) ?? reader.head(),
       contents: () => [],
     });
     expect(violationsWith(boastful)).toContainEqual(

@@ -63,7 +63,7 @@ describe('the event list', () => {
     expect(steps).toContainEqual(restored);
   });
 
-  it('follows a message by its token, in bytes too', () => {
+  it('follows a message by its message id, in bytes too', () => {
     const told = eventListOf(options, violationAt, { follow: 'c1-7' }).steps.map(({ text }) => text);
     expect(told[0]).toBe('c1 is asked to broadcast c1-7 in general');
     expect(told).toContain('chat1 reports applied general 5 c1-7');

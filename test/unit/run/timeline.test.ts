@@ -27,7 +27,7 @@ const message = makeMessage('c1-1', 'hi');
 const sent: Entry = { node: 2, what: 'perform', detail: { kind: 'broadcast', room: 'general', message } };
 const written: Entry = { name: 'write', inputs: ['data/log', 0, message.bytes] };
 const report = (node: number, name: string, ...detail: unknown[]): Entry => ({ node, what: 'observe', name, detail });
-const lost = { kind: 'lost', token: 'c1-1', room: 'general', nodes: [3] } as const;
+const lost = { kind: 'lost', messageId: 'c1-1', room: 'general', nodes: [3] } as const;
 
 describe('the timeline', () => {
   it('follows a lost message from its sender to the final read', () => {
@@ -121,7 +121,7 @@ it('finds a message in the second of two masked WebSocket frames', () => {
     ...Buffer.from(text).map((byte, at) => byte ^ mask[at & 3]!),
   ];
   const bytes = Uint8Array.from([...frame('ping'), ...frame('42["say","c1-12 hi"]')]);
-  expect(['c1-12', 'c1-1'].map((token) => mentions({ bytes }, token))).toEqual([true, false]);
+  expect(['c1-12', 'c1-1'].map((messageId) => mentions({ bytes }, messageId))).toEqual([true, false]);
 });
 
 it('does not take the retry of a probe for the probe', () => {

@@ -28,12 +28,12 @@ it.each<Partial<FailureViolation>>([
 });
 
 it('tells a skip from a missing end', () => {
-  const missing = { ...threw, kind: 'not-delivered', token: 'c1-1' } as const;
+  const missing = { ...threw, kind: 'not-delivered', messageId: 'c1-1' } as const;
   expect(kindOfFailure({ ...missing, related: 'c1-2' })).not.toBe(kindOfFailure(missing));
 });
 
 it('tells whether only probes are concerned', () => {
-  const isProbing = (related: string) => isAboutProbe({ ...threw, token: 'probe-general-c2', related });
+  const isProbing = (related: string) => isAboutProbe({ ...threw, messageId: 'probe-general-c2', related });
   expect(isProbing('probe-general-c1')).toBe(true);
   expect(isProbing('c3-1')).toBe(false);
 });

@@ -185,7 +185,7 @@ export class ClientStoreReader implements DiskReader {
     for (const { room, bytes } of records) {
       if (bytes === undefined) continue;
       const slot = { log: 'store', epoch: 0, index: this.#messages.length + 1 };
-      this.#messages.push({ room, token: tokenOf(bytes), slot, digest: digest(bytes) });
+      this.#messages.push({ room, messageId: tokenOf(bytes), slot, digest: digest(bytes) });
     }
   }
 
@@ -205,8 +205,8 @@ export class ClientStoreReader implements DiskReader {
     return [];
   }
 
-  slotOf(room: RoomId, token: MessageId): Slot | undefined {
-    return this.#messages.find((message) => message.room === room && message.token === token)?.slot;
+  slotOf(room: RoomId, messageId: MessageId): Slot | undefined {
+    return this.#messages.find((message) => message.room === room && message.messageId === messageId)?.slot;
   }
 
   contents(above?: Slot): readonly DurableMessage[] {

@@ -13,8 +13,8 @@ function scene() {
   const durable = new QuorumDurability([undefined, ...nodes], new Broadcasts(), () => 0);
   const voters = new Voters([undefined, ...nodes], durable);
   const room = new RoomRecord('general');
-  const write = (node: 1 | 2, token: string) => {
-    disks[node - 1]?.write(1, room.name, makeMessage(token, ''));
+  const write = (node: 1 | 2, messageId: string) => {
+    disks[node - 1]?.write(1, room.name, makeMessage(messageId, ''));
     durable.synced(node);
   };
   return { durable, write, voters: () => voters.of(room) };

@@ -51,7 +51,7 @@ describeProperty(
     ),
     rejects(
       ['ordered/applied-differs', 'exactly-once/bytes-changed', 'persisted/overwritten'],
-      'a replica that applies other bytes under the same token',
+      'a replica that applies other bytes under the same messageId',
       `c1 broadcasts a
        s1 applies a at 1
        s2 applies a! at 1`,
@@ -250,7 +250,7 @@ describeProperty(
     ),
     rejects(
       ['ordered/differs', 'exactly-once/bytes-changed'],
-      'a client that delivers other bytes under the same token',
+      'a client that delivers other bytes under the same messageId',
       `c1 broadcasts a
        s1 applies a at 1
        c1 delivers a at 1

@@ -5,16 +5,16 @@ import { encodeBatch, logFile } from '../../../../src/protocols/chat-server/log.
 import type { Change } from '../../../../src/protocols/chat-server/packets.ts';
 
 function batch(...tokens: readonly string[]): Uint8Array {
-  const changes = tokens.map((token): Change => {
-    if (token === 'join') return { kind: 'join', room: 'general', request: 'c1-join-1' };
-    return { kind: 'message', room: 'general', bytes: makeMessage(token, '').bytes };
+  const changes = tokens.map((messageId): Change => {
+    if (messageId === 'join') return { kind: 'join', room: 'general', request: 'c1-join-1' };
+    return { kind: 'message', room: 'general', bytes: makeMessage(messageId, '').bytes };
   });
   return encodeBatch([{ client: 2, request: { kind: 'changes', id: 'x', changes } }]);
 }
 
 const tokens = (reader: LogReader, above?: number) =>
   [...reader.contents(above === undefined ? undefined : { log: 'server', epoch: 0, index: above })].map(
-    ({ token, slot }) => `${slot.index} ${token}`,
+    ({ messageId, slot }) => `${slot.index} ${messageId}`,
   );
 
 describe('the disk reader', () => {

@@ -34,7 +34,7 @@ const message = 'expected a message ({ token, bytes })';
 
 const unfit: readonly Report[] = [
   ['client', 'broadcast', [7, 'a'], 'room 7, expected a string'],
-  ['client', 'broadcast', ['general', undefined], 'token undefined, expected a string'],
+  ['client', 'broadcast', ['general', undefined], 'messageId undefined, expected a string'],
   ['client', 'outcome', ['general', 'a', 'maybe'], 'outcome "maybe", expected accepted, refused or unknown'],
   ['client', 'outcome', ['general', 'a', 'refused', 7], 'reason 7, expected a string or undefined'],
   ['client', 'delivered', [undefined, 1, hello], 'room undefined, expected a string'],
