@@ -1,6 +1,9 @@
 /** Programs of somebody who has tutti installed, where worker threads are to be had. */
-import { describe, it } from 'vitest';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { protocolTemplate, scenarioTemplate } from '../../src/cli/commands/init.ts';
+import { explore } from '../../src/index.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { project, runProgram } from '../support/user-project.ts';
 
 const program = `
@@ -28,4 +31,10 @@ describe.concurrent('a program', () => {
     expect(here.runs.map(({ length }: { length: number }) => length)).toEqual([3, 3]);
     expect(here.failures).toMatchObject([{ protocol: 'echo-room.ts', violation: { kind: 'not-delivered' } }]);
   });
+});
+
+it.each([0, 1])('explore() loads the protocol file that a scenario names, with %i worker threads', async (workers) => {
+  const folder = temporaryFolder({ 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate });
+  const { asExpected, batches } = await explore(join(folder, 'tutti.yaml'), { seeds: [1], workers });
+  expect({ asExpected, protocol: batches[0]?.protocol }).toEqual({ asExpected: true, protocol: 'echo-room' });
 });

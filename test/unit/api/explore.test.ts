@@ -1,11 +1,8 @@
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
 import { explore, InputError, simulate } from '../../../src/index.ts';
 import countsRuns from '../../fixtures/protocols/counts-runs.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { forgets, powerLoss, twoPeople } from '../../support/failures.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('explore()', () => {
   it('runs each scenario with each seed', async () => {
@@ -44,12 +41,6 @@ describe('explore()', () => {
     expect(await explore(talk, { protocol: 'test/fixtures/protocols/sound-relay.ts', seeds: [1] })).toMatchObject({
       asExpected: true,
     });
-  });
-
-  it.each([0, 1])('loads the protocol file that a scenario names, with %i worker threads', async (workers) => {
-    const folder = temporaryFolder({ 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate });
-    const { asExpected, batches } = await explore(join(folder, 'tutti.yaml'), { seeds: [1], workers });
-    expect({ asExpected, protocol: batches[0]?.protocol }).toEqual({ asExpected: true, protocol: 'echo-room' });
   });
 
   it('reports a protocol that keeps state between runs', async () => {

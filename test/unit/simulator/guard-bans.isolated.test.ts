@@ -171,7 +171,7 @@ describe('a watching guard', () => {
       {
         clause: 'banned',
         description,
-        where: expect.stringMatching(/^test\/unit\/simulator\/guard-bans\.test\.ts:\d+:\d+$/),
+        where: expect.stringMatching(/^test\/unit\/simulator\/guard-bans\.isolated\.test\.ts:\d+:\d+$/),
       },
     ]);
   });

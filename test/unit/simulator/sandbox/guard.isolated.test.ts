@@ -84,7 +84,7 @@ describe('a watching guard', () => {
     expect(swallow).toThrow(BannedCall);
     expect(Error.stackTraceLimit).toBe(0);
     Error.stackTraceLimit = before;
-    expect(guard.breaches[0]?.where).toMatch(/^test\/unit\/simulator\/sandbox\/guard\.test\.ts:/);
+    expect(guard.breaches[0]?.where).toMatch(/^test\/unit\/simulator\/sandbox\/guard\.isolated\.test\.ts:/);
   });
 
   it('traps functions from lazy properties, each time', () => {

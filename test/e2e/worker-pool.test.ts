@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { openPool } from '../../../../src/explore/workers/pool.ts';
-import type { Task } from '../../../../src/explore/workers/tasks.ts';
-import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
+import { openPool } from '../../src/explore/workers/pool.ts';
+import type { Task } from '../../src/explore/workers/tasks.ts';
+import { ackBeforeSync, failing, powerLoss } from '../support/failures.ts';
 
 const options = {
   heartbeatTimeoutMs: 600_000,
