@@ -1,6 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
 name: late-retries
-seed: 2
 summary: Answers get lost, and clients retry after the room has forgotten their session; no message may appear twice.
 protocol: rooms
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 1 }

@@ -46,7 +46,7 @@ function configText({ ports, users = defaultUsers, settings = {} }: LocalOptions
   const free = [...ports];
   const address = () => `127.0.0.1:${free.shift()}`;
   const secret = () => `'${randomBytes(16).toString('hex')}'`;
-  const allSettings = Object.entries({ batchUs: 10_000, ...settings }).map(([name, value]) => `${name}: ${value}`);
+  const allSettings = Object.entries(settings).map(([name, value]) => `${name}: ${value}`);
   return `# A cluster on this machine. This file holds secrets.
 cluster: local-${randomBytes(4).toString('hex')}
 secret: ${secret()}

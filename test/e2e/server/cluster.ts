@@ -98,7 +98,6 @@ async function configOf(names: readonly string[]) {
     cluster: 'test',
     secret,
     topology: { gateways: 1, places: 3 },
-    settings: { batchUs: 0 },
     nodes: Object.fromEntries(names.map((name) => [name, ports(name)])),
     users: Object.fromEntries(users),
   };

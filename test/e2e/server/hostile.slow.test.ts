@@ -192,7 +192,7 @@ describe('a user', () => {
   });
 
   it('hurts nobody with any numbers in allowed packets', async () => {
-    const { cluster, ann } = await running({ ...unlimited, settings: { batchUs: 0, cache: 4, sessions: 8 } });
+    const { cluster, ann } = await running({ ...unlimited, settings: { cache: 4, sessions: 8 } });
     const { send, state, packets } = await logInEve(cluster);
     const number = fc.oneof(fc.nat(2), fc.nat(50), fc.constantFrom(2 ** 31, 2 ** 32, Number.MAX_SAFE_INTEGER));
     const cursors = fc.record({ room: fc.constant(room), joinNumber: fc.nat(1), position: number });

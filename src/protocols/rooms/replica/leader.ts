@@ -18,6 +18,9 @@ import { Subscriptions } from './subscriptions.ts';
  */
 const maxStuckTimeouts = 10;
 
+/** With only one, a request would wait for every slow commit before it, and a lost batch for the next heartbeat. */
+const maxBatchesInFlight = 2;
+
 export class Leader implements Role {
   readonly #replica: ReplicaState;
   readonly #onDeposed: () => void;
@@ -29,8 +32,10 @@ export class Leader implements Role {
   readonly #migrations: RoomMigrator;
   readonly #reconfiguration: Reconfiguration;
   readonly #transfer: LeadershipTransfer;
-  #isBatching = false;
-  /** By the monotonic clock. */
+  /** The last index of each batch since the last heartbeat that may be uncommitted. */
+  #batchesInFlight: number[] = [];
+  #hasBatchTimer = false;
+  /** The end of the pause that `batchUs` asks for, by the monotonic clock. */
   #nextBatchUs = 0;
   /** `log.durable` at the last heartbeat, and when the disk last made progress. */
   #durable = 0;
@@ -162,6 +167,9 @@ export class Leader implements Role {
     this.#scheduleHeartbeat();
     this.#progress.sendHeartbeat();
     this.#migrations.requestProgress();
+    // A stalled commit must not hold entries back: one of them may be the configuration that ends the stall.
+    this.#batchesInFlight = [];
+    this.#sendBatchIfDue();
   }
 
   #scheduleHeartbeat(): void {
@@ -196,33 +204,41 @@ export class Leader implements Role {
     else this.#reads.readIndex(propose);
   }
 
-  /**
-   * Sends a batch at once after a pause or when a packet is full; otherwise when the batch interval ends.
-   * Proposes nothing during a leadership transfer.
-   */
+  /** Proposes nothing during a leadership transfer. */
   #propose(admit: () => void): void {
     if (this.#transfer.isInProgress) return;
-    const { host, log, options } = this.#replica;
-    const before = log.last;
     admit();
-    if (log.last === before) return;
-    const isFull = log.last - this.#progress.sentThrough >= options.settings.append;
-    const waitUs = this.#nextBatchUs - host.monotonicUs();
-    if (isFull || waitUs <= 0) {
-      this.#sendBatch();
-      return;
+    this.#sendBatchIfDue();
+  }
+
+  /**
+   * Group commit: new entries go out at once, unless `maxBatchesInFlight` batches are uncommitted. Then they wait for
+   * the next commit and share one batch. A full packet never waits, so latency does not limit throughput.
+   */
+  #sendBatchIfDue(): void {
+    const { commitIndex, host, log, options } = this.#replica;
+    const unsent = log.last - this.#progress.sentThrough;
+    if (unsent === 0) return;
+    if (unsent < options.settings.append) {
+      this.#batchesInFlight = this.#batchesInFlight.filter((end) => end > commitIndex);
+      if (this.#batchesInFlight.length >= maxBatchesInFlight) return;
+      const waitUs = this.#nextBatchUs - host.monotonicUs();
+      if (waitUs > 0) {
+        if (!this.#hasBatchTimer) host.setTimer('batch', waitUs, () => this.#sendBatch());
+        this.#hasBatchTimer = true;
+        return;
+      }
     }
-    if (this.#isBatching) return;
-    this.#isBatching = true;
-    host.setTimer('batch', waitUs, () => this.#sendBatch());
+    this.#sendBatch();
   }
 
   /** Writes and sends all new entries. The disk and the followers work at the same time (thesis, section 10.2.1). */
   #sendBatch(): void {
     const { host, log, options } = this.#replica;
-    if (this.#isBatching) host.clearTimer('batch');
-    this.#isBatching = false;
+    if (this.#hasBatchTimer) host.clearTimer('batch');
+    this.#hasBatchTimer = false;
     this.#nextBatchUs = host.monotonicUs() + options.settings.batchUs;
+    this.#batchesInFlight.push(log.last);
     log.flush();
     this.#progress.sendAll();
     this.#advance();
@@ -230,6 +246,7 @@ export class Leader implements Role {
 
   #advance(): void {
     this.#advanceCommitIndex();
+    this.#sendBatchIfDue();
     this.#reads.answerReady();
     this.#proposeConfiguration(this.#reconfiguration.nextStep());
     // A removed leader commits the configuration without itself, then leaves (Raft, section 6).

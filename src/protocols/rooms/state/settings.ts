@@ -19,8 +19,8 @@ export const settingDefinitions = {
     chaos: { min: 250_000, max: 600_000 },
   },
   batchUs: {
-    summary: 'Gap between two batches of a leader, unless one fills a packet.',
-    default: 40_000,
+    summary: 'Pause of a leader between two batches, unless one fills a packet. Saves packets in very large rooms.',
+    default: 0,
     min: 0,
     max: 1_000_000,
     chaos: { min: 0, max: 100_000 },

@@ -1,7 +1,7 @@
 /** Log replication: figure 2 and sections 5.3, 5.4.2 and 5.5 of the Raft paper, sentence by sentence. */
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../../src/protocols/rooms/state/entry.ts';
-import { batchUs, entries, gateway, heartbeatUs, Subject } from './subject.ts';
+import { entries, gateway, heartbeatUs, Subject } from './subject.ts';
 
 /** From the leader of term 4: these entries behind `after`. */
 function append(prevLogIndex: number, prevLogTerm: number, terms: string, leaderCommit = 0) {
@@ -111,7 +111,7 @@ describe('a leader', () => {
     const subject = new Subject({ log: '1' }).stands(2).isFollowedBy(2, 3);
     subject.says('appendEntries');
     subject.receive(gateway, open);
-    return subject.wait(batchUs);
+    return subject;
   }
 
   it('appends a command to its log, and sends it to each of the others in parallel', () => {

@@ -36,7 +36,7 @@ export interface Given {
 }
 
 /** The shortest election timeout, and the gap between heartbeats. */
-export const { electionUs, heartbeatUs, batchUs } = knobs();
+export const { electionUs, heartbeatUs } = knobs();
 
 export const gateway = 90;
 const group = 1;
@@ -149,8 +149,7 @@ export class Subject {
           });
       }
     }
-    // What it proposes thereupon is in its log then.
-    return this.wait(batchUs);
+    return this;
   }
 
   /** The terms of its log, as its disk has them. */

@@ -1,7 +1,7 @@
 /** Leadership transfer: section 3.10 of Ongaro's thesis, sentence by sentence. */
 import { describe, expect, it } from 'vitest';
 import { Group } from './group.ts';
-import { batchUs, electionUs, gateway, heartbeatUs, Subject } from './subject.ts';
+import { electionUs, gateway, heartbeatUs, Subject } from './subject.ts';
 
 const open = { kind: 'openSession', client: 7, nonce: 5, room: 'general', previousSession: 0 } as const;
 
@@ -13,13 +13,13 @@ describe('the prior leader', () => {
   it('stops accepting new client requests', () => {
     const subject = leading().hears(2, { kind: 'transferLeadership', term: 1, transferee: 2 });
     subject.receive(gateway, open);
-    expect(subject.wait(batchUs).log).toBe('1');
+    expect(subject.log).toBe('1');
   });
 
   it('brings the target’s log up to date, and only then tells it to stand', () => {
     const subject = leading();
     subject.receive(gateway, open);
-    subject.wait(batchUs).says('timeoutNow');
+    subject.says('timeoutNow');
     subject.hears(2, { kind: 'transferLeadership', term: 1, transferee: 2 });
     expect(subject.says('timeoutNow')).toEqual([]);
     subject
@@ -34,7 +34,7 @@ describe('the prior leader', () => {
     const subject = leading().hears(2, { kind: 'transferLeadership', term: 1, transferee: 2 });
     for (let waitedUs = 0; waitedUs <= electionUs; waitedUs += heartbeatUs) subject.wait(heartbeatUs).isFollowedBy(3);
     subject.receive(gateway, open);
-    expect(subject.wait(batchUs).log).toBe('11');
+    expect(subject.log).toBe('11');
   });
 
   it('hands on to nobody who does not vote, and heeds nobody who asked an earlier leader', () => {
@@ -42,7 +42,7 @@ describe('the prior leader', () => {
       .hears(4, { kind: 'transferLeadership', term: 1, transferee: 4 })
       .hears(2, { kind: 'transferLeadership', term: 0, transferee: 2 });
     subject.receive(gateway, open);
-    expect(subject.wait(batchUs).log).toBe('11');
+    expect(subject.log).toBe('11');
   });
 });
 

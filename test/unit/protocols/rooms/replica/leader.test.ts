@@ -1,6 +1,6 @@
 /** When a leader sends what. */
 import { describe, expect, it } from 'vitest';
-import { batchUs, entries, gateway, heartbeatUs, Subject } from '../../raft-paper/subject.ts';
+import { entries, gateway, heartbeatUs, Subject } from '../../raft-paper/subject.ts';
 
 const open = (client: number) =>
   ({ kind: 'openSession', client, nonce: 5, room: 'general', previousSession: 0 }) as const;
@@ -20,6 +20,19 @@ function answer(subject: Subject, follower: number): void {
   });
 }
 
+/** An idle leader that then receives this many requests. */
+function leading(requests = 0, settings = {}): Subject {
+  const subject = new Subject({ settings }).stands(2).isFollowedBy(2, 3);
+  for (let client = 1; client <= requests; client++) subject.receive(gateway, open(client));
+  return subject;
+}
+
+/** The number of entries in each batch that follower 2 was sent. */
+function batchSizes(subject: Subject): readonly number[] {
+  const batches = subject.says('appendEntries').filter(({ to, entries }) => to === 2 && entries.length > 0);
+  return batches.map(({ entries }) => entries.length);
+}
+
 describe('a leader', () => {
   it('skips one heartbeat to a follower that has answered a round since the last one', () => {
     const subject = new Subject().stands(2).isFollowedBy(2, 3).wait(heartbeatUs);
@@ -35,19 +48,32 @@ describe('a leader', () => {
     expect(heartbeat()).toEqual([2, 3]);
   });
 
-  it('keeps new entries for the next batch, despite acknowledgements meanwhile', () => {
-    const subject = new Subject().stands(2).isFollowedBy(2, 3).wait(batchUs);
-    subject.says('appendEntries');
-    subject.receive(gateway, open(7));
-    subject.receive(gateway, open(8));
+  it('sends a request at once when idle, however soon after the last commit', () => {
+    const subject = leading();
+    for (let client = 1; client <= 5; client++) {
+      subject.receive(gateway, open(client));
+      answer(subject, 2);
+      expect(subject.commit).toBe(1 + client);
+    }
+  });
+
+  it('collects requests while two batches are uncommitted, and sends them with the next commit', () => {
+    const subject = leading(5);
     answer(subject, 2);
-    expect(subject.says('appendEntries')).toEqual([]);
-    expect(subject.log).toBe('11');
-    const next = subject
-      .wait(batchUs)
-      .says('appendEntries')
-      .findLast(({ to }) => to === 2);
-    expect(next?.entries).toHaveLength(1);
+    expect(batchSizes(subject)).toEqual([3]);
+  });
+
+  it('sends collected requests with the next heartbeat if the commit stalls', () => {
+    const subject = leading(5);
+    expect(batchSizes(subject)).toEqual([1, 1]);
+    expect(batchSizes(subject.wait(heartbeatUs))).toEqual([3]);
+  });
+
+  it('pauses between batches if `batchUs` is set, despite commits meanwhile', () => {
+    const subject = leading(3, { batchUs: 10_000 });
+    answer(subject, 2);
+    expect(batchSizes(subject)).toEqual([]);
+    expect(batchSizes(subject.wait(10_000))).toEqual([2]);
   });
 
   it('does not answer whether a room exists before it knows the commit index', () => {
@@ -60,9 +86,7 @@ describe('a leader', () => {
   });
 
   it('sends a full batch at once', () => {
-    const subject = new Subject().stands(2).isFollowedBy(2, 3).wait(batchUs);
-    for (let client = 1; client <= 65; client++) subject.receive(gateway, open(client));
-    expect(subject.log).toHaveLength(66);
+    expect(batchSizes(leading(70))).toEqual([1, 1, 64]);
   });
 });
 
