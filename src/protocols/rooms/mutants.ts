@@ -320,7 +320,7 @@ export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly
     ...described,
     breaks,
     apply(protocol) {
-      const { layout } = rules === undefined ? protocol : roomsWith({ ...correctRules, ...rules });
+      const { layout } = roomsWith({ ...correctRules, assert: () => {}, ...rules });
       if (wrap === undefined) return { ...protocol, layout };
       const [role, wrapBoot] = wrap;
       const wrapSpec = (spec: NodeSpec<Packet>) => (spec.role === role ? { ...spec, boot: wrapBoot(spec.boot) } : spec);

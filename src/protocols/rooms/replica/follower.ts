@@ -77,6 +77,7 @@ export class Follower implements Role {
     { term, round, prevLogIndex, prevLogTerm, leaderCommit, entries }: PacketOf<'appendEntries'>,
   ): void {
     const { host, log, options } = this.#replica;
+    options.rules.assert(this.#leader === 0 || this.#leader === from, 'one leader per term');
     this.#leader = from;
     this.#heardUs = host.monotonicUs();
     this.#round = Math.max(this.#round, round);
@@ -96,6 +97,7 @@ export class Follower implements Role {
       return;
     }
     for (const entry of entries) {
+      options.rules.assert(entry.term <= term, 'no entry is newer than the term of its leader');
       const own = log.termAt(entry.index);
       const isCommitted = entry.index <= this.#replica.commitIndex;
       if (options.rules.conflicts(own, entry.term, isCommitted)) this.#truncateFrom(entry.index);

@@ -81,6 +81,7 @@ export class Leader implements Role {
   }
 
   receive(from: NodeId, packet: Packet): void {
+    this.#replica.options.rules.assert(packet.kind !== 'appendEntries', 'one leader per term');
     switch (packet.kind) {
       case 'snapshotChunkResponse':
         this.#progress.snapshots.onChunkResponse(from, packet);
@@ -218,6 +219,7 @@ export class Leader implements Role {
   #sendBatchIfDue(): void {
     const { commitIndex, host, log, options } = this.#replica;
     const unsent = log.last - this.#progress.sentThrough;
+    options.rules.assert(unsent >= 0, 'a leader never removes entries from its log');
     if (unsent === 0) return;
     if (unsent < options.settings.append) {
       this.#batchesInFlight = this.#batchesInFlight.filter((end) => end > commitIndex);

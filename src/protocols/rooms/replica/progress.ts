@@ -120,13 +120,15 @@ export class ProgressTracker {
       else this.#send(from, progress);
       return;
     }
+    const { log, options } = this.#replica;
+    options.rules.assert(index <= log.last, 'a follower acknowledges only entries that the leader has');
     progress.match = Math.max(progress.match, index);
     if (comparedIndex >= progress.sent) {
       progress.sent = comparedIndex;
       progress.isProbing = false;
     }
     // Never an empty append here: leader and follower would answer each other for ever.
-    if (!this.#replica.options.rules.mayContinue(this.#mayHaveMore(progress))) return;
+    if (!options.rules.mayContinue(this.#mayHaveMore(progress))) return;
     const entries = this.#nextEntries(from, progress);
     if (entries !== undefined) this.#append(from, progress, entries);
   }
@@ -185,6 +187,7 @@ export class ProgressTracker {
 
   #append(node: NodeId, progress: Progress, entries: readonly Entry[]): void {
     const { hardState, commitIndex, host, log, options } = this.#replica;
+    options.rules.assert(progress.match <= progress.sent, 'matchIndex < nextIndex');
     const prevLogIndex = progress.sent;
     const round = this.#round;
     progress.sent += entries.length;

@@ -68,6 +68,7 @@ export class ReplicaState {
     this.hardState = hardState;
     this.log = log;
     this.state = image === undefined ? initialState(this.#stateOptions, options.members) : this.#stateOf(image);
+    options.rules.assert(this.commitIndex === log.base.index, 'the recovered state ends where the log begins');
     this.recentEffects = new RecentEffects(options.settings.cache, this.state.applied);
     this.queries = new RoomQueries(this);
     const onTaken = () => host.observe.sometimes('snapshot-taken');
@@ -101,6 +102,7 @@ export class ReplicaState {
 
   commitThrough(index: number): void {
     if (index <= this.commitIndex) return;
+    this.options.rules.assert(index <= this.log.last, 'the commit index advances only within the log');
     const { observe } = this.host;
     const effects: Effect[] = [];
     for (const entry of this.log.slice(this.commitIndex, index)) {
@@ -114,6 +116,9 @@ export class ReplicaState {
 
   becomeLeader(): void {
     const { members, rules } = this.options;
+    rules.assert(this.hardState.current.vote === this.host.id, 'a leader has voted for itself');
+    rules.assert(!this.log.isDamaged, 'a leader has an undamaged log');
+    rules.assert(this.commitIndex <= this.log.last, 'a leader has every committed entry');
     this.state = rules.initialLeaderState(this.state, () =>
       initialState(this.#stateOptions, members, this.commitIndex),
     );
@@ -127,6 +132,7 @@ export class ReplicaState {
       this.state = this.#stateOf(snapshot.image);
       this.recentEffects.resetTo(index);
     }
+    this.options.rules.assert(this.commitIndex >= index, 'the state includes every entry of a restored snapshot');
     this.log.compact(coverageOf(snapshot));
   }
 

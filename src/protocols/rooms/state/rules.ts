@@ -67,6 +67,11 @@ export interface TermAndVote {
 }
 
 export interface Rules extends DeliveryRules {
+  /**
+   * Stops the replica if an invariant is broken. No client packet and no fault within the fault budget may break one.
+   * Mutants turn this off: they test the checker, and an assertion could end their run before the checker sees the bug.
+   */
+  assert(holds: boolean, invariant: string): void;
   /** Whether to vote for the candidate: once per term (Raft, figure 2 and section 5.2). */
   mayVote(own: TermAndVote, term: number, candidate: NodeId): boolean;
   /** Whether to grant a pre-vote: only for a later term, and if no leader was heard recently (thesis, section 9.6). */
@@ -168,6 +173,9 @@ function isMajority(voters: readonly NodeId[], agrees: (voter: NodeId) => boolea
 
 export const correctRules: Rules = {
   ...correctDeliveryRules,
+  assert: (holds, invariant) => {
+    if (!holds) throw new Error(`assertion failed: ${invariant}`);
+  },
   mayVote: (own, term, candidate) => term === own.term && (own.vote === 0 || own.vote === candidate),
   mayPreVote: (own, term, hasRecentLeader) => term > own.term && !hasRecentLeader,
   isUpToDate: (last, own) => last.term > own.term || (last.term === own.term && last.index >= own.index),

@@ -124,7 +124,10 @@ export class State {
     session.last = sender.number;
     session.digest = sender.digest;
     room.sessions.touch(session);
-    return { index, room: request.room, sender, change: performRequest(room, index, sender.client, request, observe) };
+    const { head } = room;
+    const change = performRequest(room, index, sender.client, request, observe);
+    this.#rules.assert(room.head === head + (change.kind === 'message' ? 1 : 0), 'positions have no gaps');
+    return { index, room: request.room, sender, change };
   }
 }
 

@@ -81,6 +81,10 @@ export class HardState {
   }
 
   set(vote: TermAndVote): void {
+    const { rules } = this.#options;
+    const before = this.#current;
+    rules.assert(vote.term >= before.term, 'the term never decreases');
+    rules.assert(vote.term > before.term || before.vote === 0 || before.vote === vote.vote, 'one vote per term');
     this.#current = vote;
     this.#write();
   }

@@ -180,6 +180,7 @@ export class Log {
   append(entry: Entry): void {
     if (entry.index !== this.last + 1)
       throw new Error(`the next entry must have index ${this.last + 1}, not ${entry.index}`);
+    this.#options.rules.assert(entry.term >= this.termAt(this.last)!, 'terms in the log never decrease');
     this.#entries.push({ term: entry.term, entry, range: undefined });
     this.#sizeBytes += entry.frame.length;
     this.configurations.append(entry.index, configurationOf(entry));
@@ -191,6 +192,7 @@ export class Log {
 
   /** Removes the entries from `index` on, in memory. The next batch does so on disk, so one must follow. */
   truncateFrom(index: number): void {
+    this.#options.rules.assert(index > this.base.index, 'entries in a snapshot are never truncated');
     this.#sizeBytes -= logSizeBytes(this.#entries.splice(index - 1 - this.base.index));
     this.configurations.truncateFrom(index);
     this.#durable = Math.min(this.#durable, index - 1);
@@ -247,6 +249,8 @@ export class Log {
   }
 
   #write(): void {
+    const isInLog = this.base.index <= this.#durable && this.#durable <= this.last;
+    this.#options.rules.assert(isInLog, 'snapshot index <= durable index <= last index');
     // Entries appended since the last `flush` wait for the next one.
     if (this.#isWriting || this.#durable >= Math.min(this.#flushThrough, this.last)) return;
     this.#isWriting = true;
