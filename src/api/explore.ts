@@ -1,13 +1,12 @@
 /** `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. */
 
-import { subjectOf } from '../explore/findings.ts';
-import { SeedScheduler } from '../explore/scheduler.ts';
-import { openPool } from '../explore/workers/pool.ts';
+import { batchOf } from '../batch/records.ts';
+import { SeedLoop } from '../batch/seed-loop.ts';
 import type { SubjectSource } from '../explore/workers/tasks.ts';
 import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
 import { tool } from '../loader/version.ts';
 import { scheduleOfSeed } from '../random/index.ts';
-import { type Batch, evaluateBatch, signatureOf } from '../run/index.ts';
+import { type Batch, signatureOf } from '../run/index.ts';
 import {
   InputError,
   type LoadOptions,
@@ -83,6 +82,8 @@ export async function explore(
   );
   const seedList = seedsOf(seeds);
   const requests = prepared.flatMap((_, subject) => seedList.map((seed, seedIndex) => ({ subject, seed, seedIndex })));
+  // Imported here, so that programs which only simulate do not load it.
+  const { openPool, seedWorkersOf } = await import('../explore/workers/pool.ts');
   const ignore = () => undefined;
   const pool = openPool(sourcesFor(prepared, workers), {
     workers,
@@ -91,37 +92,38 @@ export async function explore(
     onShrinkStatus: ignore,
     onOutput: ignore,
   });
-  const subjects = prepared.map((one) => subjectOf(one, set ?? []));
-  const scheduler = new SeedScheduler(subjects, pool, {
+  const subjects = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
+  const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
     tool,
-    // Any share above 0 includes the first seed.
     selfCheckPpm: seedList.length > 1 ? 1 : 0,
     stopOnFirst: false,
-    recordsFailures: false,
+    explainsRuns: true,
+    failuresOf: () => [],
     isInterrupted: () => signal?.aborted === true || (timeLimit?.usedShare() ?? 0) >= exploreShare,
     listener: {},
   });
   try {
-    await scheduler.run(requests.values());
+    await loop.run(requests.values());
   } finally {
     await pool.close();
   }
-  if (scheduler.setupErrors.size > 0) throw new InputError([...scheduler.setupErrors.values()]);
-  if (scheduler.bug !== undefined) throw Object.assign(new Error(scheduler.bug.message), scheduler.bug);
-  return explorationOf(prepared, scheduler, seedList.length);
+  if (loop.setupErrors.size > 0) throw new InputError([...loop.setupErrors.values()]);
+  if (loop.bug !== undefined) throw Object.assign(new Error(loop.bug.message), loop.bug);
+  return explorationOf(prepared, loop, seedList.length);
 }
 
-function explorationOf(prepared: readonly PreparedScenario[], scheduler: SeedScheduler, seeds: number): Exploration {
-  const { runs, lost } = scheduler;
+function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, seeds: number): Exploration {
+  const { runs, lost } = loop;
   const isInterrupted = runs.length + lost.length < prepared.length * seeds;
   const explored = prepared.flatMap((one, place) => {
     const records = runs.filter(({ subject }) => subject === place);
     if (records.length === 0) return [];
-    const scenarioRuns = records.map(({ result }) => asRun(one, scheduleOfSeed(result.seed), result));
-    const selfChecks = records.flatMap(({ selfCheck }) => selfCheck ?? []);
-    const unfinished = isInterrupted && records.length < seeds;
-    const batch = evaluateBatch(one.scenario, scenarioRuns, { unfinished, selfChecks });
-    return [{ batch, failing: earliestFailures(scenarioRuns) }];
+    const withRuns = records.map((ran) => ({
+      ...ran,
+      result: asRun(one, scheduleOfSeed(ran.result.seed), ran.result),
+    }));
+    const batch = batchOf(one.scenario, withRuns, { unfinished: isInterrupted && records.length < seeds });
+    return [{ batch, failing: earliestFailures(withRuns.map(({ result }) => result)) }];
   });
   return {
     asExpected: !isInterrupted && lost.length === 0 && explored.every(({ batch }) => batch.asExpected),

@@ -74,12 +74,16 @@ export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
   return { files, inFolders, regressions, errors };
 }
 
-/** What {@link defaultScenarios} finds, for `--help`. */
-export const defaultScenariosHelp = './scenarios, ./tutti.yaml or the scenarios that come with tutti';
-
-export function defaultScenarios(): string {
-  if (kindOf('scenarios') === 'folder') return 'scenarios';
-  return kindOf('tutti.yaml') === 'file' ? 'tutti.yaml' : shippedFolder;
+/** The given paths, or the default ones if the command line has none. */
+export function orDefaultScenarios(given: readonly string[]): readonly string[] {
+  if (given.length > 0) return given;
+  const hasFile = kindOf('tutti.yaml') === 'file';
+  // Beside tutti.yaml, a folder of this name may serve another purpose.
+  const hasFolder =
+    kindOf('scenarios') === 'folder' &&
+    (!hasFile || filesIn('scenarios').some((path) => isScenario(path) || isRegression(path)));
+  const found = [...(hasFile ? ['tutti.yaml'] : []), ...(hasFolder ? ['scenarios'] : [])];
+  return found.length > 0 ? found : [shippedFolder];
 }
 
 /**
@@ -252,7 +256,7 @@ function recordFailure(given: string, protocol: string | undefined): string {
 }
 
 /** Writes the failure as `explore` does. Returns the path. @throws InputError if it cannot be written. */
-export function writeFailure(failure: Failure, { protocol }: PreparedScenario): string {
+function writeFailure(failure: Failure, { protocol }: PreparedScenario): string {
   const output = new OutputFolder(defaultFolder, (problem) => {
     throw new InputError([problem]);
   });

@@ -163,6 +163,31 @@ export const folderOption = {
   help: `folder for failure files and reports (default: ${defaultFolder})`,
 } as const;
 
+/** The paths that `orDefaultScenarios` finds, for `--help`. */
+export const defaultScenariosHelp = './tutti.yaml and ./scenarios, or else the scenarios that come with tutti';
+
+/** The argument and options of both `run` and `explore`. */
+export const scenariosArgument = {
+  syntax: '[file...]',
+  help: `scenario files, folders with *.yaml and regressions/*.json, or a protocol file (default: ${defaultScenariosHelp})`,
+} as const;
+
+export const batchOptions = {
+  ...optionGroup('Seeds:', {
+    seeds: {
+      short: 'n',
+      value: 'count',
+      help: 'number of seeds for each scenario (default: 1 for run, 100 for explore)',
+    },
+    seed: { short: 's', value: 'seed', help: "the first seed (default: 1; for a single run, the scenario's own)" },
+  }),
+  ...scenarioOptions,
+  ...optionGroup('Output:', { out: folderOption, json: jsonOption }),
+} as const;
+
+/** The most that `--seeds` takes. */
+export const maxSeeds = 1_000_000;
+
 /** @throws InputError unless the text is a whole number within the bounds. */
 export function parseCount(option: string, text: string, min: number, max: number): number {
   if (/^\d{1,7}$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);

@@ -2,15 +2,10 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { isMissed } from '../explore/canary.ts';
-import type { ExplorationSummary } from '../explore/summary.ts';
 import type { Failure } from '../failures/failure.ts';
-import { failureText, prepareFailure } from '../failures/file.ts';
-import { replayOptionsOf } from '../failures/replay.ts';
 import { requireWritable, writeWhole } from '../files/write.ts';
-import { commandLine, type ErrorJson, pathInFolder } from '../report/index.ts';
 import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
-import { formatError, InputError } from '../scenario/errors.ts';
+import { InputError } from '../scenario/errors.ts';
 import { perfettoChunks, shivizChunks } from '../visualize/exports.ts';
 import { type Overview, type PicturedRun, pageOf } from '../visualize/page.ts';
 import { recordTimeline, type TimelineLimits } from '../visualize/record.ts';
@@ -144,35 +139,4 @@ export function failureToDraw(failure: Failure, options: RunOptions, command: st
     involved: violation.nodes,
     counterexample: signature === undefined ? undefined : counterexample,
   };
-}
-
-/** `out` is the folder of failure files. */
-export function explorationPage(
-  { batches, failures, findings, survival }: ExplorationSummary,
-  errors: readonly ErrorJson[],
-  out: string,
-): string {
-  const notes = [
-    ...(findings.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
-    ...errors.map(({ file, message }) => `${file}: ${message}`),
-    ...findings.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
-    ...findings.canaries
-      .filter(isMissed)
-      .map(({ mutant, description }) => `The known bug ${mutant} was not found: ${description}`),
-  ];
-  const runs = [...failures]
-    .sort((a, b) => Number(a.isRepeat) - Number(b.isRepeat))
-    .flatMap(({ file: saved, description }) => {
-      if (saved === undefined) {
-        notes.push(`Not drawn, because it has no failure file: ${description}`);
-        return [];
-      }
-      const [file, { failure }] = [pathInFolder(out, saved.name), saved.caught];
-      const prepared = prepareFailure({ file, failure, text: failureText(failure) });
-      if (!('errors' in prepared))
-        return failureToDraw(failure, replayOptionsOf(failure, prepared), commandLine({ command: 'replay', file }));
-      notes.push(...prepared.errors.map((error) => `Not drawn: ${formatError(error)}`));
-      return [];
-    });
-  return reportPage(runs, { batches: batches.map(({ batch }) => batch), notes, tables: { survival, out } });
 }

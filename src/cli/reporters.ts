@@ -7,16 +7,20 @@ import { isMissed } from '../explore/canary.ts';
 import { type Findings, type Shard, wholeShard } from '../explore/findings.ts';
 import { blobLines, blobName } from '../explore/shards.ts';
 import type { ExplorationSummary } from '../explore/summary.ts';
+import { failureText, prepareFailure } from '../failures/file.ts';
+import { replayOptionsOf } from '../failures/replay.ts';
 import { appendText } from '../files/write.ts';
 import {
   annotations,
   batchesSummary,
+  commandLine,
   type ErrorJson,
   explorationReport,
   explorationText,
   jobSummary,
   joinLines,
   junitText,
+  pathInFolder,
   reportChunks,
   runLine,
   survivalText,
@@ -25,7 +29,7 @@ import { formatError } from '../scenario/index.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
 import { batchExitCode, ExitCode, mostSevere } from './exit-codes.ts';
 import { type OutputFolder, saveFailure } from './output-folder.ts';
-import { explorationPage } from './pictures.ts';
+import { failureToDraw, reportPage } from './pictures.ts';
 import type { Terminal } from './terminal.ts';
 
 const reporters = ['text', 'json', 'html', 'junit', 'github', 'blob', 'ndjson'] as const;
@@ -122,6 +126,37 @@ function writeFiles(
   }
   // Last, because it lists files that could not be written.
   if (wanted.has('json')) output.writeChunks(reportFileName('report', 'json', shard), json());
+}
+
+/** `out` is the folder of failure files. */
+function explorationPage(
+  { batches, failures, findings, survival }: ExplorationSummary,
+  errors: readonly ErrorJson[],
+  out: string,
+): string {
+  const notes = [
+    ...(findings.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
+    ...errors.map(({ file, message }) => `${file}: ${message}`),
+    ...findings.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
+    ...findings.canaries
+      .filter(isMissed)
+      .map(({ mutant, description }) => `The known bug ${mutant} was not found: ${description}`),
+  ];
+  const runs = [...failures]
+    .sort((a, b) => Number(a.isRepeat) - Number(b.isRepeat))
+    .flatMap(({ file: saved, description }) => {
+      if (saved === undefined) {
+        notes.push(`Not drawn, because it has no failure file: ${description}`);
+        return [];
+      }
+      const [file, { failure }] = [pathInFolder(out, saved.name), saved.caught];
+      const prepared = prepareFailure({ file, failure, text: failureText(failure) });
+      if (!('errors' in prepared))
+        return failureToDraw(failure, replayOptionsOf(failure, prepared), commandLine({ command: 'replay', file }));
+      notes.push(...prepared.errors.map((error) => `Not drawn: ${formatError(error)}`));
+      return [];
+    });
+  return reportPage(runs, { batches: batches.map(({ batch }) => batch), notes, tables: { survival, out } });
 }
 
 function* runLines({ findings }: ExplorationSummary): Generator<string> {

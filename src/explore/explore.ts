@@ -4,24 +4,18 @@
  * seeds, the findings do not depend on the number of workers.
  */
 
+import type { CaughtFailure } from '../batch/records.ts';
+import { type SeedListener, SeedLoop } from '../batch/seed-loop.ts';
+import type { RunRequest } from '../batch/tasks.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { fingerprintOf } from '../loader/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
 import { evaluateCanary, isMissed, type PlannedCanary, planCanaries } from './canary.ts';
-import {
-  type Canary,
-  type CaughtFailure,
-  type Findings,
-  isInShard,
-  type Shard,
-  type Subject,
-  subjectOf,
-  wholeShard,
-} from './findings.ts';
-import { type ExplorationListener, type RunRequest, SeedScheduler } from './scheduler.ts';
+import { type Canary, type Findings, isInShard, type Shard, type Subject, subjectOf, wholeShard } from './findings.ts';
 import { batchEndAfter, SeedOrder } from './seed-order.ts';
-import { type FailureGroup, groupFailures, maxPerGroup, uncoveredSubjects } from './summary.ts';
-import { openPool, type PoolOptions } from './workers/pool.ts';
+import { shrinkFailures } from './shrink-failures.ts';
+import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredSubjects } from './summary.ts';
+import { openPool, type Pool, type PoolOptions, seedWorkersOf } from './workers/pool.ts';
 import type { SubjectSource } from './workers/tasks.ts';
 
 export interface ExploreTarget {
@@ -49,7 +43,7 @@ export interface ExplorationOptions extends PoolOptions {
   readonly shrinkRuns: number;
   /** Ends the exploration early and keeps its findings. */
   readonly signal: AbortSignal | undefined;
-  readonly listener: ExplorationListener;
+  readonly listener: SeedListener & { onStart?(subjects: readonly Subject[]): void };
 }
 
 /** The most rounds for `untilCovered`. */
@@ -93,24 +87,25 @@ export async function explore(plan: ExploreTarget, options: ExplorationOptions):
     grace = setTimeout(() => pool.giveUp(), graceMs);
   };
   signal?.addEventListener('abort', stop);
-  const scheduler = new SeedScheduler(subjects, pool, {
+  const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
     ...options,
-    recordsFailures: true,
+    explainsRuns: false,
+    failuresOf: (ran) => failedRunsOf(ran, subjects[ran.subject]),
     isInterrupted: () => signal?.aborted === true,
   });
   let canaryResults: readonly Canary[] = [];
   try {
     const regressions = plan.regressions.map((_, subject) => ({ subject, seedIndex: 0, seed: '' }));
-    if (isLeading) await scheduler.run(regressions.values());
-    canaryResults = await runCanaries(canaries, subjects.length, scheduler);
-    if (!canaryResults.some(isMissed)) await runSeeds(scheduler, subjects, { ...options, endMs });
-    await recordFailures(scheduler, subjects, { ...options, endMs });
+    if (isLeading) await loop.run(regressions.values());
+    canaryResults = await runCanaries(canaries, subjects.length, pool, signal);
+    if (!canaryResults.some(isMissed)) await runSeeds(loop, subjects, { ...options, endMs });
+    await recordFailures(loop, pool, subjects, { ...options, endMs });
   } finally {
     signal?.removeEventListener('abort', stop);
     clearTimeout(grace);
     await pool.close();
   }
-  const { runs, lost, bug, setupErrors } = scheduler;
+  const { runs, lost, bug, setupErrors } = loop;
   return {
     tool,
     plan: explorationFingerprint(plan, options),
@@ -120,14 +115,14 @@ export async function explore(plan: ExploreTarget, options: ExplorationOptions):
     wantsCoverage: options.untilCovered,
     runs,
     lost,
-    caught: groupFailures({ subjects, runs }).flatMap((group) => caughtFailuresOf(group, scheduler)),
+    caught: groupFailures({ subjects, runs }).flatMap((group) => caughtFailuresOf(group, loop)),
     canaries: canaryResults,
     errors: [
       ...canaries.flatMap(({ error }) => error ?? []),
       ...[...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
     ],
     bug,
-    ended: scheduler.isInterrupted ? 'interrupted' : scheduler.isStoppedByFailure ? 'first-failure' : 'done',
+    ended: loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done',
     timing: { wallMs: performance.now() - startedMs, workers: options.workers },
   };
 }
@@ -162,17 +157,21 @@ function subjectsOf({ regressions, scenarios }: ExploreTarget): readonly Subject
 async function runCanaries(
   planned: readonly PlannedCanary[],
   firstSource: number,
-  scheduler: SeedScheduler,
+  pool: Pool,
+  signal: AbortSignal | undefined,
 ): Promise<readonly Canary[]> {
   const results: Canary[] = [];
   let next = firstSource;
   for (const plannedCanary of planned) {
     const { canary, source } = plannedCanary;
-    if (source === undefined || canary.seed === null || scheduler.isInterrupted) {
+    if (source === undefined || canary.seed === null || signal?.aborted) {
       results.push(canary);
       continue;
     }
-    const reply = await scheduler.runCanary(next++, canary.seed);
+    const reply = await pool.run(
+      { kind: 'run', subject: next++, seedIndex: 0, seed: canary.seed, isChecked: false },
+      0,
+    );
     if (reply.kind === 'ran') results.push(evaluateCanary(plannedCanary, reply.result));
     else if (reply.kind === 'lost') results.push({ ...canary, description: reply.why });
     else if (reply.kind === 'setup-error') results.push({ ...canary, description: reply.error.message });
@@ -185,12 +184,12 @@ async function runCanaries(
 /** `endMs` is a time of `performance.now()`. */
 type TimedOptions = ExplorationOptions & { readonly endMs: number };
 
-async function runSeeds(scheduler: SeedScheduler, subjects: readonly Subject[], options: TimedOptions): Promise<void> {
+async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: TimedOptions): Promise<void> {
   const { seeds = Number.POSITIVE_INFINITY, firstSeed = 1, shard = wholeShard, forMs, endMs, shrinkRuns } = options;
   const orders = subjects.map((subject) => new SeedOrder(subject, firstSeed, shard));
   // Keeps time for shrinking what was found.
   const leftMs = () =>
-    endMs - performance.now() - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, scheduler.failures * shrinkMs) : 0);
+    endMs - performance.now() - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures * shrinkMs) : 0);
   function* requests(from: number, to: number, subjectIndexes: ReadonlySet<number>): Generator<RunRequest> {
     for (let seedIndex = from; seedIndex < to; seedIndex++) {
       if (!isInShard(seedIndex, shard)) continue;
@@ -205,51 +204,54 @@ async function runSeeds(scheduler: SeedScheduler, subjects: readonly Subject[], 
   const learns = [...scenarios].some((index) => subjects[index]?.faultClasses);
   for (let from = 0; from < seeds && (from === 0 || leftMs() > 0); ) {
     const to = learns ? Math.min(seeds, batchEndAfter(from, shard.of)) : seeds;
-    await scheduler.run(requests(from, to, scenarios));
-    const hasEnded = scheduler.isInterrupted || scheduler.isStoppedByFailure || scheduler.bug !== undefined;
-    if (hasEnded || [...scenarios].every((index) => scheduler.setupErrors.has(index))) break;
-    const { runs } = scheduler;
+    await loop.run(requests(from, to, scenarios));
+    const hasEnded = loop.isInterrupted || loop.isStoppedByFailure || loop.bug !== undefined;
+    if (hasEnded || [...scenarios].every((index) => loop.setupErrors.has(index))) break;
+    const { runs } = loop;
     if (learns)
       for (const index of scenarios)
         orders[index]!.learn(runs.flatMap(({ subject, result }) => (subject === index ? result : [])));
     from = to;
   }
-  for (let round = 1; options.untilCovered && round < maxRounds && !scheduler.isInterrupted; round++) {
-    const subjectIndexes = uncoveredSubjects({ subjects, runs: scheduler.runs });
+  for (let round = 1; options.untilCovered && round < maxRounds && !loop.isInterrupted; round++) {
+    const subjectIndexes = uncoveredSubjects({ subjects, runs: loop.runs });
     if (subjectIndexes.size === 0) return;
-    await scheduler.run(requests(round * seeds, (round + 1) * seeds, subjectIndexes));
+    await loop.run(requests(round * seeds, (round + 1) * seeds, subjectIndexes));
   }
 }
 
 /** Records and shrinks the fastest failure of each group, then a few others, which may have another cause. */
 async function recordFailures(
-  scheduler: SeedScheduler,
+  loop: SeedLoop,
+  pool: Pool,
   subjects: readonly Subject[],
-  { shrinkRuns, endMs }: TimedOptions,
+  options: TimedOptions,
 ): Promise<void> {
-  const groups = groupFailures({ subjects, runs: scheduler.runs });
-  await scheduler.record(groups);
-  if (shrinkRuns === 0) return;
+  const failedRuns = (groups: readonly FailureGroup[], from: number, to: number) =>
+    groups.flatMap(({ key, signature, runs }) => runs.slice(from, to).map((ran) => ({ ran, signature, group: key })));
+  const groups = groupFailures({ subjects, runs: loop.runs });
+  await loop.record(failedRuns(groups, 0, 1));
+  if (options.shrinkRuns === 0) return;
   const shrunk = groups.filter(({ subject }, index) => index < maxShrunkGroups || subjects[subject]?.faultClasses);
-  await scheduler.shrink(
-    shrunk.flatMap((group) => caughtFailuresOf(group, scheduler).slice(0, 1)),
-    shrinkRuns,
-    endMs,
-  );
+  const fastest = shrunk.flatMap((group) => caughtFailuresOf(group, loop).slice(0, 1));
+  await shrinkFailures(fastest, loop, pool, options);
+  if (loop.isInterrupted || performance.now() >= options.endMs) return;
   // Each run with an endless handler waits for the time limit, so one failure of this kind is enough.
-  const others = shrunk.filter(({ signature }) => signature !== 'contract/endless');
-  const furtherGroups = others.map(({ runs, ...group }) => ({ ...group, runs: runs.slice(1, maxPerGroup) }));
-  if (scheduler.isInterrupted || performance.now() >= endMs) return;
-  const singles = furtherGroups.flatMap(({ runs, ...group }) => runs.map((ran) => ({ ...group, runs: [ran] })));
-  await scheduler.record(singles);
-  await scheduler.shrink(
-    singles.flatMap((group) => caughtFailuresOf(group, scheduler)),
-    shrinkRuns,
-    endMs,
+  const others = failedRuns(
+    shrunk.filter(({ signature }) => signature !== 'contract/endless'),
+    1,
+    maxPerGroup,
+  );
+  await loop.record(others);
+  await shrinkFailures(
+    others.flatMap(({ ran, signature }) => loop.caught(ran, signature) ?? []),
+    loop,
+    pool,
+    options,
   );
 }
 
 /** The recorded failures among the fastest of a group. */
-function caughtFailuresOf({ signature, runs }: FailureGroup, scheduler: SeedScheduler): readonly CaughtFailure[] {
-  return runs.slice(0, maxPerGroup).flatMap((ran) => scheduler.caught(ran, signature) ?? []);
+function caughtFailuresOf({ signature, runs }: FailureGroup, loop: SeedLoop): readonly CaughtFailure[] {
+  return runs.slice(0, maxPerGroup).flatMap((ran) => loop.caught(ran, signature) ?? []);
 }

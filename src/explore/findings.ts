@@ -1,12 +1,12 @@
 /** The findings of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import { type Failure, inputHashOf } from '../failures/failure.ts';
+import type { BatchSubject, CaughtFailure, LostRun, RunRecord } from '../batch/records.ts';
+import { inputHashOf } from '../failures/failure.ts';
 import type { PreparedScenario } from '../loader/prepare.ts';
-import type { FailureReport, RunResult, SelfCheck } from '../run/index.ts';
-import { allowedClasses, type Expectation, type FaultClass, type ScenarioError } from '../scenario/index.ts';
+import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario/index.ts';
 
 /** A scenario or regression that is explored. */
-export interface Subject {
+export interface Subject extends BatchSubject {
   readonly file: string;
   /** The name of the scenario, or of the regression's file. */
   readonly name: string;
@@ -18,10 +18,6 @@ export interface Subject {
   readonly sets: readonly string[];
   /** Distinguishes subjects of the same name: see `inputHashOf`. */
   readonly inputHash: string;
-  readonly isRegression: boolean;
-  readonly expect: Expectation;
-  /** The scenario's own. */
-  readonly seed: string;
   /** The events that the scenario expects to happen with some seed. */
   readonly sometimes: readonly string[];
   /** All such events that the protocol can report. */
@@ -49,39 +45,6 @@ export function subjectOf(prepared: PreparedScenario, sets: readonly string[]): 
     faultClasses:
       scenario.programs && scenario.chaos && scenario.expect.kind === 'held' ? allowedClasses(scenario.chaos) : null,
   };
-}
-
-/** `subject` is an index into the subjects. `seedIndex` orders the runs of a subject. */
-export interface RunRecord {
-  readonly subject: number;
-  readonly seedIndex: number;
-  readonly result: RunResult;
-  /** Set if the run was repeated. */
-  readonly selfCheck: SelfCheck | undefined;
-}
-
-/** A run without a result, because its worker died. */
-export interface LostRun {
-  readonly subject: number;
-  readonly seedIndex: number;
-  readonly seed: string;
-  /** `out of memory (512 MB)` */
-  readonly why: string;
-}
-
-/** A recorded failure. */
-export interface CaughtFailure {
-  readonly subject: number;
-  readonly seedIndex: number;
-  readonly seed: string;
-  readonly signature: string;
-  /** Equal for failures that count as the same until they are shrunk: see `groupKeyOf`. */
-  readonly group: string;
-  /** Number of events up to the first violation. */
-  readonly events: number;
-  readonly failure: Failure;
-  /** With its timeline. */
-  readonly report?: FailureReport | undefined;
 }
 
 /** The result of running a mutant that the checks must catch, or why a protocol has none. */
@@ -138,11 +101,4 @@ export const wholeShard: Shard = { index: 1, of: 1 };
 
 export function isInShard(seedIndex: number, { index, of }: Shard): boolean {
   return seedIndex % of === index - 1;
-}
-
-/** Whether a run is repeated: always the first one, then the given share, spread evenly. */
-export function isSelfChecked(seedIndex: number, sharePpm: number): boolean {
-  if (sharePpm === 0) return false;
-  const upTo = (count: number) => Math.floor((count * sharePpm) / 1_000_000);
-  return seedIndex === 0 || upTo(seedIndex) > upTo(seedIndex - 1);
 }

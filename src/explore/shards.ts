@@ -5,10 +5,11 @@
  */
 
 import { createHash } from 'node:crypto';
+import type { CaughtFailure, LostRun, RunRecord } from '../batch/records.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { Canary, CaughtFailure, Findings, LostRun, RunRecord, Shard } from './findings.ts';
+import type { Canary, Findings, Shard } from './findings.ts';
 import { maxPerGroup } from './summary.ts';
 
 export interface ShardFile {

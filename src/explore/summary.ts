@@ -1,11 +1,14 @@
 /** Summarizes findings: results by scenario, distinct failures, and coverage. */
 
+import type { CaughtFailure, RunRecord } from '../batch/records.ts';
+import { batchOf, eventsToFailure, unexpectedSignature } from '../batch/records.ts';
+import type { FailedRun } from '../batch/seed-loop.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import { failureFileName } from '../failures/failure.ts';
 import { counterNames } from '../faults/index.ts';
-import { type Batch, evaluateBatch, type FailureReport, isFailure, signatureOf } from '../run/index.ts';
+import { type Batch, type FailureReport, signatureOf } from '../run/index.ts';
 import { elementsOf } from '../shrink/elements.ts';
-import type { CaughtFailure, Findings, RunRecord, Subject } from './findings.ts';
+import type { Findings, Subject } from './findings.ts';
 import { type Cell, cellOf, resultsByFinding, rowsOf, type Survival, survivalOf } from './survival.ts';
 
 /** An unexpected failure. */
@@ -44,10 +47,8 @@ export function summarize(findings: Findings): ExplorationSummary {
   const batches = subjects.flatMap((subject, index) => {
     const own = runs.filter((ran) => ran.subject === index);
     if (own.length === 0) return [];
-    const selfChecks = own.flatMap(({ selfCheck }) => selfCheck ?? []);
-    const results = own.map(({ result }) => result);
     const isPartial = unfinished && !subject.isRegression;
-    return [{ subject, batch: evaluateBatch(subject, results, { unfinished: isPartial, selfChecks }) }];
+    return [{ subject, batch: batchOf(subject, own, { unfinished: isPartial }) }];
   });
   const failures = markRepeats(failuresOf(findings));
   const survival = batches.flatMap(({ subject, batch }) => {
@@ -131,34 +132,24 @@ export interface FailureGroup {
 /** In order of subject and key. Leaves out regressions, which have failure files already. */
 export function groupFailures({ subjects, runs }: Pick<Findings, 'subjects' | 'runs'>): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup & { readonly runs: RunRecord[] }>();
-  for (const ran of runs.flatMap((each) => recordsByFinding(each, subjects[each.subject]))) {
-    const signature = unexpectedSignature(ran, subjects[ran.subject]);
-    if (signature === undefined) continue;
-    const key = groupKeyOf(ran, subjects[ran.subject]);
+  for (const { ran, signature, group: key } of runs.flatMap((each) => failedRunsOf(each, subjects[each.subject]))) {
     getOrCreate(groups, key, () => ({ key, subject: ran.subject, signature, runs: [] })).runs.push(ran);
   }
   for (const { runs } of groups.values()) runs.sort(byFastest);
   return [...groups.values()].sort((one, other) => one.subject - other.subject || (one.key < other.key ? -1 : 1));
 }
 
-/** One copy of the run for each kind of finding in it, if the subject has a survival table. */
-export function recordsByFinding(ran: RunRecord, subject: Subject | undefined): readonly RunRecord[] {
-  return resultsByFinding(ran.result, subject).map((result) => (result === ran.result ? ran : { ...ran, result }));
-}
-
-/** Undefined if the run did not fail, or its scenario expects the failure. */
-export function unexpectedSignature({ result }: RunRecord, subject: Subject | undefined): string | undefined {
-  if (subject === undefined || subject.isRegression || !isFailure(subject.expect, result)) return undefined;
-  return signatureOf(result);
+/** The unexpected failures of a run: one for each kind of finding, if the subject has a survival table. */
+export function failedRunsOf(record: RunRecord, subject: Subject | undefined): readonly FailedRun[] {
+  return resultsByFinding(record.result, subject).flatMap((result) => {
+    const ran = result === record.result ? record : { ...record, result };
+    const signature = unexpectedSignature(ran, subject);
+    return signature === undefined ? [] : { ran, signature, group: groupKeyOf(ran, subject) };
+  });
 }
 
 function byFastest(one: RunRecord, other: RunRecord): number {
   return eventsToFailure(one) - eventsToFailure(other) || one.seedIndex - other.seedIndex;
-}
-
-/** Number of events up to the first violation. */
-export function eventsToFailure({ result }: RunRecord): number {
-  return result.violations[0]?.event ?? result.events;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The result of an exploration as text: scenarios, failures, and what was covered. */
 
-import type { CaughtFailure, Subject } from '../explore/findings.ts';
+import type { CaughtFailure } from '../batch/records.ts';
+import type { Subject } from '../explore/findings.ts';
 import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';

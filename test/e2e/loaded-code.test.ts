@@ -25,3 +25,15 @@ it.each(['--version', '--help'])('tutti %s loads no command, and none of the lar
   expect(files).toContain('dist/cli/commands.js');
   expect(files.filter((file) => /^dist\/cli\/commands\/|^node_modules\/(?!commander|chalk)/.test(file))).toEqual([]);
 });
+
+it.each([
+  ['tutti run', ['dist/cli/main.js', 'run', 'scenarios/tiny.yaml']],
+  [
+    'simulate()',
+    ['--input-type=module', '--eval', "import { simulate } from 'tutti'; simulate('scenarios/tiny.yaml')"],
+  ],
+])('%s loads nothing of explore', (_, words) => {
+  const files = loadedFiles(temporaryFolder(), ...words);
+  expect(files).toContain('dist/run/run.js');
+  expect(files.filter((file) => file.startsWith('dist/explore/'))).toEqual([]);
+});

@@ -1,5 +1,7 @@
 /** Findings of explorations, for tests of summaries and reports. */
-import type { CaughtFailure, Findings, RunRecord, Subject } from '../../src/explore/findings.ts';
+
+import type { CaughtFailure, RunRecord } from '../../src/batch/records.ts';
+import type { Findings, Subject } from '../../src/explore/findings.ts';
 import type { RunResult } from '../../src/index.ts';
 import { resultWith, violationOf } from './results.ts';
 

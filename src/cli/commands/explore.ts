@@ -7,13 +7,13 @@ import { ExplorationProgress, foundLine, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { share } from '../../scenario/units.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { defaultScenarios, defaultScenariosHelp, planScenarios } from '../inputs.ts';
+import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import {
+  batchOptions,
   conflictError,
   defaultFolder,
   defineCommand,
-  folderOption,
-  jsonOption,
+  maxSeeds,
   maxWorkers,
   msOf,
   type OptionValues,
@@ -21,7 +21,7 @@ import {
   parseCount,
   parseMeasure,
   requireMode,
-  scenarioOptions,
+  scenariosArgument,
   workersOption,
 } from '../options.ts';
 import { OutputFolder, saveFailure } from '../output-folder.ts';
@@ -39,9 +39,8 @@ import { endingSignals, type Terminal, tool, watchInterrupts } from '../terminal
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
+  ...batchOptions,
   ...optionGroup('Seeds:', {
-    seeds: { short: 'n', value: 'count', help: 'number of seeds for each scenario (default: 100)' },
-    seed: { value: 'number', help: 'the first seed (default: 1)' },
     for: { value: 'time', help: 'run as many seeds as fit in this time, and shrink what fails, for example --for 30s' },
     untilCovered: { help: 'continue until every event listed under `sometimes` has happened' },
     stopOnFirst: { help: 'end with the first failure' },
@@ -49,8 +48,7 @@ const exploreOptions = {
     selfCheck: { value: 'share', help: 'share of the runs to repeat and compare (default: 2%)' },
     shrink: { isNegated: true, help: 'do not shrink failures' },
   }),
-  ...scenarioOptions,
-  ...optionGroup('Output:', { reporter: reporterOption, out: folderOption, json: jsonOption }),
+  ...optionGroup('Output:', { reporter: reporterOption }),
   ...optionGroup('Workers:', {
     workers: workersOption,
     memory: { value: 'mb', help: 'heap of each worker thread (default: its share of 3/4 of the memory, at most 4096)' },
@@ -62,12 +60,7 @@ const exploreOptions = {
 export type ExploreRequest = OptionValues<typeof exploreOptions>;
 
 export const exploreCommand = defineCommand({
-  arguments: [
-    {
-      syntax: '[file...]',
-      help: `scenario files, folders, or a protocol file to try everything on (default: ${defaultScenariosHelp})`,
-    },
-  ],
+  arguments: [scenariosArgument],
   options: exploreOptions,
   example: 'tutti explore scenarios/disk --for 5m',
   details: `Exit codes:
@@ -87,7 +80,7 @@ export async function exploreScenarios(
   terminal: Terminal,
   environment: Environment = process.env,
 ): Promise<ExitCode> {
-  const given = files.length > 0 ? files : [defaultScenarios()];
+  const given = orDefaultScenarios(files);
   if (request.exhaustive === true) return exploreExhaustively(given, request, terminal);
   requireMode(request, 'exhaustive', ['deviations', 'keepGoing']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
@@ -177,7 +170,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     shardOption,
     forMs,
     firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),
-    seeds: forMs === undefined ? parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, 1_000_000) : undefined,
+    seeds: forMs === undefined ? parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, maxSeeds) : undefined,
     workers:
       request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers),
     selfCheckPpm: request.selfCheck === undefined ? defaultSelfCheckPpm : ppmOf('--self-check', request.selfCheck),

@@ -9,8 +9,8 @@ import { knownNamesOf } from '../../run/index.ts';
 import { type KeyDescription, parseScenario, scenarioKeys } from '../../scenario/index.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { defaultScenarios, defaultScenariosHelp, findScenarioFiles } from '../inputs.ts';
-import { defineCommand, jsonOption, type OptionValues } from '../options.ts';
+import { findScenarioFiles, orDefaultScenarios } from '../inputs.ts';
+import { defaultScenariosHelp, defineCommand, jsonOption, type OptionValues } from '../options.ts';
 import { type Terminal, tool } from '../terminal.ts';
 
 const listKinds = ['scenarios', 'protocols', 'properties', 'faults', 'keys'] as const;
@@ -102,7 +102,7 @@ const budgetWords = {
 } as const;
 
 function scenarioItems(folders: readonly string[]): readonly Item[] {
-  const { files, errors } = findScenarioFiles(folders.length > 0 ? folders : [defaultScenarios()]);
+  const { files, errors } = findScenarioFiles(orDefaultScenarios(folders));
   if (errors.length > 0) throw new InputError(errors);
   const names = knownNamesOf(registry.values());
   return files.map((file) => {

@@ -3,9 +3,11 @@
  * for too long, only its current task is lost: the next task gets a new worker. The main thread is not watched.
  */
 
-import { totalmem } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
+import { availableHeapMb } from '../../batch/memory.ts';
+import type { SeedWorkers } from '../../batch/seed-loop.ts';
+import type { SeedReply } from '../../batch/tasks.ts';
 import {
   type Heartbeat,
   openTaskRunner,
@@ -28,19 +30,21 @@ export interface PoolOptions {
   readonly onOutput: (text: string) => void;
 }
 
-/** `lost`: the worker died. */
-export type Reply = TaskResult | { readonly kind: 'lost'; readonly why: string };
-
 export interface Pool {
   /** Number of parallel tasks, at least 1. */
   readonly size: number;
   /** `worker` counts from 0. Each worker takes one task at a time. */
-  run(task: Task, worker: number): Promise<Reply>;
+  run(task: Task, worker: number): Promise<TaskResult>;
   /** Gives up the runs of seeds, and ends shrinking with the smallest failures so far. */
   stop(): void;
   /** Waits for no task any more, neither current nor later ones. */
   giveUp(): void;
   close(): Promise<void>;
+}
+
+/** The pool for a seed loop. Only the task `expand` has another kind of reply, and the loop never sends it. */
+export function seedWorkersOf(pool: Pool): SeedWorkers {
+  return { size: pool.size, run: (task, worker) => pool.run(task, worker) as Promise<SeedReply> };
 }
 
 export function openPool(sources: readonly SubjectSource[], options: PoolOptions): Pool {
@@ -85,7 +89,7 @@ class ThreadPool implements Pool {
     this.#threads = Array.from({ length: options.workers });
   }
 
-  async run(task: Task, worker: number): Promise<Reply> {
+  async run(task: Task, worker: number): Promise<TaskResult> {
     if (this.#hasGivenUp) return { kind: 'given-up' };
     const thread = this.#threads[worker] ?? this.#start();
     this.#threads[worker] = thread;
@@ -119,7 +123,7 @@ class WorkerThread {
   readonly #worker: Worker;
   readonly #heartbeatTimeoutMs: number;
   #isReady = false;
-  #onReply: ((reply: Reply) => void) | undefined;
+  #onReply: ((reply: TaskResult) => void) | undefined;
   #heartbeatTimer: NodeJS.Timeout | undefined;
   #checksWithoutHeartbeat = 0;
 
@@ -149,7 +153,7 @@ class WorkerThread {
       .on('exit', (code) => this.#fail(`its worker ended by itself, with code ${code}`));
   }
 
-  run(task: Task): Promise<Reply> {
+  run(task: Task): Promise<TaskResult> {
     return new Promise((resolve) => {
       this.#onReply = resolve;
       this.#watchHeartbeat(
@@ -181,7 +185,7 @@ class WorkerThread {
     await this.#worker.terminate();
   }
 
-  #reply(reply: Reply): void {
+  #reply(reply: TaskResult): void {
     clearInterval(this.#heartbeatTimer);
     this.#onReply?.(reply);
     this.#onReply = undefined;
@@ -198,11 +202,4 @@ class WorkerThread {
 function heapPerWorkerMb(workers: number): number {
   const partMb = Math.floor(availableHeapMb() / workers);
   return Math.min(4096, Math.max(256, partMb));
-}
-
-/** Three quarters of the machine's memory, or of the limit set for this process. */
-export function availableHeapMb(): number {
-  // Without a limit, Node returns 0 or more than the machine has.
-  const limitBytes = process.constrainedMemory() || Number.POSITIVE_INFINITY;
-  return Math.floor((Math.min(totalmem(), limitBytes) * 0.75) / 2 ** 20);
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { findScenarioFiles, planScenarios } from '../../../src/cli/inputs.ts';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { findScenarioFiles, orDefaultScenarios, planScenarios } from '../../../src/cli/inputs.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('scenario files', () => {
@@ -89,4 +89,17 @@ it('the shipped scenarios run without the Linux examples', () => {
   const { scenarios, skippedNote } = planScenarios(['scenarios'], {});
   expect(scenarios.filter(({ input }) => input.text.includes('exec:'))).toEqual([]);
   expect(skippedNote).toContain('linux');
+});
+
+describe('the default scenarios', () => {
+  it.each([
+    [{ 'tutti.yaml': '', 'scenarios/regressions/a.json': '' }, ['tutti.yaml', 'scenarios']],
+    [{ 'tutti.yaml': '', 'scenarios/notes.md': '' }, ['tutti.yaml']],
+    [{ 'scenarios/a.yaml': '' }, ['scenarios']],
+  ])('of %j are %j', (files, expected) => {
+    const before = process.cwd();
+    onTestFinished(() => process.chdir(before));
+    process.chdir(temporaryFolder(files));
+    expect(orDefaultScenarios([])).toEqual(expected);
+  });
 });

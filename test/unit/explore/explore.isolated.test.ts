@@ -1,8 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
+import { eventsToFailure } from '../../../src/batch/records.ts';
 import { type ExplorationOptions, explore } from '../../../src/explore/explore.ts';
 import type { Findings } from '../../../src/explore/findings.ts';
 import { mergeShards } from '../../../src/explore/shards.ts';
-import { eventsToFailure, summarize } from '../../../src/explore/summary.ts';
+import { summarize } from '../../../src/explore/summary.ts';
 import type { Task, TaskResult } from '../../../src/explore/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
 import { failing, forgets } from '../../support/failures.ts';

@@ -120,7 +120,9 @@ describe('tutti run', () => {
     const watching = { ...terminal, progress: (text: string) => progress.push(text) };
     expect(await runScenarios([fileWith(small)], { seeds: '2' }, watching)).toBe(0);
     expect(printed.join('\n')).toContain('  self-check  seed 1 ran twice with the same result');
-    expect(progress.at(-1)).toMatch(/^small {2}seed 1 again {2}\S+s {2}\d+ events {2}8 deliveries$/);
+    expect(progress).toContainEqual(
+      expect.stringMatching(/^small {2}seed 1 again {2}\S+s {2}\d+ events {2}8 deliveries$/),
+    );
     expect(await runScenarios([fileWith(small)], {}, fakeTerminal().terminal)).toBe(0);
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { InputError } from '../../../../src/api/inputs.ts';
-import { batchSeeds } from '../../../../src/cli/commands/run.ts';
+import { InputError } from '../../../src/api/inputs.ts';
+import { batchSeeds } from '../../../src/cli/run-plan.ts';
 
 describe('the seeds of a batch', () => {
   it.each([

@@ -1,22 +1,23 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { CaughtFailure, RunRecord } from '../../../src/explore/findings.ts';
-import { SeedScheduler } from '../../../src/explore/scheduler.ts';
-import { groupFailures } from '../../../src/explore/summary.ts';
-import type { Pool, Reply } from '../../../src/explore/workers/pool.ts';
-import type { Task } from '../../../src/explore/workers/tasks.ts';
+import type { CaughtFailure, RunRecord } from '../../../src/batch/records.ts';
+import { SeedLoop } from '../../../src/batch/seed-loop.ts';
+import { shrinkFailures } from '../../../src/explore/shrink-failures.ts';
+import { failedRunsOf, groupFailures } from '../../../src/explore/summary.ts';
+import { type Pool, seedWorkersOf } from '../../../src/explore/workers/pool.ts';
+import type { Task, TaskResult } from '../../../src/explore/workers/tasks.ts';
 import { caughtAt, failingAt, ranAt, subjectWith } from '../../support/findings.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {
   readonly size = 2;
-  readonly open: { readonly task: Task; readonly answer: (reply: Reply) => void }[] = [];
+  readonly open: { readonly task: Task; readonly answer: (reply: TaskResult) => void }[] = [];
 
-  run(task: Task): Promise<Reply> {
+  run(task: Task): Promise<TaskResult> {
     return new Promise((answer) => this.open.push({ task, answer }));
   }
 
   /** Answers the oldest open task or the one after it, and runs the code that waits for the answer. */
-  async answer(which: 0 | 1, replyTo: (task: Task) => Reply): Promise<void> {
+  async answer(which: 0 | 1, replyTo: (task: Task) => TaskResult): Promise<void> {
     const [one] = this.open.splice(which, 1);
     if (one === undefined) throw new Error(`no open task ${which}`);
     one.answer(replyTo(one.task));
@@ -30,13 +31,14 @@ class HeldPool implements Pool {
 
 const subjects = [subjectWith()];
 
-function schedulerOn(
+function loopOn(
   pool: Pool,
   stopOnFirst: boolean,
   onFailure: (caught: CaughtFailure) => void = () => undefined,
-): SeedScheduler {
-  return new SeedScheduler(subjects, pool, {
-    recordsFailures: true,
+): SeedLoop {
+  return new SeedLoop(subjects, seedWorkersOf(pool), {
+    explainsRuns: false,
+    failuresOf: (ran) => failedRunsOf(ran, subjects[0]),
     tool: 't',
     selfCheckPpm: 0,
     stopOnFirst,
@@ -50,7 +52,7 @@ function* seedRequests(count: number) {
 }
 
 /** Seeds from 3 on fail, the later the faster. */
-function replyTo(task: Task): Reply {
+function replyTo(task: Task): TaskResult {
   if (task.kind === 'shrink' || task.kind === 'expand') return { kind: 'recorded', failure: undefined };
   const place = Number(task.kind === 'record' ? task.found.seed : task.seed) - 1;
   const ran: RunRecord = place < 2 ? ranAt(place) : failingAt(place, 'ordered/gap', 100 - place);
@@ -58,55 +60,59 @@ function replyTo(task: Task): Reply {
   return { kind: 'ran', result: ran.result, selfCheck: undefined };
 }
 
-describe('a seed scheduler', () => {
+describe('a seed loop', () => {
   it('orders runs by seed, not by completion', async () => {
     const pool = new HeldPool();
-    const scheduler = schedulerOn(pool, false);
-    const done = scheduler.run(seedRequests(3));
+    const loop = loopOn(pool, false);
+    const done = loop.run(seedRequests(3));
     await pool.answer(1, replyTo);
     await pool.answer(1, replyTo);
     await pool.answer(0, replyTo);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect(scheduler.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
+    expect(loop.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
   });
 
   it('drops runs after the first failure, even if they are complete', async () => {
     const pool = new HeldPool();
-    const scheduler = schedulerOn(pool, true);
-    const done = scheduler.run(seedRequests(9));
+    const loop = loopOn(pool, true);
+    const done = loop.run(seedRequests(9));
     // Seed 1 takes long: 2, 3 and 4 are through before it, were they asked for.
     await pool.answer(1, replyTo);
     await pool.answer(1, replyTo);
     await pool.answer(0, replyTo);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect(scheduler.isStoppedByFailure).toBe(true);
-    expect(scheduler.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
+    expect(loop.isStoppedByFailure).toBe(true);
+    expect(loop.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
   });
 
   it('drops a failure if an earlier seed fails later', async () => {
     const pool = new HeldPool();
-    const scheduler = schedulerOn(pool, true);
+    const loop = loopOn(pool, true);
     const later = seedRequests(9);
     for (let nth = 0; nth < 2; nth++) later.next();
-    const done = scheduler.run(later);
+    const done = loop.run(later);
     await pool.answer(1, replyTo);
     await pool.answer(0, replyTo);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect(scheduler.runs.map(({ result }) => result.seed)).toEqual(['3']);
+    expect(loop.runs.map(({ result }) => result.seed)).toEqual(['3']);
   });
 
   it('records the first failure of a signature at once, and the shortest at the end', async () => {
     const pool = new HeldPool();
     const written: string[] = [];
-    const scheduler = schedulerOn(pool, false, ({ seed }) => written.push(seed));
-    const done = scheduler.run(seedRequests(6));
+    const loop = loopOn(pool, false, ({ seed }) => written.push(seed));
+    const done = loop.run(seedRequests(6));
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
     expect(written).toEqual(['3']);
-    const recording = scheduler.record(groupFailures({ subjects, runs: scheduler.runs }));
+    const recording = loop.record(
+      groupFailures({ subjects, runs: loop.runs }).flatMap(({ runs: [fastest] }) =>
+        failedRunsOf(fastest!, subjects[0]),
+      ),
+    );
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await recording;
     expect(written).toEqual(['3', '6']);
@@ -117,7 +123,10 @@ describe('a seed scheduler', () => {
     try {
       const pool = new HeldPool();
       const failures = [2, 3, 4, 5].map((seedIndex) => caughtAt(failingAt(seedIndex, 'ordered/gap', 100)));
-      const done = schedulerOn(pool, false).shrink(failures, 9, performance.now() + 40_000);
+      const done = shrinkFailures(failures, loopOn(pool, false), pool, {
+        shrinkRuns: 9,
+        endMs: performance.now() + 40_000,
+      });
       const deadlines = () => pool.open.map(({ task }) => task.kind === 'shrink' && task.untilMs);
       // Two at once, of four and then of three.
       expect(deadlines()).toEqual([20_000, 40_000 * (2 / 3)]);
@@ -134,12 +143,12 @@ describe('a seed scheduler', () => {
 
   it('continues after a lost seed', async () => {
     const pool = new HeldPool();
-    const scheduler = schedulerOn(pool, false);
-    const done = scheduler.run(seedRequests(2));
+    const loop = loopOn(pool, false);
+    const done = loop.run(seedRequests(2));
     await pool.answer(0, () => ({ kind: 'lost', why: 'out of memory' }));
     await pool.answer(0, replyTo);
     await done;
-    expect(scheduler.lost).toEqual([{ subject: 0, seedIndex: 0, seed: '1', why: 'out of memory' }]);
-    expect(scheduler.runs.map(({ seedIndex }) => seedIndex)).toEqual([1]);
+    expect(loop.lost).toEqual([{ subject: 0, seedIndex: 0, seed: '1', why: 'out of memory' }]);
+    expect(loop.runs.map(({ seedIndex }) => seedIndex)).toEqual([1]);
   });
 });

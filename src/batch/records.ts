@@ -1,0 +1,85 @@
+/** The results that the seed loop collects, and their evaluation against the scenario's expectation. */
+
+import type { Failure } from '../failures/failure.ts';
+import {
+  type Batch,
+  evaluateBatch,
+  type FailureReport,
+  isFailure,
+  type RunResult,
+  type SelfCheck,
+  signatureOf,
+} from '../run/index.ts';
+import type { Expectation } from '../scenario/index.ts';
+
+/** A scenario that runs with many seeds, or a regression with its single schedule. */
+export interface BatchSubject {
+  readonly isRegression: boolean;
+  readonly expect: Expectation;
+  /** The scenario's own seed. */
+  readonly seed: string;
+}
+
+/** `subject` is an index into the subjects. `seedIndex` orders the runs of a subject. */
+export interface RunRecord {
+  readonly subject: number;
+  readonly seedIndex: number;
+  readonly result: RunResult;
+  /** Set if the run was repeated. */
+  readonly selfCheck: SelfCheck | undefined;
+}
+
+/** A run without a result, because its worker died. */
+export interface LostRun {
+  readonly subject: number;
+  readonly seedIndex: number;
+  readonly seed: string;
+  /** `out of memory (512 MB)` */
+  readonly why: string;
+}
+
+/** A recorded failure. */
+export interface CaughtFailure {
+  readonly subject: number;
+  readonly seedIndex: number;
+  readonly seed: string;
+  readonly signature: string;
+  /** Equal for failures that count as the same until they are shrunk. */
+  readonly group: string;
+  /** Number of events up to the first violation. */
+  readonly events: number;
+  readonly failure: Failure;
+  /** With its timeline. */
+  readonly report?: FailureReport | undefined;
+}
+
+/** `records` are the runs of one subject, at least one. */
+export function batchOf(
+  subject: Pick<BatchSubject, 'expect' | 'seed'>,
+  records: readonly RunRecord[],
+  options: { readonly unfinished: boolean; readonly unit?: Batch['unit'] },
+): Batch {
+  const results = records.map(({ result }) => result);
+  return evaluateBatch(subject, results, {
+    ...options,
+    selfChecks: records.flatMap(({ selfCheck }) => selfCheck ?? []),
+  });
+}
+
+/** Undefined if the run did not fail, or its scenario expects the failure. */
+export function unexpectedSignature({ result }: RunRecord, subject: BatchSubject | undefined): string | undefined {
+  if (subject === undefined || subject.isRegression || !isFailure(subject.expect, result)) return undefined;
+  return signatureOf(result);
+}
+
+/** Number of events up to the first violation. */
+export function eventsToFailure({ result }: RunRecord): number {
+  return result.violations[0]?.event ?? result.events;
+}
+
+/** Whether a run is repeated: always the first one, then the given share, spread evenly. */
+export function isSelfChecked(seedIndex: number, sharePpm: number): boolean {
+  if (sharePpm === 0) return false;
+  const upTo = (count: number) => Math.floor((count * sharePpm) / 1_000_000);
+  return seedIndex === 0 || upTo(seedIndex) > upTo(seedIndex - 1);
+}

@@ -1,0 +1,241 @@
+/**
+ * The loop over seeds that `run` and `explore` share. It hands runs to workers, repeats some as a self-check, records
+ * the first failure of each group, and stops at an interrupt or a bug. Its results do not depend on the workers' speed.
+ */
+
+import type { CompactCheckpoints } from '../failures/failure.ts';
+import type { RunResult } from '../run/index.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import {
+  type BatchSubject,
+  type CaughtFailure,
+  eventsToFailure,
+  isSelfChecked,
+  type LostRun,
+  type RunRecord,
+} from './records.ts';
+import type { RunRequest, SeedReply, SeedTask } from './tasks.ts';
+
+export interface SeedWorkers {
+  /** Number of parallel tasks, at least 1. */
+  readonly size: number;
+  /** `worker` counts from 0. Each worker takes one task at a time. */
+  run(task: SeedTask, worker: number): Promise<SeedReply>;
+}
+
+/** An unexpected failure. Failures with the same `group` count as one. */
+export interface FailedRun {
+  readonly ran: RunRecord;
+  readonly signature: string;
+  readonly group: string;
+}
+
+export interface SeedListener {
+  onRun?(ran: RunRecord): void;
+  onLostRun?(lost: LostRun): void;
+  /** A failure was recorded, or replaced by a smaller one. */
+  onFailure?(caught: CaughtFailure): void;
+}
+
+export interface SeedLoopOptions {
+  /** Name and version, for failure files. */
+  readonly tool: string;
+  /** The share of runs that are repeated and compared. Any share above 0 includes the first seed. */
+  readonly selfCheckPpm: number;
+  readonly stopOnFirst: boolean;
+  /** Whether every failing run gets its timeline. Regressions and recorded failures always do. */
+  readonly explainsRuns: boolean;
+  /** The failures of a run that are worth a failure file. */
+  readonly failuresOf: (ran: RunRecord) => readonly FailedRun[];
+  /** Whether to start no more runs. */
+  readonly isInterrupted: () => boolean;
+  readonly listener: SeedListener;
+}
+
+type RunId = Pick<RunRecord, 'subject' | 'seedIndex'>;
+
+export class SeedLoop {
+  /** By subject. A subject with an error gets no more runs. */
+  readonly setupErrors = new Map<number, ScenarioError>();
+  /** A bug in tutti. It ends the loop. */
+  bug: { readonly message: string; readonly stack: string } | undefined;
+  readonly #subjects: readonly BatchSubject[];
+  readonly #workers: SeedWorkers;
+  readonly #options: SeedLoopOptions;
+  #runs: RunRecord[] = [];
+  readonly #lost: LostRun[] = [];
+  /** The order of the first failure, if `stopOnFirst` is set. */
+  #firstFailure = Number.POSITIVE_INFINITY;
+  /** The first result of each subject. */
+  readonly #firstResults = new Map<number, RunResult>();
+  /** Recorded failures by `failureKey`. */
+  readonly #caught = new Map<string, CaughtFailure>();
+  /** Groups with a recorded failure, or one in `#toRecord`. */
+  readonly #knownGroups = new Set<string>();
+  readonly #toRecord: (readonly [FailedRun, CompactCheckpoints | undefined])[] = [];
+
+  constructor(subjects: readonly BatchSubject[], workers: SeedWorkers, options: SeedLoopOptions) {
+    this.#subjects = subjects;
+    this.#workers = workers;
+    this.#options = options;
+  }
+
+  /** In order of subject and seed. Leaves out runs after the first failure if that ended the loop. */
+  get runs(): readonly RunRecord[] {
+    return this.#inOrder(this.#runs);
+  }
+
+  get lost(): readonly LostRun[] {
+    return this.#inOrder(this.#lost);
+  }
+
+  get isInterrupted(): boolean {
+    return this.#options.isInterrupted();
+  }
+
+  get isStoppedByFailure(): boolean {
+    return this.#firstFailure < Number.POSITIVE_INFINITY;
+  }
+
+  /** The number of groups of failures so far. */
+  get failures(): number {
+    return this.#knownGroups.size;
+  }
+
+  /** Makes the requested runs. Records the first failure of each new group at once. */
+  async run(requests: Iterator<RunRequest>): Promise<void> {
+    await onEachWorker(this.#workers.size, (worker) => {
+      if (this.isInterrupted || this.bug !== undefined) return undefined;
+      const failed = this.#toRecord.shift();
+      if (failed !== undefined) return this.#record(worker, ...failed);
+      const request = this.#nextOf(requests);
+      return request && this.#run(worker, request);
+    });
+  }
+
+  /** Records those of the failures that are not recorded yet, even after an interrupt. */
+  async record(failures: readonly FailedRun[]): Promise<void> {
+    const queue = failures.filter(({ ran, signature }) => this.caught(ran, signature) === undefined);
+    await onEachWorker(this.#workers.size, (worker) => {
+      const failed = this.bug === undefined ? queue.shift() : undefined;
+      return failed && this.#record(worker, failed, undefined);
+    });
+  }
+
+  /** The recorded failure of a run. */
+  caught(run: RunId, signature: string): CaughtFailure | undefined {
+    return this.#caught.get(failureKey(run, signature));
+  }
+
+  /** Adds a failure, or replaces it with a shrunk one. */
+  store(caught: CaughtFailure): void {
+    this.#caught.set(failureKey(caught, caught.signature), caught);
+    this.#options.listener.onFailure?.(caught);
+  }
+
+  #nextOf(requests: Iterator<RunRequest>): RunRequest | undefined {
+    while (!this.isStoppedByFailure) {
+      const step = requests.next();
+      if (step.done === true) break;
+      if (!this.setupErrors.has(step.value.subject)) return step.value;
+    }
+    return undefined;
+  }
+
+  async #run(worker: number, request: RunRequest): Promise<void> {
+    const { subject, seedIndex, seed } = request;
+    const { selfCheckPpm, explainsRuns, listener } = this.#options;
+    const isRegression = this.#subjects[subject]?.isRegression === true;
+    const isChecked = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
+    const task = { kind: 'run', ...request, isChecked, isExplained: explainsRuns || isRegression } as const;
+    const reply = await this.#workers.run(task, worker);
+    if (reply.kind === 'setup-error') this.setupErrors.set(subject, reply.error);
+    else if (reply.kind === 'bug') this.bug = reply;
+    else if (reply.kind === 'lost') {
+      const lost = { subject, seedIndex, seed, why: reply.why };
+      this.#lost.push(lost);
+      listener.onLostRun?.(lost);
+      this.#stopAt(lost);
+    } else if (reply.kind === 'ran') {
+      const result = shareEqualLists(reply.result, this.#firstResults.get(subject));
+      if (!this.#firstResults.has(subject)) this.#firstResults.set(subject, result);
+      const ran = { subject, seedIndex, result, selfCheck: reply.selfCheck };
+      this.#runs.push(ran);
+      listener.onRun?.(ran);
+      if ((isRegression && !result.asExpected) || ran.selfCheck?.divergence !== undefined) this.#stopAt(ran);
+      for (const failed of this.#options.failuresOf(ran)) {
+        this.#stopAt(ran);
+        if (!this.#knownGroups.has(failed.group)) this.#toRecord.push([failed, reply.checkpoints]);
+        this.#knownGroups.add(failed.group);
+      }
+    }
+  }
+
+  async #record(
+    worker: number,
+    { ran, signature, group }: FailedRun,
+    checkpoints: CompactCheckpoints | undefined,
+  ): Promise<void> {
+    const { subject, seedIndex } = ran;
+    const { seed, digest, violations } = ran.result;
+    const { tool } = this.#options;
+    const found = { seed, digest, violations };
+    const reply = await this.#workers.run(
+      { kind: 'record', subject, seedIndex, found, signature, tool, checkpoints },
+      worker,
+    );
+    if (reply.kind === 'bug') this.bug = reply;
+    if (reply.kind !== 'recorded') return;
+    const { failure, report, selfCheck } = reply;
+    const events = eventsToFailure(ran);
+    if (failure !== undefined) this.store({ subject, seedIndex, seed, signature, group, events, failure, report });
+    if (selfCheck === undefined) return;
+    this.#runs = this.#runs.map((each) => {
+      // An existing self-check is more precise: it could compare with the original run.
+      const isKnown = each.selfCheck?.divergence?.window !== undefined;
+      return each.subject === subject && each.seedIndex === seedIndex && !isKnown ? { ...each, selfCheck } : each;
+    });
+  }
+
+  #stopAt(run: RunId): void {
+    if (this.#options.stopOnFirst) this.#firstFailure = Math.min(this.#firstFailure, this.#orderOf(run));
+  }
+
+  #orderOf({ subject, seedIndex }: RunId): number {
+    return seedIndex * this.#subjects.length + subject;
+  }
+
+  #inOrder<Item extends RunId>(items: readonly Item[]): Item[] {
+    const counted = items.filter((item) => this.#orderOf(item) <= this.#firstFailure);
+    return counted.sort((one, other) => one.subject - other.subject || one.seedIndex - other.seedIndex);
+  }
+}
+
+/** Keeps each worker busy until `startTask` has no task for it. */
+export async function onEachWorker(
+  workers: number,
+  startTask: (worker: number) => Promise<void> | undefined,
+): Promise<void> {
+  const work = async (_: unknown, worker: number) => {
+    for (let task = startTask(worker); task !== undefined; task = startTask(worker)) await task;
+  };
+  await Promise.all(Array.from({ length: workers }, work));
+}
+
+/** Runs of a scenario have equal lists. Sharing them saves most of the memory. */
+function shareEqualLists(result: RunResult, first: RunResult | undefined): RunResult {
+  if (first === undefined) return result;
+  const shared = (list: readonly string[], like: readonly string[]) =>
+    list.length === like.length && list.every((text, index) => text === like[index]) ? like : list;
+  const { notChecked, notes, neverReached } = result;
+  return {
+    ...result,
+    notChecked: shared(notChecked, first.notChecked),
+    notes: shared(notes, first.notes),
+    neverReached: shared(neverReached, first.neverReached),
+  };
+}
+
+function failureKey({ subject, seedIndex }: RunId, signature: string): string {
+  return `${subject} ${signature} ${seedIndex}`;
+}

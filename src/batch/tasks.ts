@@ -1,0 +1,193 @@
+/** The two tasks of the seed loop: run a seed, and record its failure. Tasks and replies are data, so they can cross threads. */
+
+import {
+  type CompactCheckpoints,
+  compressCheckpoints,
+  type Failure,
+  firstDifference,
+  recordFailure,
+} from '../failures/failure.ts';
+import { asRegressionResult, type Regression, setupErrorIn } from '../failures/file.ts';
+import {
+  asScenarioError,
+  type ExtraRunOptions,
+  type PreparedScenario,
+  runOptionsOf,
+  runWithCheckpoints,
+} from '../loader/prepare.ts';
+import { scheduleOfSeed } from '../random/index.ts';
+import {
+  type FailureReport,
+  type Progress,
+  type RunResult,
+  type SelfCheck,
+  SetupError,
+  selfCheck,
+  signatureOf,
+} from '../run/index.ts';
+import type { CheckedResult, NonDeterminism } from '../run/self-check.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+
+export interface RunRequest {
+  /** An index into the subjects of the loop. */
+  readonly subject: number;
+  readonly seedIndex: number;
+  /** Ignored for a regression, which has its own schedule. */
+  readonly seed: string;
+  /** The run is given up at this time of `Date.now()`. */
+  readonly untilMs?: number | undefined;
+}
+
+interface RunTask extends RunRequest {
+  readonly kind: 'run';
+  /** Whether the run is repeated as a self-check. */
+  readonly isChecked: boolean;
+  /** Whether a failure gets its timeline, which takes another execution. */
+  readonly isExplained?: boolean;
+}
+
+/** Runs a failing seed again up to its violation, for the failure file. */
+export interface RecordTask extends Pick<RunRequest, 'subject' | 'seedIndex'> {
+  readonly kind: 'record';
+  readonly found: CheckedResult;
+  readonly signature: string;
+  readonly tool: string;
+  /** The checkpoints of the original run. */
+  readonly checkpoints: CompactCheckpoints | undefined;
+}
+
+export type SeedTask = RunTask | RecordTask;
+
+type ErrorReply =
+  /** A mistake in the scenario or the protocol. */
+  | { readonly kind: 'setup-error'; readonly error: ScenarioError }
+  /** A bug in tutti. */
+  | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
+
+export type SeedReply =
+  | {
+      readonly kind: 'ran';
+      readonly result: RunResult;
+      readonly selfCheck: SelfCheck | undefined;
+      /** Only for a failing run. */
+      readonly checkpoints?: CompactCheckpoints | undefined;
+    }
+  /** `failure` is undefined if the run did not fail again. `selfCheck` then shows how the runs differ. */
+  | {
+      readonly kind: 'recorded';
+      readonly failure: Failure | undefined;
+      readonly selfCheck?: SelfCheck;
+      readonly report?: FailureReport | undefined;
+    }
+  /** Time ran out, or the command was interrupted. */
+  | { readonly kind: 'given-up' }
+  /** The worker thread died. */
+  | { readonly kind: 'lost'; readonly why: string }
+  | ErrorReply;
+
+/** A loaded scenario or regression. */
+export type Target = Regression | { readonly prepared: PreparedScenario };
+
+export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'> {
+  /** Polled during a run. True gives the run up. */
+  isStopped?(): boolean;
+  onProgress(progress: Progress): void;
+  /** Gets the result before a failure is explained, and again before the self-check. An interrupt may end both. */
+  onResult?(result: RunResult, next: 'explain' | 'self-check'): void;
+}
+
+/** @throws SetupError if scenario and protocol do not fit each other. */
+export function runSeedTask(task: SeedTask, target: Target, hooks: TaskHooks): SeedReply {
+  if (task.kind === 'record') return record(task, target.prepared, hooks);
+  return unlessGivenUp(() => run(task, target, hooks)) ?? { kind: 'given-up' };
+}
+
+/** Turns exceptions into replies. `locate` finds the file and line of a SetupError. */
+export function catchErrors<Reply>(act: () => Reply, locate: (error: SetupError) => ScenarioError): Reply | ErrorReply {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error) };
+    const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
+    return { kind: 'bug', message, stack };
+  }
+}
+
+export function setupErrorOf(target: Target, error: SetupError): ScenarioError {
+  const inFailureFile = 'failureFile' in target ? setupErrorIn(target.failureFile, error) : undefined;
+  return inFailureFile ?? asScenarioError(error, target.prepared);
+}
+
+function run(
+  { seed, untilMs = Infinity, isChecked, isExplained }: RunTask,
+  target: Target,
+  hooks: TaskHooks,
+): SeedReply {
+  const { prepared } = target;
+  const { tracer, keepGoing, onResult } = hooks;
+  const regression = 'failureFile' in target ? target : undefined;
+  const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
+  const named = (result: RunResult) => (regression ? asRegressionResult(result, regression.name) : result);
+  const onProgress = (progress: Progress) => {
+    hooks.onProgress(progress);
+    if (hooks.isStopped?.() || Date.now() >= untilMs) throw new GivenUp();
+  };
+  const { result, checkpoints } = runWithCheckpoints(prepared, schedule, {
+    tracer,
+    keepGoing,
+    onProgress,
+    onResult: onResult && ((early) => onResult(named(early), 'explain')),
+    skipsCauses: !isExplained,
+  });
+  const repeat = () => {
+    onResult?.(named(result), 'self-check');
+    return selfCheck({ ...runOptionsOf(prepared, schedule), keepGoing, onProgress }, result);
+  };
+  return {
+    kind: 'ran',
+    result: named(result),
+    selfCheck: isChecked ? unlessGivenUp(repeat) : undefined,
+    ...(signatureOf(result) !== undefined && { checkpoints: compressCheckpoints(checkpoints) }),
+  };
+}
+
+function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keepGoing }: TaskHooks): SeedReply {
+  const { found, signature, tool } = task;
+  const recorded = recordFailure(prepared, found, tool, onProgress);
+  if (recorded?.failure.violation.signature === signature) return { kind: 'recorded', ...recorded };
+  // A time limit ends an endless handler, which may happen at another event.
+  if (signature === 'contract/endless') return { kind: 'recorded', failure: undefined };
+  const check = selfCheck({ ...runOptionsOf(prepared, scheduleOfSeed(found.seed)), keepGoing }, found);
+  // The repeated run may equal the original one, although the run before it did not.
+  const { divergence = { cause: 'unrepeatable', firstDifference: undefined } as const } = check;
+  const difference = divergence.firstDifference === undefined ? differenceFromFound(task, prepared) : undefined;
+  return {
+    kind: 'recorded',
+    failure: undefined,
+    selfCheck: { ...check, divergence: { ...divergence, ...(difference && { window: difference }) } },
+  };
+}
+
+/** The events between which the original run differs from a new run of its seed. */
+function differenceFromFound({ found, checkpoints }: RecordTask, prepared: PreparedScenario): NonDeterminism['window'] {
+  const [violation] = found.violations;
+  if (checkpoints === undefined || violation === undefined) return undefined;
+  const difference = firstDifference(
+    checkpoints,
+    compressCheckpoints(runWithCheckpoints(prepared, scheduleOfSeed(found.seed), { skipsCauses: true }).checkpoints),
+  );
+  // The digest does not cover everything that leads to a violation. The runs differ at the violation at the latest.
+  const { event } = violation;
+  return difference !== undefined && difference.by <= event ? difference : { after: event - 1, by: event };
+}
+
+class GivenUp extends Error {}
+
+function unlessGivenUp<Value>(act: () => Value): Value | undefined {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof GivenUp) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,31 @@
+import type { CaughtFailure } from '../batch/records.ts';
+import { onEachWorker, type SeedLoop } from '../batch/seed-loop.ts';
+import type { Pool } from './workers/pool.ts';
+
+/** A run of programs takes about a second, and a table may have many red cells. `tutti shrink` goes further. */
+const maxProgramShrinkRuns = 80;
+
+/** Shrinks recorded failures until `endMs`, a time of `performance.now()`. Each gets an equal share of the time. */
+export async function shrinkFailures(
+  failures: readonly CaughtFailure[],
+  loop: SeedLoop,
+  pool: Pool,
+  { shrinkRuns, endMs }: { readonly shrinkRuns: number; readonly endMs: number },
+): Promise<void> {
+  const queue = [...failures];
+  const shrink = async (caught: CaughtFailure, worker: number) => {
+    const { subject, failure } = caught;
+    const runs = failure.folder === undefined ? shrinkRuns : Math.min(shrinkRuns, maxProgramShrinkRuns);
+    const share = Math.min(1, pool.size / (queue.length + 1));
+    const untilMs = Date.now() + (endMs - performance.now()) * share;
+    const reply = await pool.run({ kind: 'shrink', subject, failure, runs, untilMs }, worker);
+    if (reply.kind === 'bug') loop.bug = reply;
+    if (reply.kind === 'recorded' && reply.failure !== undefined)
+      loop.store({ ...caught, failure: reply.failure, report: reply.report });
+  };
+  await onEachWorker(pool.size, (worker) => {
+    const isOver = loop.isInterrupted || loop.bug !== undefined || performance.now() >= endMs;
+    const caught = isOver ? undefined : queue.shift();
+    return caught && shrink(caught, worker);
+  });
+}
