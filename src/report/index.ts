@@ -19,7 +19,7 @@ export {
   runLine,
 } from './json.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
-export { listingLines, replayText, shrinkText } from './replay-text.ts';
+export { isRepaired, listingLines, replayText, shrinkText } from './replay-text.ts';
 export {
   batchesSummary,
   batchText,

@@ -79,20 +79,25 @@ function describeRange({ after, by }: NonNullable<Replay['divergence']>): string
 
 function replayHeadline(replay: Replay, colors: Colors): string {
   const { failure, result } = replay;
-  const colour = isSuccess(replay) ? colors.good : colors.bad;
+  const colour = holds(replay) ? colors.good : colors.bad;
   const { base } = failure.schedule;
   const protocolLabel = result.mutant === null ? result.protocol : `${result.protocol}+${result.mutant}`;
   const seedLabel = base === 'defaults' ? 'schedule' : `seed ${base.seed}`;
-  const words = [isSuccess(replay) ? '✓' : '✗', describeOutcome(replay)].map(colour);
+  const words = [holds(replay) ? '✓' : '✗', describeOutcome(replay)].map(colour);
   return [...words, colors.strong(result.scenario), protocolLabel, seedLabel].join('  ');
 }
 
-function isSuccess(replay: Replay): boolean {
-  return replay.outcome === 'reproduced' || replay.outcome === 'holds' || isRepaired(replay);
+function holds(replay: Replay): boolean {
+  return replay.outcome === 'holds' || isRepaired(replay);
 }
 
-/** Whether a changed protocol passes. Without a fingerprint, the code is not known to be the same. */
-function isRepaired({ outcome, violation, isChanged, failure }: Replay): boolean {
+/** A run that holds, or that equals the recorded one, has no difference worth printing. */
+function hasDifference(replay: Replay): boolean {
+  return replay.outcome !== 'reproduced' && !holds(replay);
+}
+
+/** Whether changed code passes. Without a fingerprint, the code is not known to be the same. */
+export function isRepaired({ outcome, violation, isChanged, failure }: Replay): boolean {
   return outcome === 'not-reproduced' && violation === undefined && (isChanged || failure.fingerprint === '');
 }
 
@@ -114,7 +119,7 @@ function recordedLines({ outcome, failure, violation }: Replay): string[] {
 
 function divergenceLines(replay: Replay): string[] {
   const { failure, divergence, result } = replay;
-  if (isSuccess(replay) || failure.digest === undefined) return [];
+  if (!hasDifference(replay) || failure.digest === undefined) return [];
   if (result.digest === failure.digest) return ['the run is the same, but the checks report something else'];
   if (divergence === undefined)
     return [`at an unknown event: the file has ${failure.checkpoints === undefined ? 'no' : 'wrong'} checkpoints`];
@@ -130,7 +135,7 @@ function divergenceLines(replay: Replay): string[] {
 
 function divergenceSteps(replay: Replay, colors: Colors): string[] {
   const { divergence } = replay;
-  return isSuccess(replay) || divergence === undefined ? [] : listingLines(divergence.steps, colors);
+  return !hasDifference(replay) || divergence === undefined ? [] : listingLines(divergence.steps, colors);
 }
 
 const maxUnusedDecisions = 3;

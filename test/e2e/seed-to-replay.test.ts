@@ -18,7 +18,7 @@ it('leads from a seed to a file, and from there to the same failure', async () =
   const folder = temporaryFolder({ 'lossy.yaml': lossy });
   const run = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3']);
   const [, file = ''] = /^ {2}explain +npx tutti explain (failures\/\S+\.json)$/m.exec(run.out) ?? [];
-  expect((await tutti(folder, ['replay', file])).out).toMatch(/^✓ {2}reproduced {2}lossy {2}newsfeed {2}seed 3\n/);
+  expect((await tutti(folder, ['replay', file])).out).toMatch(/^✗ {2}reproduced {2}lossy {2}newsfeed {2}seed 3\n/);
 
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
   const [failure] = reportSchema.parse(JSON.parse(out)).failures ?? [];
@@ -33,7 +33,7 @@ it('replay, shrink and explain take a scenario with a seed', async () => {
   expect(held).toMatchObject({ code: 2, err: expect.stringContaining('calm.yaml:3: does not fail with seed 3') });
   for (const command of ['replay', 'shrink', 'explain']) {
     const { code, out } = await tutti(folder, [command, 'lossy.yaml:3']);
-    expect(code).toBe(0);
+    expect(code).toBe(command === 'replay' ? 1 : 0);
     expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-newsfeed-[a-z-]+-3-\w+(-shrunk)?\.json$/m);
   }
 });

@@ -1,6 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
-import { commandLine, listingLines, replayText, testSnippet } from '../../report/index.ts';
+import { commandLine, isRepaired, listingLines, replayText, testSnippet } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
@@ -53,10 +53,10 @@ export const replayCommand = defineCommand({
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `Exit codes:
-  0   the failure is reproduced; or the file is a regression, and holds
-  1   the file is a regression, and fails
+  0   the run holds: the bug is fixed
+  1   the recorded failure is still there; or the file is a regression, and fails
   2   wrong options, or a file that cannot be replayed
-  4   the run differs from the recorded one, or no longer fails
+  4   the run fails with another violation, or differs although the code has not changed
   70  a bug in tutti
 With --against: 0 if the runs are the same, 1 if they differ.`,
   action: replayFailure,
@@ -142,9 +142,12 @@ function listEvents(
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
 
-function replayExitCode({ outcome }: Replay): ExitCode {
-  if (outcome === 'fails') return ExitCode.notAsExpected;
-  return outcome === 'reproduced' || outcome === 'holds' ? ExitCode.asExpected : ExitCode.diverged;
+/** Like a test: 0 only if the run holds. */
+function replayExitCode(result: Replay): ExitCode {
+  const { outcome, isChanged } = result;
+  if (outcome === 'holds' || isRepaired(result)) return ExitCode.asExpected;
+  const stillFails = outcome === 'reproduced' || outcome === 'fails' || (outcome === 'diverged' && isChanged);
+  return stillFails ? ExitCode.notAsExpected : ExitCode.diverged;
 }
 
 function replayJson(

@@ -39,8 +39,8 @@ describe('tutti explore --exhaustive', () => {
     expect(printed[0]).toContain(`npx tutti replay ${file}`);
     expect(printed[0]).toContain('with no deviation everything holds');
     const { terminal, printed: replayed } = fakeTerminal();
-    expect(await replayFailure(file, {}, terminal)).toBe(0);
-    expect(replayed[0]).toMatch(/^✓ {2}reproduced/);
+    expect(await replayFailure(file, {}, terminal)).toBe(1);
+    expect(replayed[0]).toMatch(/^✗ {2}reproduced/);
   });
 
   it('exits with 0 for an expected failure, and with 1 if the expected failure is missing', async () => {

@@ -66,7 +66,7 @@ describe('tutti replay', () => {
     };
     expect(await replayed(shrunk)).toMatchObject({ code: 4 });
     const { code, printed } = await replayed(shrunk, { found: true });
-    expect(code).toBe(0);
+    expect(code).toBe(1);
     expect(printed).toMatch(/repeat +npx tutti replay \S+failure\.json --found$/);
   });
 
@@ -90,7 +90,7 @@ describe('tutti replay', () => {
       /^F:\d+:15: sound-relay was passed as a value when this failure was found, so its file is unknown\n {2}name the file: --protocol FILE$/,
     );
     const protocol = 'test/fixtures/protocols/sound-relay.ts';
-    expect((await replayed(ofValue, { protocol })).printed).toMatch(/^✓ {2}reproduced/);
+    expect((await replayed(ofValue, { protocol })).printed).toMatch(/^✗ {2}reproduced/);
     expect((await replayed(ofValue, { protocol, vitest: true })).printed).toContain(
       `import protocol from './${protocol}';`,
     );
@@ -100,7 +100,7 @@ describe('tutti replay', () => {
     const overrides = [1, 2, 3, 4, 5].map((nth) => ({ decision: `send c9>chat1 send #${nth} loss`, value: 1 }));
     const vain = { ...failure, schedule: { ...failure.schedule, overrides } };
     const { code, printed } = await replayed(vain);
-    expect(code).toBe(0);
+    expect(code).toBe(1);
     expect(printed).toContain(`
   unused      this run never used 5 decisions of the file:
               send c9>chat1 send #1 loss
@@ -112,15 +112,15 @@ describe('tutti replay', () => {
     expect(unusedDecisions).toEqual({ count: 5, first: overrides.slice(0, 3).map(({ decision }) => decision) });
   });
 
-  it('exits with 0 for a reproduced failure, and shows the events that led to it', async () => {
+  it('exits with 1 for a reproduced failure, and shows the events that led to it', async () => {
     const { code, printed } = await replayed(failure);
-    expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}reproduced {2}power-loss {2}chat-server\+ack-before-sync {2}seed 1\n/);
+    expect(code).toBe(1);
+    expect(printed).toMatch(/^✗ {2}reproduced {2}power-loss {2}chat-server\+ack-before-sync {2}seed 1\n/);
     expect(printed).toContain('  ! 0.060s  chat1 loses power');
     expect(printed).not.toMatch(/^ {2}(recorded|differs|changed) |, was /m);
   });
 
-  it('exits with 4 if the run differs or does not fail', async () => {
+  it('exits with 4 if the same code gives another run', async () => {
     const otherwise = await replayed({ ...failure, digest: '0'.repeat(16) });
     expect(otherwise).toMatchObject({
       code: 4,
@@ -133,10 +133,21 @@ describe('tutti replay', () => {
     expect(lost.printed).toContain(`recorded    ${violation.signature} at 0.080893s, event 42`);
   });
 
-  it('reads like good news if the code has changed and the run holds', async () => {
+  it('exits with 1 if changed code has the same violation in another run', async () => {
+    const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), digest: '0'.repeat(16) });
+    expect([code, printed]).toEqual([1, expect.stringContaining('reproduced, but the run differs')]);
+  });
+
+  it('exits with 4 if changed code has another violation', async () => {
+    const violation = { ...failure.violation, signature: 'ordered/gap' };
+    const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), violation });
+    expect([code, printed]).toEqual([4, expect.stringContaining('now there is another violation')]);
+  });
+
+  it('exits with 0 if the code has changed and the run holds', async () => {
     const repaired = { ...failure, fingerprint: '0'.repeat(16), schedule: { ...failure.schedule, base: 'defaults' } };
     const { code, printed } = await replayed(repaired as Failure);
-    expect(code).toBe(4);
+    expect(code).toBe(0);
     expect(printed).toMatch(/^✓ {2}no longer fails {2}power-loss /);
     expect(printed).toContain('next        add "expect": "held" to the file');
     expect(printed).not.toMatch(/^ {2}differs /m);
@@ -185,11 +196,11 @@ describe('tutti replay', () => {
 
   it('prints one object under --json', async () => {
     const { code, printed } = await replayed(failure, { json: true, follow: 'c2-4' });
-    expect(code).toBe(0);
+    expect(code).toBe(1);
     expect(JSON.parse(printed)).toMatchObject({
       tool,
-      asExpected: true,
-      exitCode: 0,
+      asExpected: false,
+      exitCode: 1,
       outcome: 'reproduced',
       recorded: { signature: 'persisted/overwritten', event: 42, digest: failure.digest },
       replayed: { verdict: 'violated', violation: { event: 42 }, digest: failure.digest },
@@ -246,7 +257,7 @@ describe('tutti replay', () => {
   it('names a fault or an operation of the schedule that does not fit the scenario', async () => {
     const schedule = materialize({ ...found.prepared, schedule: failure.schedule, keepGoing: false });
     const told = failureText({ ...failure, schedule });
-    expect((await replayed(told)).code).toBe(0);
+    expect((await replayed(told)).code).toBe(1);
     expect(await refused(edited('"fault": "power-loss-it #1"', '"fault": "crash-nobody #1"', told))).toMatch(
       /^F:\d+:18: fault "crash-nobody #1" of the schedule names no rule of the fault plan; its rules are power-loss-it/,
     );
@@ -295,9 +306,9 @@ describe('tutti replay', () => {
       stdin.emit('data', Buffer.from('g42\r'));
       expect(shown.mock.calls.at(-1)?.[0]).toContain('>   ✗ 0.080893s  42');
       stdin.emit('data', Buffer.from('q'));
-      expect(await walk).toBe(0);
+      expect(await walk).toBe(1);
       expect(raw).toEqual([true, false]);
-      expect(printed.join('\n')).toMatch(/^✓ {2}reproduced/);
+      expect(printed.join('\n')).toMatch(/^✗ {2}reproduced/);
     } finally {
       shown.mockRestore();
       Object.assign(stdin, { isTTY: isTerminal[0], setRawMode });
