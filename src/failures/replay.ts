@@ -36,7 +36,7 @@ export interface Replay {
   readonly violation: FailureViolation | undefined;
   /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
   readonly divergence: ReplayDivergence | undefined;
-  /** Whether the protocol's code has changed since the file was written. */
+  /** Whether the code under test has changed since the file was written. */
   readonly isChanged: boolean;
   /** The binaries that differ from those in the file, by name. */
   readonly changedBinaries: readonly string[];

@@ -4,6 +4,7 @@ import type { Difference, EventText } from '../failures/difference.ts';
 import type { PathStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
+import { runTitle } from './run-text.ts';
 import { changesSection, type FailureFileChanges, section } from './sections.ts';
 import { violationLines } from './violation.ts';
 
@@ -34,14 +35,12 @@ export function explainText(explanation: Explanation, { colors, file, protocol, 
 }
 
 function explanationHeadline({ failure, result, isShrunk }: Explanation, colors: Colors): string {
-  const protocolLabel = result.mutant === null ? result.protocol : `${result.protocol}+${result.mutant}`;
   const { elements = [], elementsBefore = 0 } = failure.counterexample ?? {};
   const of = isShrunk ? `, shrunk from ${formatCount(elementsBefore)}` : '';
   return [
     colors.bad('✗'),
     colors.bad('explained'),
-    colors.strong(result.scenario),
-    protocolLabel,
+    runTitle({ ...result, seed: undefined }, colors),
     `${pluralize(elements.length, 'element')}${of}`,
   ].join('  ');
 }

@@ -85,7 +85,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
   const virtualUs = runs.reduce((total, { result }) => total + result.virtualUs, 0);
   const events = runs.reduce((total, { result }) => total + result.events, 0);
   const explored = [
-    `${pluralize(runs.length, 'run')} of ${pluralize(batches.length, 'scenario')}${describeSeedsPerScenario(wantsCoverage || ended !== 'done' ? undefined : seeds, shard)}`,
+    `${pluralize(runs.length, 'run')} of ${pluralize(batches.length, 'scenario')}${describeSeedsPerScenario(wantsCoverage || ended !== 'done' || batches.length < 2 ? undefined : seeds, shard)}`,
     `${shortDuration(virtualUs)} of virtual time, ${pluralize(events, 'event')}`,
   ];
   const speed = [

@@ -27,6 +27,7 @@ export {
   type CounterexampleTextOptions,
   counterexampleText,
   runText,
+  runTitle,
 } from './run-text.ts';
 export { changesSection, type FailureFileChanges, judgedByText } from './sections.ts';
 export { survivalText } from './survival.ts';

@@ -48,18 +48,25 @@ export class ExplorationProgress {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
       return [this.#shrinking, ...left, ...found].join('  ');
     }
-    const perS = elapsedMs <= 0 ? 0 : Math.round((this.#runs * 1000) / elapsedMs);
-    const of = this.#total === undefined ? '' : ` of ${formatCount(this.#total)}`;
     const parts = [
-      `${formatCount(this.#runs)}${of} runs`,
-      `${formatCount(perS)}/s`,
+      this.#total === undefined
+        ? pluralize(this.#runs, 'run')
+        : `${formatCount(this.#runs)} of ${pluralize(this.#total, 'run')}`,
+      ...this.#speed(elapsedMs),
       ...this.#left(elapsedMs),
       ...found,
     ];
     return [...parts, this.#last].join('  ');
   }
 
+  #speed(elapsedMs: number): string[] {
+    if (this.#runs === 0 || elapsedMs <= 0) return [];
+    const perS = (this.#runs * 1000) / elapsedMs;
+    return [perS >= 1 ? `${formatCount(Math.round(perS))}/s` : `${(1 / perS).toFixed(1)}s per run`];
+  }
+
   #left(elapsedMs: number): string[] {
+    if (this.#runs === 0 && this.#forMs === undefined) return [];
     const leftMs =
       this.#forMs === undefined
         ? (elapsedMs * (Math.max(this.#runs, this.#total ?? 0) - this.#runs)) / Math.max(1, this.#runs)

@@ -3,6 +3,7 @@ import type { Replay } from '../failures/replay.ts';
 import type { PathStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
+import { runTitle } from './run-text.ts';
 import { changesSection, type FailureFileChanges, judgedByLines, section } from './sections.ts';
 import { counterexampleSection, violationLines } from './violation.ts';
 
@@ -78,13 +79,9 @@ function describeRange({ after, by }: NonNullable<Replay['divergence']>): string
 }
 
 function replayHeadline(replay: Replay, colors: Colors): string {
-  const { failure, result } = replay;
   const colour = holds(replay) ? colors.good : colors.bad;
-  const { base } = failure.schedule;
-  const protocolLabel = result.mutant === null ? result.protocol : `${result.protocol}+${result.mutant}`;
-  const seedLabel = base === 'defaults' ? 'schedule' : `seed ${base.seed}`;
   const words = [holds(replay) ? '✓' : '✗', describeOutcome(replay)].map(colour);
-  return [...words, colors.strong(result.scenario), protocolLabel, seedLabel].join('  ');
+  return [...words, runTitle(replay.result, colors)].join('  ');
 }
 
 function holds(replay: Replay): boolean {

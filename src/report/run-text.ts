@@ -193,9 +193,22 @@ export function protocolLabel({
   return mutant === null ? protocol : `${protocol}+${mutant}`;
 }
 
+/** Scenario, protocol and seed, for a headline. Programs have no protocol, and a shrunk failure has no seed. */
+export function runTitle(
+  run: Pick<RunResult, 'scenario' | 'protocol' | 'mutant'> & { readonly seed?: string | undefined },
+  colors: Colors = noColors,
+): string {
+  const { scenario, protocol, seed = 'defaults' } = run;
+  return [
+    colors.strong(scenario),
+    ...(protocol === 'programs' ? [] : [protocolLabel(run)]),
+    ...(seed === 'defaults' ? [] : [`seed ${seed}`]),
+  ].join('  ');
+}
+
 function describeSeeds(seeds: readonly string[], each: BatchUnit = 'seed'): string {
   if (seeds.length > 1) return `${seeds.length} ${each}s`;
-  return seeds[0] === 'defaults' ? 'schedule' : `seed ${seeds[0]}`;
+  return seeds[0] === 'defaults' ? 'recorded' : `seed ${seeds[0]}`;
 }
 
 function formatWallTime(wallMs: number): string {
@@ -252,10 +265,8 @@ export function counterexampleText(
 
 const noColors = colorsAt(0);
 
-function runHeadline({ verdict, scenario, protocol, mutant, seed }: RunResult, colors: Colors): string {
+function runHeadline(run: RunResult, colors: Colors): string {
+  const { verdict } = run;
   const colour = verdict === 'held' ? colors.good : verdict === 'vacuous' ? colors.warn : colors.bad;
-  const label = mutant === null ? protocol : `${protocol}+${mutant}`;
-  return [colour(verdict), colors.strong(scenario), label, seed === 'defaults' ? 'schedule' : `seed ${seed}`].join(
-    '  ',
-  );
+  return `${colour(verdict)}  ${runTitle(run, colors)}`;
 }

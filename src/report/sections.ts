@@ -112,11 +112,19 @@ const drawnSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'wor
 /** The main sections of a scenario that `chaos` generated, as YAML. */
 function drawnLines(scenario: NonNullable<RunResult['drawn']>): string[] {
   return drawnSections.flatMap((key) => {
-    const value = scenario[key];
+    const value = key === 'workload' ? drawnWorkload(scenario[key]) : scenario[key];
     if (value === undefined) return [];
     if (Array.isArray(value)) return [`${key}:`, ...value.map(({ atLeast: _, ...entry }) => `  - ${flowYaml(entry)}`)];
     return wrapItems(`${key}: ${flowYaml(value)}`.split(', ')).map((line, nth) => (nth === 0 ? line : `  ${line}`));
   });
+}
+
+/** Leaves out two keys that only switch a default off: the limit on refusals, and messages beside `operations`. */
+function drawnWorkload(workload: unknown = {}): object | undefined {
+  const isOff = (key: string, value: unknown) =>
+    (key === 'refused' && value === '100%') || (key === 'broadcasts' && value === 0);
+  const entries = Object.entries(workload as object).filter(([key, value]) => !isOff(key, value));
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
 function flowYaml(value: unknown): string {
@@ -145,7 +153,7 @@ function uniqueTexts(texts: readonly string[]): string[] {
 /** Differences between the code that wrote a failure file and the current code. */
 export interface FailureFileChanges {
   readonly failure: Pick<Failure, 'tool'>;
-  /** Whether the protocol's code has changed. */
+  /** Whether the code under test has changed. */
   readonly isChanged: boolean;
   readonly changedBinaries: readonly string[];
   /** Name and version of this tutti. */
@@ -156,7 +164,7 @@ export function changesSection(
   { failure, isChanged, changedBinaries, tool }: FailureFileChanges,
   colors: Colors,
 ): string[] {
-  const lines = isChanged ? ["the protocol's code has changed since the file was written"] : [];
+  const lines = isChanged ? ['the code under test has changed since the file was written'] : [];
   for (const name of changedBinaries) lines.push(`the file was written with another build of ${name}`);
   if (failure.tool !== tool) lines.push(`the file was written by ${failure.tool}; this is ${tool}`);
   return section('changed', lines, colors.warn);

@@ -36,7 +36,7 @@ describe('toHold()', () => {
     expect(file).toMatch(/^forgets-chat-server\+ack-before-sync-lost-1-[0-9a-f]{6}\.json$/);
     const path = join(failures, file);
     expect(complaint).toMatch(
-      /^expected to hold, but it did not\n\nviolated {2}forgets {2}chat-server\+ack-before-sync {2}schedule\n/,
+      /^expected to hold, but it did not\n\nviolated {2}forgets {2}chat-server\+ack-before-sync\n/,
     );
     expect(complaint).toContain('✗ lost');
     expect(complaint).toMatch(/\n {2}shrunk {6}from \d+ elements to \d, and each one is needed\n/);

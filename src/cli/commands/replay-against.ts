@@ -5,7 +5,7 @@ import { replayOptionsOf } from '../../failures/replay.ts';
 import { kindOf } from '../../files/read.ts';
 import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
-import { differenceText, traceLine } from '../../report/index.ts';
+import { differenceText, runTitle, traceLine } from '../../report/index.ts';
 import { execute } from '../../run/execution.ts';
 import { describeEvent, nodeNamesOf, type RunOptions } from '../../run/index.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -133,7 +133,7 @@ async function openSide(given: string, options: SideOptions): Promise<Side> {
     return {
       kind: 'trace',
       given,
-      description: `trace of ${describeRun({ scenario, protocol, mutant, seed })}`,
+      description: `trace of ${runTitle({ scenario, protocol, mutant, seed })}`,
       trace,
     };
   }
@@ -142,7 +142,7 @@ async function openSide(given: string, options: SideOptions): Promise<Side> {
   const opened = openFailure(given, options.protocol);
   const { prepared, failure } = opened;
   const { base } = failure.schedule;
-  const description = describeRun({ ...labelsOf(prepared), seed: base === 'defaults' ? undefined : base.seed });
+  const description = runTitle({ ...labelsOf(prepared), seed: base === 'defaults' ? undefined : base.seed });
   const run = replayOptionsOf(failure, prepared);
   return { kind: 'failure', given, description, options: run, withInputErrors: (act) => withErrorsInFile(opened, act) };
 }
@@ -169,24 +169,12 @@ async function openScenarioSide(
   return {
     kind: 'run',
     given,
-    description: describeRun({ ...labelsOf(prepared), seed: chosen }),
+    description: runTitle({ ...labelsOf(prepared), seed: chosen }),
     options: runOptionsOf(prepared, scheduleOfSeed(chosen)),
     withInputErrors: (act) => withInputErrors(prepared, act),
   };
 }
 
-function labelsOf({ scenario, protocol, mutant }: PreparedScenario): Omit<RunLabels, 'seed'> {
+function labelsOf({ scenario, protocol, mutant }: PreparedScenario) {
   return { scenario: scenario.name, protocol: protocol.name, mutant: mutant ?? null };
-}
-
-interface RunLabels {
-  readonly scenario: string;
-  readonly protocol: string;
-  readonly mutant: string | null;
-  readonly seed: string | undefined;
-}
-
-function describeRun(of: RunLabels): string {
-  const protocolLabel = of.mutant === null ? of.protocol : `${of.protocol}+${of.mutant}`;
-  return `${of.scenario}  ${protocolLabel}  ${of.seed === undefined ? 'schedule' : `seed ${of.seed}`}`;
 }

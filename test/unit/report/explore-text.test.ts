@@ -92,7 +92,7 @@ leader-crash  rooms  fails with 1 seed (2)
 
   it('names the shard, and says that a shard has no canary', () => {
     const part = summarize(findingsWith({ shard: { index: 2, of: 4 } }));
-    expect(text(part)).toContain('explored    1 run of 1 scenario, with 4 seeds each: shard 2 of 4');
+    expect(text(part)).toContain('explored    1 run of 1 scenario: shard 2 of 4');
     expect(text(part)).toContain('canary      runs with shard 1');
   });
 });
@@ -201,7 +201,7 @@ describe('progress', () => {
     const progress = new ExplorationProgress({ seeds: undefined, forMs: 30_000 }, 2, () => nowMs);
     nowMs = 10_000;
     progress.addRun(resultWith());
-    expect(progress.text()).toBe('1 runs  0/s  20s left  leader-crash seed 1');
+    expect(progress.text()).toBe('1 run  10.0s per run  20s left  leader-crash seed 1');
   });
 
   it('shows the position and speed of one run, and starts again for its repetition', () => {

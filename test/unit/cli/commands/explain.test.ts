@@ -58,7 +58,7 @@ describe('tutti explain', () => {
 
   it('says that the code has changed since, whether it still fails or not', async () => {
     const before = { ...story, fingerprint: '0123456789abcdef', tool };
-    const changed = "  changed     the protocol's code has changed since the file was written";
+    const changed = '  changed     the code under test has changed since the file was written';
     expect((await explained(before)).printed).toContain(`\n${changed}\n`);
     expect(JSON.parse((await explained(before, { json: true })).printed)).toMatchObject({ protocolChanged: true });
     expect((await explained({ ...story, tool })).printed).not.toContain('changed');

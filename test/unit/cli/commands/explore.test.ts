@@ -32,7 +32,7 @@ describe('tutti explore', () => {
   it('exits with 0 and writes no files if every result is as expected', async () => {
     const { code, folder, printed, logged } = await explored(small);
     expect(code).toBe(0);
-    expect(printed[0]).toContain('explored    3 runs of 1 scenario, with 3 seeds each');
+    expect(printed[0]).toContain('explored    3 runs of 1 scenario');
     expect(printed[1]).toContain('1 scenario as expected, 3 runs');
     expect(logged).toEqual([]);
     expect(readdirSync(folder)).toEqual(['a.yaml']);
@@ -126,7 +126,7 @@ describe('tutti explore', () => {
   it('says that nothing ran if a shard has no seeds', async () => {
     const { code, printed } = await explored(small, { seeds: '2', shard: '3/3' });
     expect(code).toBe(0);
-    expect(printed[0]).toMatch(/^ {2}explored {4}0 runs of 0 scenarios, with 2 seeds each: shard 3 of 3\n/);
+    expect(printed[0]).toMatch(/^ {2}explored {4}0 runs of 0 scenarios: shard 3 of 3\n/);
   });
 
   it.each<readonly [string, ExploreRequest, string]>([

@@ -168,7 +168,7 @@ describe('tutti replay', () => {
 
   it('says what changed since the file was written', async () => {
     const { printed } = await replayed({ ...failure, tool: 'tutti 0.0.9', fingerprint: '0'.repeat(16) });
-    expect(printed).toContain("changed     the protocol's code has changed since the file was written");
+    expect(printed).toContain('changed     the code under test has changed since the file was written');
     expect(printed).toContain(`the file was written by tutti 0.0.9; this is ${tool}`);
   });
 
