@@ -163,12 +163,12 @@ function requireCurrentFolder(): void {
   }
 }
 
-/** @throws InputError. No argument may be empty, and most empty ones come from the shell. */
+/** @throws InputError. No argument may be empty, and most empty ones come from an unset shell variable. */
 function requireNoEmptyWord(words: readonly string[]): void {
   const at = words.findIndex((word) => /^(--[a-z-]+=)?$/.test(word));
   if (at < 0) return;
-  const place = ['tutti', ...words.slice(0, at), words[at] || '""'].join(' ');
-  throw InputError.of(place, 'the last word is empty', 'is a variable of the shell not set?');
+  const commandLine = ['tutti', ...words.slice(0, at), words[at] || '""'].join(' ');
+  throw InputError.of(commandLine, 'the last word is empty', 'is a shell variable not set?');
 }
 
 function createProgram(): Command {

@@ -12,11 +12,11 @@ export function usageError(option: string, message: string, remedy?: string): Sc
 }
 
 export function errorJson({ file, line, column, message, remedy }: ScenarioError): ErrorJson {
-  const place = line === 0 ? { line: null, column: null } : { line, column };
-  return { file, ...place, message, remedy: remedy ?? null };
+  const position = line === 0 ? { line: null, column: null } : { line, column };
+  return { file, ...position, message, remedy: remedy ?? null };
 }
 
-/** Other errors than a FileError are bugs, and thrown again. */
+/** Converts a FileError. Any other error is a bug, and is rethrown. */
 export function fileProblem(error: unknown, remedy?: string): ScenarioError {
   if (!(error instanceof FileError)) throw error;
   return usageError(error.path, error.description, remedy);
@@ -30,7 +30,7 @@ export function pickOne<Word extends string>(option: string, word: string, known
   throw InputError.of(option, description, `one of ${known.join(', ')}`);
 }
 
-/** Turns an error of commander into one of our own form. */
+/** Converts an error of commander to the format of our own errors. */
 export function commanderError(error: CommanderError, errorOutput: string): ScenarioError {
   if (error.code === 'commander.help')
     return usageError('tutti', 'the command is missing', 'tutti --help lists all commands');

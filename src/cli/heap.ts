@@ -12,8 +12,8 @@ import { ExitCode } from './exit-codes.ts';
 const forwardedSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * A terminal sends Ctrl-C to both processes. Only if the child still runs after this time, the signal is forwarded.
- * SIGTERM becomes SIGINT, because only that ends a run that is under way, and leaves the results printed.
+ * A terminal sends Ctrl-C to both processes. The signal is forwarded only if the child still runs after this time.
+ * SIGTERM becomes SIGINT, because only SIGINT can end a run midway and still print the results.
  */
 const forwardDelayMs = 1_000;
 

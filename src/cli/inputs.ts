@@ -31,7 +31,7 @@ import { defaultFolder, type OptionValues, type scenarioOptions } from './option
 import { OutputFolder, saveFailure } from './output-folder.ts';
 import { tool } from './terminal.ts';
 
-/** Scenario files and regressions. Paths start like those on the command line. */
+/** Scenario files and regressions. Paths are relative if those on the command line are. */
 export interface ScenarioFiles {
   readonly files: readonly string[];
   /** Those of `files` that were found in a folder. */
@@ -43,7 +43,7 @@ export interface ScenarioFiles {
 
 const regressionFolderName = 'regressions';
 
-/** A folder stands for every `*.yaml` and `regressions/*.json` in it and in its subfolders. */
+/** A folder expands to every `*.yaml` and `regressions/*.json` in it and in its subfolders. */
 export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
   const files: string[] = [];
   const regressions: string[] = [];
@@ -87,7 +87,7 @@ export function orDefaultScenarios(given: readonly string[]): readonly string[] 
 }
 
 /**
- * The files of a folder, then those of its subfolders, by name. Skips what is hidden, as editors leave hidden links
+ * The files of a folder, then those of its subfolders, by name. Skips hidden files, as editors leave hidden links
  * beside unsaved files, and `node_modules`. Does not follow links to folders. @throws FileError
  */
 export function filesIn(folder: string): string[] {
@@ -179,7 +179,7 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
       continue;
     }
     const given = { file, text, set: request.set, mutant: request.mutant };
-    // Neither a protocol nor its mutant can run in place of programs.
+    // Neither a protocol nor its mutant can replace programs.
     const needsProtocol = chosenProtocol !== undefined || request.mutant !== undefined;
     if (needsProtocol && found.inFolders.has(file) && hasPrograms(given)) continue;
     const { input, chosen } = chosenProtocol ? { input: given, chosen: chosenProtocol } : loadOwnProtocol(given);
@@ -229,7 +229,7 @@ export interface PreparedFailure extends FailureFile {
   readonly prepared: PreparedScenario;
 }
 
-/** How a run is named on the command line, for `--help`. */
+/** The syntax of a run on the command line, for `--help`. */
 export const runSyntax = 'SCENARIO.yaml[+MUTANT][:SEED]';
 
 /** The parts of a run's name. Undefined if it names no scenario. */
@@ -266,7 +266,7 @@ function writeFailure(failure: Failure, { protocol }: PreparedScenario): string 
 }
 
 /**
- * Reads a failure file and loads its protocol. `my.yaml:55` stands for the failure of this run, which gets a file first.
+ * Reads a failure file and loads its protocol. `my.yaml:55` runs this seed, and writes its failure file first.
  * `isAsFound` gives the failure as it was before it was shrunk.
  *
  * @throws InputError if one of them is missing or wrong.

@@ -1,7 +1,7 @@
 /**
  * Commands and their options as data. Each command lists its options in a table, from which commander
- * gets the flags, `--help` its text, and the command's code the type of what the user typed: reading an
- * option that no table declares does not compile. Options that several commands share stand here.
+ * gets the flags, `--help` its text, and the command's code the types of the values: reading an
+ * option that no table declares does not compile. Options that several commands share are defined here.
  */
 
 import { type Command, Option } from 'commander';
@@ -16,7 +16,7 @@ interface OptionSpec {
   readonly help: string;
   /** The letter of the short flag. */
   readonly short?: string;
-  /** What `--help` calls the value; an option without one is a switch. */
+  /** The name of the value in `--help`; an option without one is a switch. */
   readonly value?: string;
   /** Whether it may be given several times. */
   readonly isList?: true;
@@ -28,7 +28,7 @@ interface OptionSpec {
 
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 
-/** What the user typed, by the names of a table. */
+/** The values from the command line, by the keys of a table. */
 export type OptionValues<Table extends OptionTable> = {
   readonly [Name in keyof Table]?: Table[Name] extends { isList: true }
     ? readonly string[]
@@ -45,14 +45,14 @@ interface ArgumentSpec {
 }
 
 type ArgumentValues<Arguments extends readonly ArgumentSpec[]> = {
-  [Place in keyof Arguments]: Arguments[Place]['syntax'] extends `${string}...${string}` ? readonly string[] : string;
+  [Index in keyof Arguments]: Arguments[Index]['syntax'] extends `${string}...${string}` ? readonly string[] : string;
 };
 
 interface CommandDefinition<Arguments extends readonly ArgumentSpec[], Options extends OptionTable> {
   readonly arguments: Arguments;
   readonly options: Options;
   readonly example: string;
-  /** Stands at the end of `--help`. */
+  /** Printed at the end of `--help`. */
   readonly details?: string;
   action(...given: [...ArgumentValues<Arguments>, OptionValues<Options>, Terminal]): ExitCode | Promise<ExitCode>;
 }
@@ -154,7 +154,7 @@ export const workersOption = {
   help: 'number of worker threads; 0 runs everything in the main thread (default: one per core)',
 } as const;
 
-/** Where failure files go unless `--out` names another folder. */
+/** The default of `--out`. */
 export const defaultFolder = 'failures';
 
 export const folderOption = {
@@ -185,7 +185,7 @@ export const batchOptions = {
   ...optionGroup('Output:', { out: folderOption, json: jsonOption }),
 } as const;
 
-/** The most that `--seeds` takes. */
+/** The upper limit of `--seeds`. */
 export const maxSeeds = 1_000_000;
 
 /** @throws InputError unless the text is a whole number within the bounds. */
@@ -194,20 +194,20 @@ export function parseCount(option: string, text: string, min: number, max: numbe
   throw InputError.of(option, `expected a number from ${min} to ${max}, found ${JSON.stringify(text)}`);
 }
 
-export function msOf(place: string, text: string): number {
-  const us = parseMeasure(place, text, duration);
-  if (us < 1_000) throw InputError.of(place, `expected at least 1ms, found ${JSON.stringify(text)}`);
+export function parseMs(option: string, text: string): number {
+  const us = parseQuantity(option, text, duration);
+  if (us < 1_000) throw InputError.of(option, `expected at least 1ms, found ${JSON.stringify(text)}`);
   return us / 1_000;
 }
 
-export function parseMeasure(place: string, text: string, measure: QuantityKind): number {
-  const read = readQuantity(measure, text);
+export function parseQuantity(option: string, text: string, kind: QuantityKind): number {
+  const read = readQuantity(kind, text);
   if ('value' in read) return read.value;
-  throw InputError.of(place, read.wrong, read.remedy);
+  throw InputError.of(option, read.wrong, read.remedy);
 }
 
-/** The most that `--workers` takes. */
+/** The upper limit of `--workers`. */
 export const maxWorkers = 256;
 
-/** The most runs that `--runs` may ask for. */
+/** The upper limit of `--runs`. */
 export const maxRuns = 9_999_999;

@@ -112,7 +112,7 @@ export function unusedFileName(file: string): string {
   throw new Error('there is always another number');
 }
 
-/** The given file or one beside it, if it has the same shrunk failure. */
+/** The given file or one of its `-shrunk` siblings, if it has the same shrunk failure. */
 export function fileWithSame(shrunk: Failure, file: string): string | undefined {
   if (hasSameFailure(file, shrunk)) return file;
   for (const each of possibleFileNames(file)) {

@@ -41,11 +41,11 @@ export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command
   readonly options: RunOptions;
   /** The names of the nodes of its violation. */
   readonly involved: readonly string[];
-  /** Of its failure. The run is executed again for the picture, and has to end in the same way. */
+  /** The signature of its failure. The run is executed again for the picture, and has to end in the same way. */
   readonly signature: string | undefined;
 }
 
-/** The wanted formats with their files. */
+/** The requested formats with their files. */
 export function pictureFiles(request: PictureRequest): (readonly [Format, string])[] {
   return (Object.keys(pictureOptions) as Format[]).flatMap((format) => {
     const file = request[format];
@@ -54,7 +54,7 @@ export function pictureFiles(request: PictureRequest): (readonly [Format, string
 }
 
 /**
- * `outputs` are options with their files.
+ * `outputs` are pairs of an option and its file.
  *
  * @throws InputError if one would overwrite an input or another output; FileError if a picture cannot be written.
  */

@@ -246,17 +246,17 @@ export function missingShardVariable(environment: Environment): string | undefin
   );
 }
 
-function parseShard(text: string, place: string): Shard {
+function parseShard(text: string, source: string): Shard {
   const [, i, n] = /^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? [];
   if (i === undefined || n === undefined) {
     const description = `expected a shard such as 2/4, found ${JSON.stringify(text)}`;
-    throw InputError.of(place, description, '2/4 is the second of four');
+    throw InputError.of(source, description, '2/4 is the second of four');
   }
   const [index, of] = [Number(i), Number(n)];
   if (index < 1 || index > of) {
     const known =
       of < 1 ? 'there must be at least one shard' : `the first shard is 1/${of} and the last is ${of}/${of}`;
-    throw InputError.of(place, `there is no shard ${text}`, known);
+    throw InputError.of(source, `there is no shard ${text}`, known);
   }
   return { index, of };
 }

@@ -28,13 +28,13 @@ const backwardKeys = new Set(['b', 'k', '\u001b[A', '\u001b[D']);
 const interruptKey = '\u0003';
 
 /** The next state. `key` is what a terminal sends for it: one character, or an escape sequence. */
-export function handleKey(state: StepState, key: string, walk: StepperLines): StepState {
+export function handleKey(state: StepState, key: string, listing: StepperLines): StepState {
   const withoutNote = { ...state, note: '' };
   if (key === interruptKey) return { ...withoutNote, isOver: true };
-  if (state.typing !== undefined) return handleTypedKey(withoutNote, state.typing, key, walk);
+  if (state.typing !== undefined) return handleTypedKey(withoutNote, state.typing, key, listing);
   if (key === 'q') return { ...withoutNote, isOver: true };
-  if (forwardKeys.has(key)) return moveTo(withoutNote, state.at + 1, walk);
-  if (backwardKeys.has(key)) return moveTo(withoutNote, state.at - 1, walk);
+  if (forwardKeys.has(key)) return moveTo(withoutNote, state.at + 1, listing);
+  if (backwardKeys.has(key)) return moveTo(withoutNote, state.at - 1, listing);
   if (key === 'g') return { ...withoutNote, typing: { what: 'go', text: '' } };
   if (key === '/') return { ...withoutNote, typing: { what: 'search', text: '' } };
   return { ...withoutNote, note: helpLine };
@@ -49,14 +49,16 @@ function handleTypedKey(
   state: StepState,
   typing: NonNullable<StepState['typing']>,
   key: string,
-  walk: StepperLines,
+  listing: StepperLines,
 ): StepState {
   const { what, text } = typing;
   if (key === '\u001b') return { ...state, typing: undefined };
   if (key === '\u007f' || key === '\b') return { ...state, typing: { what, text: text.slice(0, -1) } };
   if (key === '\r' || key === '\n') {
     const done = { ...state, typing: undefined };
-    return what === 'go' ? goToEvent(done, text, walk) : searchFrom(done, text === '' ? state.searchText : text, walk);
+    return what === 'go'
+      ? goToEvent(done, text, listing)
+      : searchFrom(done, text === '' ? state.searchText : text, listing);
   }
   const isText = key >= ' ' && !key.startsWith('\u001b');
   return isText ? { ...state, typing: { what, text: text + key } } : state;
@@ -70,11 +72,11 @@ function goToEvent(state: StepState, text: string, { events }: StepperLines): St
   return at < 0 ? { ...state, note: `the last event is ${events.at(-1)}` } : { ...state, at };
 }
 
-/** Goes to the next line with the text, and continues from the beginning at the end. */
+/** Goes to the next line with the text, and wraps around at the end. */
 function searchFrom(state: StepState, searchText: string, { lines }: StepperLines): StepState {
   const { at } = state;
   const has = (line: string) => line.toLowerCase().includes(searchText.toLowerCase());
-  const next = lines.findIndex((line, place) => place > at && has(line));
+  const next = lines.findIndex((line, index) => index > at && has(line));
   const to = next < 0 ? lines.findIndex(has) : next;
   return to < 0
     ? { ...state, searchText, note: `"${searchText}" not found` }
@@ -83,13 +85,15 @@ function searchFrom(state: StepState, searchText: string, { lines }: StepperLine
 
 /** The current line with its surroundings, and a status line. */
 export function renderScreen(state: StepState, { lines, events }: StepperLines, rows: number): readonly string[] {
-  const room = Math.max(1, rows - 1);
-  const first = Math.max(0, Math.min(state.at - Math.floor(room / 2), lines.length - room));
-  const shown = lines.slice(first, first + room).map((line, nth) => `${first + nth === state.at ? '>' : ' '} ${line}`);
+  const height = Math.max(1, rows - 1);
+  const first = Math.max(0, Math.min(state.at - Math.floor(height / 2), lines.length - height));
+  const shown = lines
+    .slice(first, first + height)
+    .map((line, nth) => `${first + nth === state.at ? '>' : ' '} ${line}`);
   const { typing } = state;
   if (typing !== undefined) return [...shown, `${typing.what === 'go' ? 'event ' : '/'}${typing.text}`];
-  const place = lines.length === 0 ? 'no events' : `event ${events[state.at]}, ${state.at + 1} of ${lines.length}`;
-  return [...shown, `${place} · ${state.note === '' ? helpLine : state.note}`];
+  const position = lines.length === 0 ? 'no events' : `event ${events[state.at]}, ${state.at + 1} of ${lines.length}`;
+  return [...shown, `${position} · ${state.note === '' ? helpLine : state.note}`];
 }
 
 /** Splits terminal input into keys. */
@@ -129,9 +133,9 @@ const enterScreen = '\u001b[?1049h\u001b[?25l\u001b[?7l';
 const leaveScreen = '\u001b[?7h\u001b[?25h\u001b[?1049l';
 
 /** Returns when the user quits. Restores the terminal even if the process ends before. */
-export async function stepThrough({ input, output }: StepTerminal, walk: StepperLines): Promise<void> {
+export async function stepThrough({ input, output }: StepTerminal, listing: StepperLines): Promise<void> {
   let state: StepState = initialState;
-  const show = () => output.write(`\u001b[H\u001b[J${renderScreen(state, walk, output.rows ?? 24).join('\r\n')}`);
+  const show = () => output.write(`\u001b[H\u001b[J${renderScreen(state, listing, output.rows ?? 24).join('\r\n')}`);
   const restore = () => {
     input.setRawMode(false);
     output.write(leaveScreen);
@@ -151,7 +155,7 @@ export async function stepThrough({ input, output }: StepTerminal, walk: Stepper
     input.on('end', finish);
     input.on('data', (sent) => {
       for (const key of parseKeys(sent.toString('utf8'))) {
-        if (!state.isOver) state = handleKey(state, key, walk);
+        if (!state.isOver) state = handleKey(state, key, listing);
       }
       if (state.isOver) finish();
       else show();

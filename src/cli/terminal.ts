@@ -6,7 +6,7 @@ import { ExitCode } from './exit-codes.ts';
 
 export { tool, version } from '../loader/version.ts';
 
-/** Where a command writes. */
+/** The output of a command. */
 export interface Terminal {
   /** For `print`. Errors have no colours, so that terminals recognize their `file:line`. */
   readonly colors: Colors;
@@ -20,8 +20,8 @@ export interface Terminal {
 
 /** Uses the streams of the process, and the environment variables for colours. */
 export function processTerminal(): Terminal {
-  process.stdout.on('error', endWithoutResults);
-  // Without stderr there is nobody to report to. The exit code stays right.
+  process.stdout.on('error', exitOnWriteError);
+  // An error on stderr cannot be reported, and must not change the exit code.
   process.stderr.on('error', () => undefined);
   // Protocol code prints to stderr, so that the output of `--json` stays one object.
   console.log = console.info = console.debug = console.error;
@@ -59,14 +59,14 @@ export function processTerminal(): Terminal {
 /** How often progress is printed if there is no terminal to show it. */
 const progressEveryMs = 60_000;
 
-function endWithoutResults(error: NodeJS.ErrnoException): void {
+function exitOnWriteError(error: NodeJS.ErrnoException): void {
   // The reader has closed the pipe, as `head` does: this is no error.
   if (error.code === 'EPIPE') process.exit();
   process.stderr.write(`tutti: cannot write results to stdout (${error.code ?? error.message})\n`);
   process.exit(ExitCode.usage);
 }
 
-/** Node itself writes to a file only once, and so loses what does not fit on a disk that gets full. */
+/** Node's stdout ignores a short write to a file, and so silently loses output on a full disk. */
 function writeResults(text: string): void {
   const { fd } = process.stdout;
   if (!fstatSync(fd).isFile()) {
@@ -76,7 +76,7 @@ function writeResults(text: string): void {
   try {
     writeFileSync(fd, text);
   } catch (error) {
-    endWithoutResults(error as NodeJS.ErrnoException);
+    exitOnWriteError(error as NodeJS.ErrnoException);
   }
 }
 
@@ -94,8 +94,8 @@ export interface Interrupts {
   stop(): void;
 }
 
-/** Ctrl-C, and what `timeout`, Kubernetes and most CI systems send. For commands that do not block this thread. */
-export const endingSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM'];
+/** Ctrl-C sends SIGINT; `timeout`, Kubernetes and most CI systems send SIGTERM. For commands that do not block this thread. */
+export const stopSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM'];
 
 /** One Ctrl-C may arrive twice, from the terminal and from npx. */
 const duplicateSignalMs = 1_000;

@@ -6,7 +6,7 @@ import { Recording } from '../../history-files/recording.ts';
 import { checkText } from '../../report/index.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { defineCommand, jsonOption, msOf, type OptionValues } from '../options.ts';
+import { defineCommand, jsonOption, type OptionValues, parseMs } from '../options.ts';
 import { type Terminal, tool } from '../terminal.ts';
 
 const checkOptions = {
@@ -62,7 +62,7 @@ function parseOptions(options: OptionValues<typeof checkOptions>): CheckOptions 
   if (wrong !== undefined) throw InputError.of(`--${wrong.key}`, wrong.reason, `remove --${wrong.key}`);
   return {
     guarantees: Object.values(guarantees).some((value) => value !== undefined) ? guarantees : undefined,
-    latencyMs: options.latency === undefined ? undefined : msOf('--latency', options.latency),
+    latencyMs: options.latency === undefined ? undefined : parseMs('--latency', options.latency),
     isComplete: options.complete,
     isUnfinished: options.unfinished,
   };

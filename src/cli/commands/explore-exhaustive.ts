@@ -32,7 +32,7 @@ import {
   workersOption,
 } from '../options.ts';
 import { OutputFolder } from '../output-folder.ts';
-import { endingSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
 
 export const exhaustiveOptions = optionGroup('Exhaustive search:', {
   exhaustive: { help: 'instead of seeds, try every order of events in one tiny scenario' },
@@ -79,7 +79,7 @@ export async function exploreExhaustively(
   const output = new OutputFolder(request.out ?? defaultFolder, (problem) => terminal.log(formatError(problem)));
   if (request.out !== undefined) output.requireWritable();
   const abortController = new AbortController();
-  const interrupts = watchInterrupts(endingSignals, () => abortController.abort());
+  const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
   const startedMs = performance.now();
   try {
     const result = await exhaust(prepared, {
@@ -145,7 +145,7 @@ function describeProgress({ deviations, done, branches, runs, states }: SearchPr
   return `${part}  ${pluralize(runs, 'run')}  ${pluralize(states, 'state')}`;
 }
 
-/** Makes the same search again. */
+/** The command that repeats the search. */
 function searchCommand(file: string, request: ExhaustiveRequest): CommandCall {
   const { workers, out, json, ...options } = request;
   return { command: 'explore', file, options };

@@ -15,11 +15,11 @@ import {
   defineCommand,
   maxSeeds,
   maxWorkers,
-  msOf,
   type OptionValues,
   optionGroup,
   parseCount,
-  parseMeasure,
+  parseMs,
+  parseQuantity,
   requireMode,
   scenariosArgument,
   workersOption,
@@ -35,7 +35,7 @@ import {
   type ShardOption,
   writeReports,
 } from '../reporters.ts';
-import { endingSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
@@ -99,7 +99,7 @@ export async function exploreScenarios(
   // Any flag invalidates the code cache that comes with Node, and each process of a program then starts more slowly.
   if (plan.scenarios.every(({ prepared }) => prepared.scenario.programs === undefined)) setEngineOptions();
   const abortController = new AbortController();
-  const interrupts = watchInterrupts(endingSignals, () => abortController.abort());
+  const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
   const subjects: Subject[] = [];
   const { index, of } = shardOption?.shard ?? wholeShard;
   const seeds = settings.seeds && Math.ceil((settings.seeds - index + 1) / of);
@@ -158,7 +158,7 @@ const shrinkRuns = 2_000;
 function readExploreOptions(request: ExploreRequest, environment: Environment): ExploreSettings {
   const { untilCovered = false, stopOnFirst = false, shrink = true } = request;
   const shardOption = readShardOption(request.shard, environment);
-  const forMs = request.for === undefined ? undefined : msOf('--for', request.for);
+  const forMs = request.for === undefined ? undefined : parseMs('--for', request.for);
   if (forMs !== undefined && request.seeds !== undefined) throw conflictError('--for', '--seeds');
   if (untilCovered && forMs !== undefined)
     throw conflictError('--until-covered', '--for', 'set the number of seeds in each round instead: --seeds 50');
@@ -173,9 +173,9 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     seeds: forMs === undefined ? parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, maxSeeds) : undefined,
     workers:
       request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers),
-    selfCheckPpm: request.selfCheck === undefined ? defaultSelfCheckPpm : ppmOf('--self-check', request.selfCheck),
+    selfCheckPpm: request.selfCheck === undefined ? defaultSelfCheckPpm : parsePpm('--self-check', request.selfCheck),
     heartbeatTimeoutMs:
-      request.patience === undefined ? defaultHeartbeatTimeoutMs : msOf('--patience', request.patience),
+      request.patience === undefined ? defaultHeartbeatTimeoutMs : parseMs('--patience', request.patience),
     shrinkRuns: shrink ? shrinkRuns : 0,
     memoryMb: request.memory === undefined ? undefined : parseCount('--memory', request.memory, 16, 1_000_000),
     untilCovered,
@@ -183,6 +183,6 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
   };
 }
 
-function ppmOf(place: string, text: string): number {
-  return text === '0' ? 0 : parseMeasure(place, text, share);
+function parsePpm(option: string, text: string): number {
+  return text === '0' ? 0 : parseQuantity(option, text, share);
 }

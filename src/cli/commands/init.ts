@@ -25,14 +25,14 @@ workload: { broadcasts: 200, every: 5ms..15ms }
 # Lets each seed of \`npx tutti explore\` draw faults of its own.
 # chaos: everything
 
-# What goes wrong, and when; \`tutti list faults -v\` says what may stand here.
+# The faults and their times; \`tutti list faults -v\` lists all kinds.
 # faults:
 #   - { every: 400ms..900ms, crash: s1, restart: 50ms }
 
 expect: held
 `;
 
-export const protocolTemplate = `// One server numbers what is said and tells everyone once. To watch it fail, write "loss: 1%" in tutti.yaml.
+export const protocolTemplate = `// One server numbers each message and sends it to everyone once. To watch it fail, write "loss: 1%" in tutti.yaml.
 import type { Host, Message, Process, Protocol } from 'tutti';
 
 type Packet = { kind: 'say' | 'said'; room: string; message: Message; position: number };
@@ -64,7 +64,7 @@ const server = (clients: number) => (host: Host<Packet>): Process<Packet> => {
 };
 const echoRoom: Protocol<Packet> = {
   name: 'echo-room',
-  summary: 'One server in memory numbers what is said and tells everyone once.',
+  summary: 'One server in memory numbers each message and sends it to everyone once.',
   topologyOptions: [], // it has no shards, replicas or gateways to count
   layout: ({ clients }) => [
     { name: 's1', role: 'replica', boot: server(clients) }, // node 1; clients are 2, 3, 4, …
@@ -80,7 +80,7 @@ summary: Three people talk, and nobody may miss a message.
 programs:
   # Your service, as it is. Others reach it as http://server:3000.
   server: { run: ./server.mjs }
-  # Stands for a person who uses it.
+  # Simulates a user of the service.
   client: { run: ./client.mjs, role: client, count: 3 }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
@@ -91,7 +91,7 @@ workload: { broadcasts: 30, every: 100ms }
 # Lets each seed of \`npx tutti explore\` draw faults of its own.
 # chaos: everything
 
-# What goes wrong, and when; \`tutti list faults -v\` says what may stand here.
+# The faults and their times; \`tutti list faults -v\` lists all kinds.
 faults:
   - { at: 1s, disconnect: client, for: 1s }
   # - { every: 1s..2s, crash: server, restart: 100ms }
@@ -114,7 +114,7 @@ function programTemplates(): readonly Template[] {
   const shipped = (name: string) => readText(join(shippedFolder, 'programs/http-chat', name));
   return [
     { name: 'tutti.yaml', text: programScenarioTemplate, about: 'a scenario: who takes part, and what goes wrong' },
-    { name: 'server.mjs', text: shipped('server.mjs'), about: 'a chat server: your own service takes its place' },
+    { name: 'server.mjs', text: shipped('server.mjs'), about: 'a chat server: replace it with your own service' },
     { name: 'client.mjs', text: shipped('client.mjs'), about: 'a person who uses it' },
   ];
 }
@@ -199,7 +199,7 @@ export const initCommand = defineCommand({
   },
 });
 
-/** Overwrites no file. Returns the paths as a shell takes them. */
+/** Overwrites no file. Returns the paths, quoted for a shell. */
 function writeTemplates(templates: readonly Template[], folder: string, { colors, print }: Terminal): string[] {
   const files = templates.map(({ name, text, about }) => ({ path: join(folder, name), text, about }));
   const existing = files.filter(({ path }) => exists(path));

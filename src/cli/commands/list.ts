@@ -156,11 +156,11 @@ function listText(items: readonly Item[], verbose: boolean, colors: Colors): str
   const columns = [{ ...left, paint: colors.strong }, ...(items[0]?.columns ?? []).map(() => left), left];
   const labels = columnWidths(items.flatMap(({ details }) => details.map(([label]) => [label])));
   return items
-    .flatMap(({ details }, place) => {
-      const head = formatRow(rows[place] ?? [], widths, columns);
+    .flatMap(({ details }, index) => {
+      const head = formatRow(rows[index] ?? [], widths, columns);
       if (!verbose) return [head];
       const detailLines = details.map(([label, text]) => `  ${colors.faint(label.padEnd(labels[0] ?? 0))}  ${text}`);
-      return [...(place === 0 ? [] : ['']), head, ...detailLines];
+      return [...(index === 0 ? [] : ['']), head, ...detailLines];
     })
     .join('\n');
 }

@@ -48,7 +48,7 @@ export async function compareRuns(
   return exitCode;
 }
 
-/** @throws InputError if the trace ends too early, before any other difference: `rest` is how it continues there. */
+/** @throws InputError if the trace ends too early, before any other difference: `rest` has its lines from there on. */
 function requireCompleteTrace(side: Side, rest: Difference['first'] = []): void {
   if (side.kind !== 'trace' || rest.length > 0 || !side.trace.isTruncated()) return;
   const message = 'this trace ends before its run did, and is the same as the other run up to there';
@@ -109,7 +109,7 @@ interface RunSide {
   /** Scenario, protocol and seed. */
   readonly description: string;
   readonly options: RunOptions;
-  /** @throws InputError in place of a SetupError. */
+  /** Converts a SetupError to an InputError. */
   withInputErrors<Value>(act: () => Value): Value;
 }
 

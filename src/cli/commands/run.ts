@@ -45,7 +45,7 @@ import {
   writePictures,
 } from '../pictures.ts';
 import { batchUnit, type PlannedRun, planRuns, runLabel, type ScenarioRuns, scenarioOf } from '../run-plan.ts';
-import { endingSignals, type Interrupts, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { type Interrupts, stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
 import { openTrace } from '../trace-file.ts';
 
 const runOptions = {
@@ -131,7 +131,7 @@ export async function runScenarios(
   checkOutputs(scenarios, runs, options, output);
   const trace = options.trace === undefined ? undefined : openTrace(options.trace);
   if (plan.skippedNote !== undefined && options.json !== true) terminal.log(plan.skippedNote);
-  const interrupts = watchInterrupts(endingSignals);
+  const interrupts = watchInterrupts(stopSignals);
   const startedMs = performance.now();
   const print = options.json ? undefined : batchPrinter(scenarios, options, terminal);
   const isDrawing = options.reporter !== undefined || pictureFiles(options).length > 0;
@@ -218,7 +218,7 @@ function saveCaught({ failure, seed }: CaughtFailure, batch: Batch, output: Outp
   return { scenario, protocol, mutant, signature, description, seed, seeds, file, counterexample: null };
 }
 
-/** @throws InputError if a file for one run is wanted of several runs, or would overwrite another file. */
+/** @throws InputError if an output file holds one run and the command makes several, or if it would overwrite another file. */
 function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: RunRequest, output: OutputFolder): void {
   if (options.out !== undefined) output.requireWritable();
   if (options.reporter !== undefined) pickOne('--reporter', options.reporter, ['html']);

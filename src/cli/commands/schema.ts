@@ -32,13 +32,13 @@ function printSchema(format: string, terminal: Terminal): ExitCode {
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** Characters. A shorter schema is easier to read in place than behind a reference. */
+/** In characters. A shorter schema is easier to read inline than behind a reference. */
 const minSharedLength = 240;
 
-/** Schemas that differ only in these are shared. */
+/** Schemas that differ only in these keywords are shared. */
 const annotationKeys = ['description', 'default'] as const;
 
-/** Keywords whose value is a schema or a list of schemas. `properties`, a map of schemas, is handled apart. */
+/** Keywords whose value is a schema or a list of schemas. `properties`, a map of schemas, is handled separately. */
 const schemaKeywords: ReadonlySet<string> = new Set([
   'anyOf',
   'items',

@@ -11,7 +11,7 @@ import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, runSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
 import { fileWithSame, tryWrite, unusedFileName } from '../output-folder.ts';
-import { endingSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
 
 const shrinkOptions = {
   runs: { short: 'r', value: 'count', help: 'number of runs to try at most' },
@@ -63,7 +63,7 @@ export async function shrinkFailure(given: string, options: ShrinkRequest, termi
   requireWritable(options.out ?? unusedFileName(file));
   const abortController = new AbortController();
   const { signal } = abortController;
-  const interrupts = watchInterrupts(endingSignals, () => abortController.abort());
+  const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
   try {
     const text = await shrinkUntilInterrupted(opened, { runs, protocol: options.protocol, signal, terminal });
     const shrunk = readFailure(text, file) as Failure;

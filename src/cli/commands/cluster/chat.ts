@@ -1,4 +1,4 @@
-/** A chat in the terminal. Each user has a folder with the messages seen so far, and goes on after the last one. */
+/** A chat in the terminal. Each user has a folder with the messages seen so far, and resumes after the last one. */
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { lockFolder } from '../../../server/lock.ts';
 import { pickOne } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { defineCommand, type OptionValues } from '../../options.ts';
-import { endingSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
+import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 
 const chatOptions = {
   user: { value: 'name', help: 'a user of the local cluster (default: the first who is not chatting)' },
@@ -45,7 +45,7 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
   const { url, token, file, release } = await claimUser(request);
   const { after, recent } = readSeen(file);
   const screen = new Screen(terminal);
-  /** Its reason is an error, if one ends the chat. */
+  /** If an error ends the chat, it is the abort reason. */
   const stop = new AbortController();
   let wasOffline = false;
   if (process.stderr.isTTY) terminal.progress(`connecting to ${url.join(', ')}`);
@@ -77,7 +77,7 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     );
   });
   stop.signal.addEventListener('abort', () => client.close());
-  const interrupts = watchInterrupts(endingSignals, () => stop.abort('interrupt'));
+  const interrupts = watchInterrupts(stopSignals, () => stop.abort('interrupt'));
   try {
     const room = pickOne('--room', request.room ?? client.rooms[0] ?? '', client.rooms);
     if (process.stdout.isTTY && recent.length > 0) screen.note(['Earlier:', ...recent.map(lineOf)].join('\n  '));
@@ -95,14 +95,14 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
   }
 }
 
-/** Piped input waits at so many lines without an outcome, so that the outbox refuses none. */
+/** Backpressure: piped input pauses at this many unconfirmed lines, so that the outbox refuses none. */
 const maxUnanswered = 64;
 
 function helpOf({ rooms }: ChatClient): string {
   return `"/room NAME" changes the room (${rooms.join(', ')}). Ctrl-D ends the chat.`;
 }
 
-/** The lines without an outcome, in a file. A new process cannot send them again without the risk of a repeat. */
+/** The unconfirmed lines, in a file. A new process cannot retransmit them without risking a duplicate. */
 class UnsentLines {
   readonly #file: string;
   readonly #lines: string[] = [];
@@ -111,7 +111,7 @@ class UnsentLines {
     this.#file = file;
   }
 
-  /** Those of a chat that was killed. */
+  /** The lines that a killed chat left behind. */
   takeEarlier(): readonly string[] {
     const lines = exists(this.#file) ? [...readLines(this.#file)].filter((line) => line !== '') : [];
     this.#save();
@@ -181,7 +181,7 @@ class Screen {
     const editor = createInterface({ input, output, terminal, signal: stop.signal });
     if (!terminal) return editor;
     this.#editor = editor;
-    // The typed line is erased. It comes back as a message, in its place in the room.
+    // The typed line is erased. It comes back as a message, at its position in the room.
     editor.on('line', (line) =>
       this.#erase(1 + Math.floor((editor.getPrompt().length + line.length) / (output.columns || 80))),
     );

@@ -19,7 +19,7 @@ import { serve } from '../../../server/server.ts';
 import { pickOne } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { defineCommand, type OptionValues, parseCount } from '../../options.ts';
-import { endingSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
+import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 
 const localOptions = {
   local: { help: 'run a whole small cluster on this machine, one process for each node' },
@@ -61,7 +61,7 @@ export const serveCommand = defineCommand({
     if (misplaced !== undefined)
       throw InputError.of(`--${misplaced}`, isLocal ? 'cannot go with --local' : 'needs --local');
     const stop = new AbortController();
-    const interrupts = watchInterrupts(endingSignals, () => stop.abort());
+    const interrupts = watchInterrupts(stopSignals, () => stop.abort());
     try {
       return await (file === undefined
         ? serveLocal(request, terminal, stop)
@@ -127,7 +127,7 @@ async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: s
   return mutant === undefined ? protocol : mutants[pickOne('--mutant', mutant, Object.keys(mutants))]!.apply(protocol);
 }
 
-/** After a kill, and after an error that may pass, such as a full disk. */
+/** The delay before a restart: after a kill, and after an error that may be temporary, such as a full disk. */
 const restartMs = { killed: 1_000, failed: 10_000 };
 
 async function serveLocal(
@@ -143,7 +143,7 @@ async function serveLocal(
   const start = (name: string) => spawnServer([file, '--node', name], terminal.log);
   const servers = new Map(names.map((name) => [name, start(name)]));
   const { signal } = stop;
-  // Nodes keep no state in memory that they need, and a paused one would not hear SIGTERM.
+  // Nodes keep no state in memory that they need, and a paused one would not handle SIGTERM.
   const killAll = () => servers.forEach(({ child }) => void child.kill('SIGKILL'));
   signal.addEventListener('abort', killAll);
   const failures = (await Promise.all([...servers.values()].map(({ isListening }) => isListening))).filter(

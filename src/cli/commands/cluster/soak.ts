@@ -12,8 +12,8 @@ import { InputError } from '../../../scenario/errors.ts';
 import { maxSoakMinutes, minFaults, type SoakFigures, type SoakResult, soak } from '../../../server/soak/soak.ts';
 import { pickOne } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
-import { defaultFolder, defineCommand, msOf, mutantOption } from '../../options.ts';
-import { endingSignals, watchInterrupts } from '../../terminal.ts';
+import { defaultFolder, defineCommand, mutantOption, parseMs } from '../../options.ts';
+import { stopSignals, watchInterrupts } from '../../terminal.ts';
 import { checkFiles } from '../check.ts';
 
 const exitCodes = {
@@ -39,16 +39,16 @@ export const soakCommand = defineCommand({
   1    a guarantee was broken, a server ended by itself, or the cluster got stuck
   2    wrong options, or the folder cannot be used
   3    too little progress to mean anything
-  130  interrupted; the history so far is judged and kept`,
+  130  interrupted; the history so far is checked and kept`,
   async action({ for: time = '60s', mutant, out = defaultFolder }, terminal) {
-    const forMs = msOf('--for', time);
+    const forMs = parseMs('--for', time);
     if (forMs > maxSoakMinutes * 60_000)
       throw InputError.of('--for', `expected at most ${maxSoakMinutes} minutes, found ${time}`, 'run several soaks');
     if (mutant !== undefined) pickOne('--mutant', mutant, Object.keys(rooms.mutants ?? {}));
     createFolder(out);
     const folder = withFileErrors(out, 'written', () => mkdtempSync(join(out, 'soak-')));
     const stop = new AbortController();
-    const interrupts = watchInterrupts([...endingSignals, 'SIGHUP'], () => stop.abort());
+    const interrupts = watchInterrupts([...stopSignals, 'SIGHUP'], () => stop.abort());
     try {
       terminal.progress(`starting a cluster in ${folder}`);
       const onProgress = (figures: SoakFigures) => terminal.progress(faultsText(figures));
