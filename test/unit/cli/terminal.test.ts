@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { endingSignals, processTerminal, watchInterrupts } from '../../../src/cli/terminal.ts';
+import { processTerminal, stopSignals, watchInterrupts } from '../../../src/cli/terminal.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -23,11 +23,11 @@ describe('progress without a terminal', () => {
 });
 
 describe('an interrupt', () => {
-  it.each(endingSignals)('counts once if repeated at once, and ends the process if repeated later: %s', (signal) => {
+  it.each(stopSignals)('counts once if repeated at once, and ends the process if repeated later: %s', (signal) => {
     const now = vi.spyOn(performance, 'now').mockReturnValue(5_000);
     const exit = vi.spyOn(process, 'exit').mockImplementation(() => undefined as never);
     let told = 0;
-    const interrupts = watchInterrupts(endingSignals, () => told++);
+    const interrupts = watchInterrupts(stopSignals, () => told++);
     expect(interrupts.isInterrupted).toBe(false);
     process.emit(signal);
     process.emit(signal);

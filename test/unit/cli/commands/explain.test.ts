@@ -63,7 +63,7 @@ describe('tutti explain', () => {
     expect(JSON.parse((await explained(before, { json: true })).printed)).toMatchObject({ protocolChanged: true });
     expect((await explained({ ...story, tool })).printed).not.toContain('changed');
     const { mutant: _, ...mended } = before;
-    expect((await explained(mended)).printed).toMatch(/ any more; .*\n {2}changed {5}the protocol's code/);
+    expect((await explained(mended)).printed).toMatch(/ any more; .*\n {2}changed {5}the code under test/);
   });
 
   it('runs it with the protocol of --protocol', async () => {

@@ -73,7 +73,8 @@ describe('tutti replay', () => {
   it('replays with the protocol of --protocol', async () => {
     const { mutant: _, ...sound } = failure;
     const { code, printed } = await replayed(sound, { protocol: 'newsfeed' });
-    expect(code).toBe(4);
+    expect(code).toBe(0);
+    expect(printed).toMatch(/^✓ {2}no longer fails {2}power-loss {2}newsfeed /);
     expect(printed).toMatch(/repeat +npx tutti replay \S+failure\.json --protocol newsfeed$/);
     expect(await refused(failure, { protocol: 'newsfed' })).toMatch(/^--protocol: there is no protocol "newsfed"/);
   });
