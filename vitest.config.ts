@@ -21,6 +21,7 @@ const isolated = 'test/**/*.isolated.test.ts';
 export default defineConfig(({ mode }) => {
   const plugins = mode === 'build' ? [built] : [];
   const setupFiles = mode === 'build' ? [] : ['test/support/require-source.ts'];
+  if (process.env.NODE_V8_COVERAGE) setupFiles.push('test/support/save-coverage.ts');
   return {
     // Protocols in test/fixtures import the package by its name.
     resolve: {

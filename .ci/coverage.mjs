@@ -28,7 +28,7 @@ for (const name of readdirSync('dist', { recursive: true }).sort()) {
 }
 writeFileSync('coverage/lcov.info', files.map(lcovOf).join(''));
 console.log('\nLines with a statement that ran:');
-for (const folder of new Set(files.map(folderOf))) {
+for (const folder of new Set(files.map(folderOf).sort())) {
   printRow(
     folder,
     files.filter((file) => folderOf(file) === folder),
@@ -39,9 +39,8 @@ console.log(`Not measured: ${unmeasured.join(', ')}`);
 process.exitCode = status ?? 1;
 
 function runTests(words) {
-  // With --diagnostic-dir, vitest's processes exit normally when they are stopped, and so write their coverage.
-  const vitest = [`--diagnostic-dir=${rawFolder}`, 'node_modules/vitest/vitest.mjs'];
-  return spawnSync(process.execPath, [...vitest, 'run', '--mode', 'build', '--maxWorkers', '100%', ...words], {
+  const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--mode', 'build', '--maxWorkers', '100%'];
+  return spawnSync(process.execPath, [...vitest, ...words], {
     stdio: 'inherit',
     env: { ...process.env, NODE_V8_COVERAGE: rawFolder },
   }).status;
@@ -88,7 +87,7 @@ async function linesOf(file) {
 }
 
 function folderOf({ path }) {
-  return /^src\/([^/]+)\//.exec(path)?.[1] ?? 'src/*.ts';
+  return /^src\/([^/]+)\//.exec(path)?.[1] ?? '*.ts';
 }
 
 function lcovOf({ path, lines }) {

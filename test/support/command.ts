@@ -45,6 +45,8 @@ export function startTutti(
   const all = [process.execPath, command, ...words];
   const limited = ['sh', '-c', `ulimit -f ${maxFileBlocks} && exec "$@"`, 'sh', ...all];
   const [program = '', ...given] = maxFileBlocks === undefined ? all : limited;
+  // Under the limit, Node would print that it cannot save coverage.
+  if (maxFileBlocks !== undefined) Object.assign(env, { NODE_V8_COVERAGE: '' });
   const child = spawn(program, given, { cwd: folder, env });
   let [out, err] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
