@@ -1,6 +1,6 @@
 /**
  * Generators of scenarios and fault plans for fast-check. They describe small clusters with a few faults, and shrink
- * towards fewer and simpler faults in smaller clusters. A run does not fail because a generated fault hit nobody.
+ * towards fewer and simpler faults in smaller clusters. A run does not fail because a generated fault never happened.
  */
 import * as fc from 'fast-check';
 import { InputError, loadScenario, type ProtocolSource, resolveProtocol, type ScenarioData } from './api/index.ts';
@@ -171,11 +171,11 @@ function faultRules(roles: readonly ('replica' | 'gateway')[], within: FaultLimi
     faultRule({ 'disk-stall': servers }, { for: durations }),
     faultRule({ 'disk-full': servers }, { for: durations }),
   ];
-  const holders = fc.constant(roles.includes('replica') ? 'replica' : 'server');
+  const storageNodes = fc.constant(roles.includes('replica') ? 'replica' : 'server');
   const beyondBudget = [
-    faultRule({ 'roll-back': holders }, { restart: durations }),
-    faultRule({ rot: holders }, { spares: fc.constantFrom('last-batch', 'nothing') }),
-    faultRule({ wipe: holders }, {}),
+    faultRule({ 'roll-back': storageNodes }, { restart: durations }),
+    faultRule({ rot: storageNodes }, { spares: fc.constantFrom('last-batch', 'nothing') }),
+    faultRule({ wipe: storageNodes }, {}),
   ];
   return fc.oneof({ withCrossShrink: true }, ...withinBudget, ...(within === 'anything' ? beyondBudget : []));
 }
@@ -185,8 +185,8 @@ type RuleKeys = Readonly<Record<string, fc.Arbitrary<unknown>>>;
 /** Details are optional. */
 function faultRule(verb: RuleKeys, details: RuleKeys): fc.Arbitrary<FaultData> {
   const [verbs] = Object.keys(verb);
-  const acts = fc.record({ ...verb, ...details }, { requiredKeys: verbs === undefined ? [] : [verbs] });
-  return fc.tuple(timings, acts).map(([timing, act]) => ({ ...timing, ...act, atLeast: 0 }));
+  const faults = fc.record({ ...verb, ...details }, { requiredKeys: verbs === undefined ? [] : [verbs] });
+  return fc.tuple(timings, faults).map(([timing, fault]) => ({ ...timing, ...fault, atLeast: 0 }));
 }
 
 const durations = milliseconds(20, 800);
@@ -235,8 +235,8 @@ const counterNames = {
 };
 
 /** `atLeast:` with 0 for every random fault, so that a run may lack them. */
-function withoutMinimums(chances: ScenarioData): ScenarioData {
-  const set = Object.entries(counterNames).filter(([key]) => key in chances);
+function withoutMinimums(rates: ScenarioData): ScenarioData {
+  const set = Object.entries(counterNames).filter(([key]) => key in rates);
   return Object.fromEntries(set.map(([, counter]) => [counter, 0]));
 }
 

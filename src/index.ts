@@ -1,6 +1,7 @@
 /**
- * The public API for protocols, properties and tests. Importing it installs the guard, which reports banned calls in
- * protocol code that is loaded later. Services import `tutti/contract` and `tutti/bytes` instead, which change nothing.
+ * The public API for protocols, properties and tests. Importing it installs the sandbox's guard, which reports banned
+ * calls (such as `Math.random`) in protocol code that is loaded later. Services import `tutti/contract` and
+ * `tutti/bytes` instead, which change nothing.
  */
 import { installGuard } from './simulator/sandbox/guard.ts';
 

@@ -65,7 +65,7 @@ const { now } = Date;
 provideTimeLimit((): TimeLimit | undefined => {
   const test = TestRunner.getCurrentTest<RunnerTestCase | undefined>();
   const { startTime, retryCount, repeatCount } = test?.result ?? {};
-  // Of concurrent tests, vitest does not know the current one. Of repeated tests, it knows only the first start.
+  // vitest does not know which concurrent test is the current one, and knows only the first start of a repeated test.
   if (test === undefined || startTime === undefined || test.concurrent || retryCount || repeatCount) return undefined;
   const { timeout: timeoutMs } = test;
   return { timeoutMs, usedShare: () => (timeoutMs > 0 ? (now() - startTime) / timeoutMs : 0) };
@@ -74,8 +74,8 @@ provideTimeLimit((): TimeLimit | undefined => {
 /** For messages, if the timeout of the test ended exploring or shrinking. */
 function timeoutNote(received: Holdable): string {
   const limit = currentTimeLimit();
-  const isExploreCut = 'isInterrupted' in received && received.isInterrupted;
-  if (limit === undefined || limit.usedShare() < (isExploreCut ? exploreShare : 1)) return '';
+  const wasInterrupted = 'isInterrupted' in received && received.isInterrupted;
+  if (limit === undefined || limit.usedShare() < (wasInterrupted ? exploreShare : 1)) return '';
   const moreMs = Math.max(60_000, 2 * limit.timeoutMs);
   return `
 
@@ -137,10 +137,10 @@ function failureText(run: Run, { shrinkRuns, failures }: FailureTextOptions): st
     return `${runText(run)}\n\nthe failure did not happen again: does the protocol keep state between runs, for example in a variable of its module?`;
   }
   // Without a digest, the run ended by a time limit. Shrinking would wait for that limit in every run.
-  const isSmall = shrinkRuns > 0 && failureFound.digest !== undefined;
+  const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
   const isStopped = () => (currentTimeLimit()?.usedShare() ?? 0) >= 1;
-  const failure = isSmall ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;
-  const replayed = isSmall ? replay(failure, { protocol: run.prepared.chosen }) : { failure, result: run };
+  const failure = shouldShrink ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;
+  const replayed = shouldShrink ? replay(failure, { protocol: run.prepared.chosen }) : { failure, result: run };
   if (failures === false) return counterexampleText(replayed);
   try {
     const { name } = run.prepared.protocol;

@@ -25,11 +25,11 @@ export interface ExploreOptions extends LoadOptions {
   readonly seeds?: number | readonly (string | number)[] | undefined;
   /**
    * Number of worker threads. Default: 0, which runs everything in this thread and lets timers fire between runs.
-   * Worker threads load protocols from files, so a protocol that is passed as a value needs 0. What protocol code
-   * prints in a worker thread is dropped.
+   * Worker threads load protocols from files, so a protocol that is passed as a value needs 0. Output of protocol code
+   * in a worker thread is dropped.
    */
   readonly workers?: number | undefined;
-  /** Aborting it ends the exploration after the runs under way. Their results are returned. */
+  /** Aborting it ends the exploration after the runs in progress. Their results are returned. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -115,8 +115,8 @@ export async function explore(
 function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, seeds: number): Exploration {
   const { runs, lost } = loop;
   const isInterrupted = runs.length + lost.length < prepared.length * seeds;
-  const explored = prepared.flatMap((one, place) => {
-    const records = runs.filter(({ subject }) => subject === place);
+  const explored = prepared.flatMap((one, index) => {
+    const records = runs.filter(({ subject }) => subject === index);
     if (records.length === 0) return [];
     const withRuns = records.map((ran) => ({
       ...ran,

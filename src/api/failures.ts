@@ -6,7 +6,7 @@ import { type Replay, replay as replayOf } from '../failures/replay.ts';
 import { createFolder, writeWhole } from '../files/write.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../loader/prepare.ts';
 import { registry } from '../loader/registry.ts';
-import { type ShrinkOptions, shrink as shrunk } from '../shrink/index.ts';
+import { type ShrinkOptions, shrink as shrinkFailure } from '../shrink/index.ts';
 import {
   InputError,
   type ProtocolSource,
@@ -66,7 +66,7 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
   const failure = 'violation' in failing ? failing : failing.failure();
   if (failure === undefined) throw InputError.of('shrink', 'the run did not fail, so there is nothing to shrink');
   const prepared = 'prepared' in failing ? failing.prepared : prepareFailure(failing, options);
-  const shrunkFailure = withInputErrors(prepared, () => shrunk(prepared, failure, options));
+  const shrunkFailure = withInputErrors(prepared, () => shrinkFailure(prepared, failure, options));
   if (shrunkFailure !== undefined) return shrunkFailure;
   const remedy = 'replay it to see where the run differs';
   throw InputError.of('shrink', `the run does not violate ${failure.violation.signature} any more`, remedy);

@@ -1,3 +1,5 @@
+/** `simulate()`: runs a scenario once, from a program or a test. */
+
 import { type Failure, failureOf } from '../failures/failure.ts';
 import { type PreparedScenario, runPrepared } from '../loader/prepare.ts';
 import { tool } from '../loader/version.ts';
@@ -33,7 +35,7 @@ const optionNames: Readonly<Record<keyof SimulateOptions, true>> = {
   set: true,
 };
 
-/** The result of a run, with what is needed to repeat it. */
+/** The result of a run, with the data needed to repeat it. */
 export interface Run extends RunResult {
   readonly schedule: Schedule;
   /** @internal */

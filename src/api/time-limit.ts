@@ -8,7 +8,7 @@ export interface TimeLimit {
   usedShare(): number;
 }
 
-/** When `explore()` stops. The remaining time is for shrinking a failure. */
+/** The share of the timeout after which `explore()` stops. The remaining time is for shrinking a failure. */
 export const exploreShare = 0.8;
 
 let provider: () => TimeLimit | undefined = () => undefined;

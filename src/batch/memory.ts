@@ -1,3 +1,5 @@
+/** The memory that runs may use. */
+
 import { totalmem } from 'node:os';
 
 /** Three quarters of the machine's memory, or of the limit set for this process. */

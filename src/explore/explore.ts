@@ -1,7 +1,7 @@
 /**
- * Runs scenarios with many seeds on all workers. Regressions run first, then canaries, then all scenarios with the
- * first seed, all with the second, and so on. At the end, failures are recorded and shrunk. With a fixed number of
- * seeds, the findings do not depend on the number of workers.
+ * Runs scenarios with many seeds on all workers. Regressions run first, then canaries (known bugs that the checks must
+ * catch), then all scenarios with the first seed, all with the second, and so on. At the end, failures are recorded and
+ * shrunk. With a fixed number of seeds, the findings do not depend on the number of workers.
  */
 
 import type { CaughtFailure } from '../batch/records.ts';
@@ -30,7 +30,7 @@ export interface ExplorationOptions extends PoolOptions {
   readonly seeds: number | undefined;
   /** Default: 1. */
   readonly firstSeed?: number | undefined;
-  /** Real time, shrinking included. A run that is under way then is given up. */
+  /** Real time, shrinking included. A run that is still in progress then is aborted. */
   readonly forMs: number | undefined;
   /** Repeats rounds of `seeds` until every name in `sometimes` was reached. */
   readonly untilCovered: boolean;
@@ -49,7 +49,7 @@ export interface ExplorationOptions extends PoolOptions {
 /** The most rounds for `untilCovered`. */
 const maxRounds = 20;
 
-/** Further groups of failures are recorded, but not shrunk, unless they are cells of a table. */
+/** Further groups of failures are recorded, but not shrunk, unless they are cells of a survival table. */
 const maxShrunkGroups = 10;
 
 /** Even a very short time limit allows each scenario one run of this length. */
@@ -61,18 +61,18 @@ const graceMs = 8_000;
 /** How long it takes to shrink most failures. */
 const shrinkMs = 60_000;
 
-/** Mistakes in scenarios and protocols are among the findings. */
+/** Errors in scenarios and protocols are returned in the findings, not thrown. */
 export async function explore(plan: ExploreTarget, options: ExplorationOptions): Promise<Findings> {
   const startedMs = performance.now();
   const { shard = wholeShard, signal, tool, forMs = Number.POSITIVE_INFINITY } = options;
   const endMs = startedMs + forMs;
   const subjects = subjectsOf(plan);
   options.listener.onStart?.(subjects);
-  const isLeading = shard.index === 1;
+  const isFirstShard = shard.index === 1;
   const scenarios = plan.scenarios.map(({ input, prepared }) => {
     return { source: { kind: 'scenario', input, protocolSpecifier: prepared.protocolSpecifier } as const, prepared };
   });
-  const canaries = isLeading ? planCanaries(scenarios) : [];
+  const canaries = isFirstShard ? planCanaries(scenarios) : [];
   const sources: SubjectSource[] = [
     ...plan.regressions.map(
       ({ failureFile }) => ({ kind: 'regression', file: failureFile.file, text: failureFile.text }) as const,
@@ -96,7 +96,7 @@ export async function explore(plan: ExploreTarget, options: ExplorationOptions):
   let canaryResults: readonly Canary[] = [];
   try {
     const regressions = plan.regressions.map((_, subject) => ({ subject, seedIndex: 0, seed: '' }));
-    if (isLeading) await loop.run(regressions.values());
+    if (isFirstShard) await loop.run(regressions.values());
     canaryResults = await runCanaries(canaries, subjects.length, pool, signal);
     if (!canaryResults.some(isMissed)) await runSeeds(loop, subjects, { ...options, endMs });
     await recordFailures(loop, pool, subjects, { ...options, endMs });
@@ -187,7 +187,7 @@ type TimedOptions = ExplorationOptions & { readonly endMs: number };
 async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: TimedOptions): Promise<void> {
   const { seeds = Number.POSITIVE_INFINITY, firstSeed = 1, shard = wholeShard, forMs, endMs, shrinkRuns } = options;
   const orders = subjects.map((subject) => new SeedOrder(subject, firstSeed, shard));
-  // Keeps time for shrinking what was found.
+  // Reserves time for shrinking the failures found so far.
   const leftMs = () =>
     endMs - performance.now() - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures * shrinkMs) : 0);
   function* requests(from: number, to: number, subjectIndexes: ReadonlySet<number>): Generator<RunRequest> {
@@ -201,14 +201,14 @@ async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: T
     }
   }
   const scenarios = new Set([...subjects.entries()].flatMap(([at, { isRegression }]) => (isRegression ? [] : [at])));
-  const learns = [...scenarios].some((index) => subjects[index]?.faultClasses);
+  const isAdaptive = [...scenarios].some((index) => subjects[index]?.faultClasses);
   for (let from = 0; from < seeds && (from === 0 || leftMs() > 0); ) {
-    const to = learns ? Math.min(seeds, batchEndAfter(from, shard.of)) : seeds;
+    const to = isAdaptive ? Math.min(seeds, batchEndAfter(from, shard.of)) : seeds;
     await loop.run(requests(from, to, scenarios));
     const hasEnded = loop.isInterrupted || loop.isStoppedByFailure || loop.bug !== undefined;
     if (hasEnded || [...scenarios].every((index) => loop.setupErrors.has(index))) break;
     const { runs } = loop;
-    if (learns)
+    if (isAdaptive)
       for (const index of scenarios)
         orders[index]!.learn(runs.flatMap(({ subject, result }) => (subject === index ? result : [])));
     from = to;

@@ -22,7 +22,10 @@ export interface Subject extends BatchSubject {
   readonly sometimes: readonly string[];
   /** All such events that the protocol can report. */
   readonly reachable: readonly string[];
-  /** The classes that `chaos` may draw for its programs. Null if there is no table: for a protocol, without `chaos`, and if a failure is expected. */
+  /**
+   * The fault classes that `chaos` may draw for its programs: the rows of the survival table. Null for a protocol,
+   * without `chaos`, and if a failure is expected.
+   */
   readonly faultClasses: readonly FaultClass[] | null;
 }
 
@@ -55,11 +58,11 @@ export interface Canary {
   readonly scenario: string | null;
   readonly seed: string | null;
   readonly isCaught: boolean;
-  /** What caught it, or why it was not caught or run. */
+  /** The property that caught it, or why it was not caught or run. */
   readonly description: string;
 }
 
-/** Differs between executions. */
+/** Real time, which differs between executions. */
 export interface Timing {
   readonly wallMs: number;
   readonly workers: number;
@@ -76,10 +79,10 @@ export interface Findings {
   readonly shard: Shard | undefined;
   /** The option `--until-covered`. */
   readonly wantsCoverage: boolean;
-  /** In order of subject and place. */
+  /** In order of subject and seed index. */
   readonly runs: readonly RunRecord[];
   readonly lost: readonly LostRun[];
-  /** In order of subject, signature, events and place. */
+  /** In order of subject, signature, events and seed index. */
   readonly caught: readonly CaughtFailure[];
   readonly canaries: readonly Canary[];
   readonly errors: readonly ScenarioError[];

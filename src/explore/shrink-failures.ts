@@ -1,8 +1,13 @@
+/** Shrinks the failures of an exploration on its workers, within the time that is left. */
+
 import type { CaughtFailure } from '../batch/records.ts';
 import { onEachWorker, type SeedLoop } from '../batch/seed-loop.ts';
 import type { Pool } from './workers/pool.ts';
 
-/** A run of programs takes about a second, and a table may have many red cells. `tutti shrink` goes further. */
+/**
+ * A run of programs takes about a second, and an exploration may have many different failures. `tutti shrink` goes
+ * further.
+ */
 const maxProgramShrinkRuns = 80;
 
 /** Shrinks recorded failures until `endMs`, a time of `performance.now()`. Each gets an equal share of the time. */

@@ -140,10 +140,10 @@ function failureOfRun(
 }
 
 function nodeCountsOf({ nodes }: Simulator): NodeCounts {
-  const world: Partial<Record<Role, number>> = {};
+  const counts: Partial<Record<Role, number>> = {};
   for (const node of nodes)
-    if (node !== undefined && !node.spec.isSpare) world[node.spec.role] = (world[node.spec.role] ?? 0) + 1;
-  return world;
+    if (node !== undefined && !node.spec.isSpare) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
+  return counts;
 }
 
 /** The input that a shrunk failure was found with. */
@@ -251,7 +251,7 @@ function relativeToFolder(path: string): string {
 /** One fault, operation, latency or random value that the failure needs. */
 export interface CounterexampleElement {
   readonly kind: 'fault' | 'operation' | 'random';
-  /** In a sentence: `c2 is asked to broadcast c2-1 in general`. */
+  /** For example `c2 is asked to broadcast c2-1 in general`. */
   readonly description: string;
   /** The result of the run without this element: a verdict or another signature. Undefined if it was not tried. */
   readonly resultWithout?: string;

@@ -1,8 +1,8 @@
 /**
- * Loads a user's protocol from a TypeScript or JavaScript file. `jiti` evaluates the module, so every
- * version of Node behaves the same. The guard watches the module's code, and its time is limited. Errors
- * name the user's file and line. Nothing is cached between two evaluations, except CommonJS files and
- * packages, which Node keeps.
+ * Loads a user's protocol from a TypeScript or JavaScript file. `jiti` evaluates the module, so every version of Node
+ * behaves the same. The module's code runs in the sandbox, which reports banned calls and limits its time. Errors name
+ * the user's file and line. Nothing is cached between two evaluations, except CommonJS files and packages, which Node
+ * keeps.
  */
 import { createRequire, SourceMap } from 'node:module';
 import { dirname, extname, relative, resolve } from 'node:path';
@@ -65,7 +65,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
 
 const requireModule = createRequire(import.meta.url);
 
-/** What protocol files may import of this package. It need not be installed beside them. */
+/** The modules of this package that protocol files may import, even if it is not installed beside them. */
 function tuttiModules(): Readonly<Record<string, object>> {
   // Loaded on demand, because it imports this file.
   return { tutti: requireModule('tutti'), 'tutti/contract': contract, 'tutti/bytes': bytes };
@@ -138,7 +138,7 @@ function loadCompiler(): typeof import('jiti') {
 let sharedCompiler: Jiti | undefined;
 
 interface ModuleEvaluator {
-  /** Runs the module and its imports. Throws what the user's code throws. */
+  /** Runs the module and its imports. Exceptions of the user's code propagate. */
   evaluate(): ModuleExports;
   /** The sources compiled so far, by path. */
   sources(): ReadonlyMap<string, string>;

@@ -1,4 +1,4 @@
-/** A scenario may name the file of its protocol: `protocol: ./my-protocol.ts`, seen from the scenario's folder. */
+/** A scenario may name the file of its protocol: `protocol: ./my-protocol.ts`, relative to the scenario's folder. */
 import { basename, dirname, join } from 'node:path';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import { readSource, SourceDocument } from '../scenario/source.ts';
@@ -10,7 +10,7 @@ export interface OwnProtocol {
   readonly chosen: ChosenProtocol | undefined;
 }
 
-/** Where the scenario names a protocol file. Undefined if it names none. */
+/** The protocol file that the scenario names, and its position in the text. Undefined if it names none. */
 function findOwnProtocol({ file, text }: ScenarioInput) {
   const source = readSource(text, file);
   if (!(source instanceof SourceDocument)) return undefined;
@@ -22,7 +22,10 @@ function findOwnProtocol({ file, text }: ScenarioInput) {
   return { path: path.includes('/') ? path : `./${path}`, from, to, location: source.locationOf(['protocol']) };
 }
 
-/** The text of a scenario file. A protocol file in its place stands for `chaos: everything` with this protocol. */
+/**
+ * The text of a scenario file. A protocol file that is given instead of a scenario means `chaos: everything` with this
+ * protocol.
+ */
 export function scenarioTextOf(file: string, content: string): string {
   if (!/\.m?[jt]s$/.test(file)) return content;
   return `name: everything\nprotocol: ${JSON.stringify(`./${basename(file)}`)}\nchaos: everything\n`;

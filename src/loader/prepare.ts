@@ -1,4 +1,4 @@
-/** Turns the text of a scenario and the name or file of a protocol into something that can run. */
+/** Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import { drawScenario } from '../chaos/index.ts';
@@ -6,7 +6,7 @@ import type { ContractBreach, FindingKind, Protocol } from '../contract/index.ts
 import { programSystem, SetupFailure } from '../programs/index.ts';
 import type { Schedule } from '../random/index.ts';
 import { knownNamesOf, type RunOptions, type RunResult, run, type SetupError } from '../run/index.ts';
-import { errorAt as atPlace, errorAt, InputError } from '../scenario/errors.ts';
+import { errorAt, errorAt as errorAtLocation, InputError } from '../scenario/errors.ts';
 import {
   type InvalidScenario,
   type ParsedScenario,
@@ -28,7 +28,7 @@ export interface ChosenProtocol {
   readonly protocolSpecifier: string;
   readonly protocol: Protocol;
   readonly reload?: () => Protocol;
-  /** Banned calls while its module was loaded. */
+  /** Calls of banned APIs (such as `Math.random`) while its module was loaded. */
   readonly breaches: readonly ContractBreach[];
   /** A hash of its code. Undefined for a protocol that comes with tutti, empty if the code is unknown. */
   readonly fingerprint?: string;
@@ -41,14 +41,14 @@ export interface ScenarioInput {
   /** Values of `--set`: `key=value`. */
   readonly set?: readonly string[] | undefined;
   readonly mutant?: string | undefined;
-  /** Where paths of programs start. Default: the folder of `file`. */
+  /** The base folder for paths of programs. Default: the folder of `file`. */
   readonly folder?: string | undefined;
 }
 
 /** A scenario with its protocol, ready to run. */
 export interface PreparedScenario extends ParsedScenario {
   readonly file: string;
-  /** Where paths of programs start. */
+  /** The base folder for paths of programs. */
   readonly folder: string;
   readonly protocol: SystemUnderTest;
   /** Undefined if the scenario names its protocol, or has programs. */
@@ -64,7 +64,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly handlerMs?: number;
   /** The kind of finding that a failure is about, if its run has several. */
   readonly leadingKind?: FindingKind | undefined;
-  /** Whether `chaos` drew this scenario. */
+  /** Whether `chaos` generated this scenario from a seed. */
   readonly isDrawn?: true;
 }
 
@@ -86,8 +86,8 @@ export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
     if (!(error instanceof ProtocolFileError)) throw error;
     const { location, message, remedy } = error;
     const [, file = location, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(location) ?? [];
-    const place = { file, line: Number(line), column: Number(column) };
-    throw new InputError([errorAt(place, message.slice(location.length + 2), remedy)]);
+    const position = { file, line: Number(line), column: Number(column) };
+    throw new InputError([errorAt(position, message.slice(location.length + 2), remedy)]);
   }
 }
 
@@ -151,7 +151,9 @@ function programErrors(
 ): readonly ScenarioError[] {
   if (chosen !== undefined) {
     const message = `${file} runs programs, and no protocol can replace them`;
-    return [atPlace({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario')];
+    return [
+      errorAtLocation({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario'),
+    ];
   }
   return programs.flatMap((program) => {
     const missing = missingPartOf(program, folder);
@@ -161,7 +163,7 @@ function programErrors(
   });
 }
 
-/** The same with another scenario. Undefined if the data is not a valid scenario. */
+/** A copy with other scenario data. Undefined if the data is not a valid scenario. */
 export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['data']): PreparedScenario | undefined {
   const { file, folder, mutant, handlerMs, leadingKind } = prepared;
   const changed = prepare({ file, folder, text: JSON.stringify(data), mutant }, prepared.chosen);
@@ -169,8 +171,8 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
 }
 
 /**
- * The scenario that a schedule runs in. With `chaos` its seed draws one; any other scenario stays as it is. A mutant gets
- * the same scenario as its protocol.
+ * The scenario that a schedule runs in. With `chaos` it is generated from the seed; any other scenario stays as it is.
+ * A mutant gets the same scenario as its protocol.
  *
  * @throws SetupError if the scenario does not fit its protocol.
  */
@@ -245,11 +247,11 @@ function unknownMutantErrors(
   { name: protocol, mutants = {} }: SystemUnderTest,
 ): readonly ScenarioError[] {
   if (Object.hasOwn(mutants, name)) return [];
-  const place = { file: '--mutant', line: 0, column: 0 };
+  const location = { file: '--mutant', line: 0, column: 0 };
   const known = Object.keys(mutants).sort();
-  if (known.length === 0) return [errorAt(place, `${protocol} has no mutants`)];
+  if (known.length === 0) return [errorAt(location, `${protocol} has no mutants`)];
   const message = `${protocol} has no mutant "${name}"${didYouMean(name, known)}`;
-  return [errorAt(place, message, `mutants are ${known.join(', ')}`)];
+  return [errorAt(location, message, `mutants are ${known.join(', ')}`)];
 }
 
 /** The error with its position: in the scenario file, or in the protocol's code. */
@@ -258,9 +260,12 @@ export function asScenarioError(
   { errorAt, file, protocolSpecifier }: Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>,
 ): ScenarioError {
   if (path.length > 0) return errorAt(path, message);
-  if (where === undefined) return atPlace({ file: protocolSpecifier ?? file, line: 0, column: 0 }, message);
-  const [, place = where, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(where) ?? [];
-  return atPlace({ file: place, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
+  if (where === undefined) return errorAtLocation({ file: protocolSpecifier ?? file, line: 0, column: 0 }, message);
+  const [, sourceFile = where, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(where) ?? [];
+  return errorAtLocation(
+    { file: sourceFile, line: Number(line), column: Number(column) },
+    message.replace(` (${where})`, ''),
+  );
 }
 
 export type ExtraRunOptions = Pick<
@@ -274,7 +279,7 @@ export function runPrepared(
   schedule: Schedule,
   extraOptions: ExtraRunOptions = {},
 ): RunResult {
-  // Programs have one calm run, which may be long.
+  // Generating a scenario for programs takes one fault-free run, which may be long.
   const prepared = drawnFor(given, schedule, given.scenario.programs && extraOptions.onProgress);
   const { ignored, protocol } = prepared;
   const drawn = prepared.isDrawn ? prepared.data : null;

@@ -36,6 +36,6 @@ function missingBinary(key: MissingPart['key'], name: string, cwd: string): Miss
 
 function noSuchFile(file: string, folder: string): string {
   const parent = dirname(resolve(folder, file));
-  const beside = kindOf(parent) === 'folder' ? readFolder(parent).map((entry) => entry.name) : [];
-  return `there is no file ${file}${didYouMean(basename(file), beside)}`;
+  const siblings = kindOf(parent) === 'folder' ? readFolder(parent).map((entry) => entry.name) : [];
+  return `there is no file ${file}${didYouMean(basename(file), siblings)}`;
 }

@@ -1,7 +1,9 @@
+/** Handles the unhandled rejections that the sandbox causes in protocol code. */
+
 import { BannedCall, HostMisuse } from '../simulator/sandbox/guard.ts';
 
 /**
- * Keeps rejected promises of protocol code from ending the process. The guard causes them when it throws inside
+ * Keeps rejected promises of protocol code from ending the process. The sandbox causes them when it throws inside
  * asynchronous code, and has recorded the banned call by then. Any other rejection is a bug in tutti and ends the
  * process as usual.
  */

@@ -1,4 +1,4 @@
-/** Checks that a value is a protocol, member by member. What `layout` returns is checked when it is called. */
+/** Checks that a value is a protocol, member by member. The result of `layout` is checked when it is called. */
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../contract/index.ts';
 
 interface MemberRule {
@@ -187,7 +187,7 @@ export class ProtocolFileError extends Error {
   override readonly name = 'ProtocolFileError';
   /** `file`, `file:line` or `file:line:column`. */
   readonly location: string;
-  /** What to do about it. */
+  /** How to fix the mistake. */
   readonly remedy: string;
 
   constructor(where: string, description: string, remedy: string) {

@@ -1,3 +1,5 @@
+/** Finds the example scenarios that come with tutti. */
+
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +9,7 @@ export const shippedFolder = fileURLToPath(new URL('../../scenarios', import.met
 /** These examples need Linux, servers and packages, so they run only on request. */
 export const linuxExamplesFolder = join(shippedFolder, 'linux');
 
-/** The scenarios that come with tutti: paths by name. */
+/** The paths of the scenarios, by name. */
 export function shippedScenarios(): ReadonlyMap<string, string> {
   const files = readdirSync(shippedFolder, { recursive: true, encoding: 'utf8' }).filter((file) =>
     file.endsWith('.yaml'),

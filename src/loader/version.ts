@@ -1,3 +1,5 @@
+/** The version of tutti, from its `package.json`. */
+
 import { readFileSync } from 'node:fs';
 
 const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {

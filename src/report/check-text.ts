@@ -32,12 +32,12 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
 
 function violationLines(violation: HistoryViolation, colors: Colors): string[] {
   const { nodes, remedy, at, lines } = violation;
-  const places = lines.map(({ file, line }) => [`${file}:${line}`]);
-  const widths = columnWidths(places);
+  const locations = lines.map(({ file, line }) => [`${file}:${line}`]);
+  const widths = columnWidths(locations);
   const evidence = lines.map(({ file, line, description: event }, index) => {
-    const place = colors.faint(formatRow(places[index]!, widths, [{ align: 'right' }]));
+    const location = colors.faint(formatRow(locations[index]!, widths, [{ align: 'right' }]));
     const isDecisive = at !== null && file === at.file && line === at.line;
-    return isDecisive ? `  ${colors.bad('✗')} ${place}  ${event}` : `    ${place}  ${event}`;
+    return isDecisive ? `  ${colors.bad('✗')} ${location}  ${event}` : `    ${location}  ${event}`;
   });
   return [
     '',

@@ -56,10 +56,10 @@ export function counterexampleSection(failure: ShrunkFailure, colors: Colors): s
 }
 
 /** `3 replicas, 2 gateways and 5 clients`. */
-function describeCluster(world: NodeCounts): string {
+function describeCluster(counts: NodeCounts): string {
   return joinWords(
     (['server', 'replica', 'gateway', 'client'] as const).flatMap((role) => {
-      const count = world[role];
+      const count = counts[role];
       return count === undefined ? [] : [pluralize(count, role)];
     }),
   );

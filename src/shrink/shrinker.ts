@@ -153,7 +153,7 @@ export function describeElements(candidate: Candidate): DescribeElement {
   return ({ name }) => descriptions.get(name) ?? name;
 }
 
-/** A decision as a sentence, from its id. A pattern describes all decisions that it matches. */
+/** Describes a decision, from its id. A pattern describes all decisions that it matches. */
 function describeDecision(decision: string, value: number | string): string {
   const packet = /^send (\S+)>(\S+) (.+) (?:#(\d+)|\*) ([^#*]+)$/.exec(decision);
   if (packet !== null) {

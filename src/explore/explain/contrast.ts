@@ -21,7 +21,7 @@ export interface ContrastRow {
 }
 
 export interface Contrast {
-  /** The element that the second run lacks, as a sentence. */
+  /** A description of the element that the second run lacks. */
   readonly element: string;
   readonly kind: Element['kind'];
   /** The verdict of the run without the element: `held` or `vacuous`. */

@@ -25,8 +25,8 @@ export interface PoolOptions {
   readonly heartbeatTimeoutMs: number;
   /** Heap of each thread. Undefined: an equal share of the available memory. */
   readonly memoryMb: number | undefined;
-  readonly onShrinkStatus: (inch: ShrinkStatus) => void;
-  /** Called with what protocol code prints. */
+  readonly onShrinkStatus: (status: ShrinkStatus) => void;
+  /** Called with the output of protocol code. */
   readonly onOutput: (text: string) => void;
 }
 
@@ -35,9 +35,9 @@ export interface Pool {
   readonly size: number;
   /** `worker` counts from 0. Each worker takes one task at a time. */
   run(task: Task, worker: number): Promise<TaskResult>;
-  /** Gives up the runs of seeds, and ends shrinking with the smallest failures so far. */
+  /** Aborts the runs of seeds, and ends shrinking with the smallest failures so far. */
   stop(): void;
-  /** Waits for no task any more, neither current nor later ones. */
+  /** Stops waiting: current and later tasks are answered with `given-up`. */
   giveUp(): void;
   close(): Promise<void>;
 }
@@ -59,8 +59,8 @@ function singleThreadPool(sources: readonly SubjectSource[], { onShrinkStatus }:
     async run(task) {
       // Lets the process handle signals between tasks.
       await nextTurn();
-      return taskRunner.run(task, (sign) => {
-        if (sign.kind === 'progress') onShrinkStatus(sign);
+      return taskRunner.run(task, (status) => {
+        if (status.kind === 'progress') onShrinkStatus(status);
       });
     },
     stop() {
@@ -191,7 +191,7 @@ class WorkerThread {
     this.#onReply = undefined;
   }
 
-  /** If the worker never started, the task is not to blame. */
+  /** A worker that dies before it is ready is a bug in tutti, not a lost run. */
   #fail(why: string): void {
     const bug = { message: `a worker cannot start: ${why}`, stack: why };
     this.#reply(this.#isReady ? { kind: 'lost', why } : { kind: 'bug', ...bug });

@@ -27,7 +27,10 @@ import type { InvalidScenario } from '../../scenario/index.ts';
 import { type ShrinkProgress, shrink } from '../../shrink/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 
-/** What to run. Worker threads load scenarios and protocols from text; only the main thread takes prepared ones. */
+/**
+ * A scenario or regression to run. Worker threads load scenarios and protocols from text; only the main thread takes
+ * prepared ones.
+ */
 export type SubjectSource =
   | { readonly kind: 'prepared'; readonly prepared: PreparedScenario }
   | { readonly kind: 'scenario'; readonly input: ScenarioInput; readonly protocolSpecifier: string | undefined }
@@ -63,7 +66,7 @@ export interface Heartbeat {
 }
 
 export interface TaskRunner {
-  run(task: Task, report: (sign: ShrinkStatus | Heartbeat) => void): TaskResult;
+  run(task: Task, report: (status: ShrinkStatus | Heartbeat) => void): TaskResult;
 }
 
 /** `isStopped` is called during runs and during shrinking. */
@@ -96,7 +99,7 @@ export function openTaskRunner(sources: readonly SubjectSource[], isStopped: () 
 function runTask(
   task: Task,
   target: Target,
-  report: (sign: ShrinkStatus | Heartbeat) => void,
+  report: (status: ShrinkStatus | Heartbeat) => void,
   isStopped: () => boolean,
 ): TaskResult {
   const { prepared } = target;

@@ -397,17 +397,17 @@ function withComputedRandom(name: string, compute: (host: Host<Packet>) => numbe
 function expiresByWallClock(boot: Boot): Boot {
   return (host) => {
     const waiting = new Map<MessageId, { readonly room: RoomId; readonly fromUs: number }>();
-    const broadcast: Observer['broadcast'] = (room, token) => {
-      waiting.set(token, { room, fromUs: host.wallClockUs() });
-      host.observe.broadcast(room, token);
+    const broadcast: Observer['broadcast'] = (room, messageId) => {
+      waiting.set(messageId, { room, fromUs: host.wallClockUs() });
+      host.observe.broadcast(room, messageId);
     };
-    const outcome: Observer['outcome'] = (room, token, ...rest) => {
-      if (waiting.delete(token)) host.observe.outcome(room, token, ...rest);
+    const outcome: Observer['outcome'] = (room, messageId, ...rest) => {
+      if (waiting.delete(messageId)) host.observe.outcome(room, messageId, ...rest);
     };
     const inner = boot(hostWith(host, { observe: { ...observerCopy(host.observe), broadcast, outcome } }));
     return withReceive(inner, (from, packet) => {
-      for (const [token, { room, fromUs }] of waiting) {
-        if (host.wallClockUs() - fromUs > 30_000_000) outcome(room, token, 'refused', 'it waited for too long');
+      for (const [messageId, { room, fromUs }] of waiting) {
+        if (host.wallClockUs() - fromUs > 30_000_000) outcome(room, messageId, 'refused', 'it waited for too long');
       }
       inner.receive(from, packet);
     });

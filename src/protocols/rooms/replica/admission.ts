@@ -1,7 +1,7 @@
 /**
- * What a leader appends to its log for clients. Only the request that follows the session's newest
- * one in the log is appended; repeats are answered or dropped. Requests that could not be appended
- * are not answered, and the client repeats them.
+ * Decides which client requests a leader appends to its log. Only the request that follows the session's newest one in
+ * the log is appended; duplicates are answered or dropped. Requests that could not be appended are not answered, and
+ * the client repeats them.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { EntryBody, Sender } from '../state/entry.ts';
@@ -85,9 +85,9 @@ export class Admission {
 
   /** The session's newest request in the log that is not applied yet. */
   #newestProposed(room: RoomId, session: number): Sender | undefined {
-    const isIts = (body: EntryBody) =>
+    const isOfSession = (body: EntryBody) =>
       body.kind === 'request' && body.request.room === room && body.sender.session === session;
-    const newest = this.#newestUnapplied(isIts);
+    const newest = this.#newestUnapplied(isOfSession);
     return newest?.kind === 'request' ? newest.sender : undefined;
   }
 
@@ -104,9 +104,9 @@ export class Admission {
     return true;
   }
 
-  #reportBusy(gateway: NodeId, asker: Omit<PacketOf<'busy'>, 'kind'>): void {
+  #reportBusy(gateway: NodeId, sender: Omit<PacketOf<'busy'>, 'kind'>): void {
     const { host } = this.#replica;
     host.observe.sometimes('leader-overloaded');
-    host.send(gateway, { kind: 'busy', ...asker });
+    host.send(gateway, { kind: 'busy', ...sender });
   }
 }

@@ -1,7 +1,7 @@
 /**
- * A replica that campaigns. It first asks for pre-votes without a new term, so a replica that was
- * cut off disturbs nobody when it returns (thesis, section 9.6). With a majority of them it starts
- * the new term and requests votes (Raft, section 5.2).
+ * A replica that campaigns. It first asks for pre-votes without a new term, so a partitioned replica does not disrupt
+ * the cluster when it rejoins (thesis, section 9.6). With a majority of them it starts the new term and requests votes
+ * (Raft, section 5.2).
  */
 import type { NodeId } from '../../../contract/index.ts';
 import { isForLeader, type Packet } from '../wire/packets.ts';
@@ -18,7 +18,7 @@ export class Candidate implements Role {
   readonly #votes = new Set<NodeId>();
   readonly #preVotes = new Set<NodeId>();
 
-  /** `isTransferee`: the leader sent it to campaign, so it skips the pre-vote (thesis, section 3.10). */
+  /** `isTransferee`: the leader has sent it TimeoutNow, so it skips the pre-vote (thesis, section 3.10). */
   constructor(replica: ReplicaState, onElected: () => void, isTransferee = false) {
     this.#replica = replica;
     this.#onElected = onElected;
@@ -40,7 +40,7 @@ export class Candidate implements Role {
     else if (packet.term === this.#campaignTerm) this.#addVote(from);
   }
 
-  /** Requests pre-votes. They disturb nobody, so it repeats them sooner than it would repeat a campaign. */
+  /** Requests pre-votes. They change no term, so they are retried sooner than a campaign. */
   #preCampaign(): void {
     const { hardState, host } = this.#replica;
     this.#preVotes.clear();

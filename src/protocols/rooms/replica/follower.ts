@@ -13,7 +13,7 @@ export class Follower implements Role {
   /** The leader of this term; 0 if unknown. */
   #leader: NodeId = 0;
   #heardUs = 0;
-  /** The leader's newest round that has arrived. */
+  /** The highest round number received from the leader. A round is one append to all followers. */
   #round = 0;
   /** Up to this index, the log matches the leader's. */
   #verifiedThrough = 0;
@@ -53,7 +53,7 @@ export class Follower implements Role {
     } else if (isForLeader(packet)) this.#serveOrForward(from, packet);
   }
 
-  /** Answers reads itself, forwards requests to the leader, and tells the sender who leads. */
+  /** Answers reads itself, forwards requests to the leader, and sends the sender a leader hint. */
   #serveOrForward(origin: NodeId, packet: Packet): void {
     const { queries, host, options } = this.#replica;
     const { leader } = this;
@@ -103,8 +103,8 @@ export class Follower implements Role {
       if (options.rules.conflicts(own, entry.term, isCommitted)) this.#truncateFrom(entry.index);
       if (entry.index > log.last) log.append(entry);
     }
-    const isBehindSnapshot = prevLogIndex > 0 && prevLogIndex === log.base.index;
-    const verified = options.rules.verifiedThrough(prevLogIndex + entries.length, log.last, isBehindSnapshot);
+    const followsSnapshot = prevLogIndex > 0 && prevLogIndex === log.base.index;
+    const verified = options.rules.verifiedThrough(prevLogIndex + entries.length, log.last, followsSnapshot);
     this.#verifiedThrough = Math.max(this.#verifiedThrough, verified);
     this.#commitThrough(leaderCommit, verified);
     this.#reads.answerReady();
@@ -185,9 +185,9 @@ class FollowerReads {
   }
 
   answerReady(): void {
-    for (const [ask, { index, answer }] of this.#pending) {
+    for (const [requestId, { index, answer }] of this.#pending) {
       if (index === undefined || index > this.#replica.commitIndex) continue;
-      this.#pending.delete(ask);
+      this.#pending.delete(requestId);
       answer();
     }
   }

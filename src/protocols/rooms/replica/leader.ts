@@ -145,7 +145,7 @@ export class Leader implements Role {
     }
   }
 
-  /** Whether the own disk is up to date or has made progress within that time. */
+  /** Whether the leader's disk is up to date or has made progress within that time. */
   #syncsWithin(us: number): boolean {
     const { host, log } = this.#replica;
     const nowUs = host.monotonicUs();
@@ -275,8 +275,8 @@ export class Leader implements Role {
     if (index > log.durable) host.observe.sometimes('commit-without-leader-sync');
     if (log.termAt(commitIndex + 1) !== this.#term) host.observe.sometimes('committed-for-predecessor');
     const { configurations } = log;
-    const isEnd = configurations.at(commitIndex).sets.length > 1 && configurations.at(index).sets.length === 1;
-    if (isEnd) host.observe.sometimes('voters-changed');
+    const leavesJoint = configurations.at(commitIndex).sets.length > 1 && configurations.at(index).sets.length === 1;
+    if (leavesJoint) host.observe.sometimes('voters-changed');
     this.#replica.commitThrough(rules.leaderApplyIndex(index, log.durable));
     this.#subscriptions.publish();
     this.#migrations.advance();
@@ -284,9 +284,8 @@ export class Leader implements Role {
 }
 
 /**
- * Leadership transfer (thesis, section 3.10). The leader stops proposing, waits until the transferee has its
- * whole log, and tells it to campaign at once. If nothing comes of it within an election timeout, the leader
- * continues.
+ * Leadership transfer (thesis, section 3.10). The leader stops proposing, waits until the transferee has its whole log,
+ * and tells it to campaign at once. If no new leader takes over within an election timeout, the leader continues.
  */
 class LeadershipTransfer {
   readonly #replica: ReplicaState;
@@ -357,13 +356,13 @@ class Reconfiguration {
     const [voters = [], replacement] = sets;
     if ((replacement === undefined && targetVoters.length === 0) || !this.#mayChange) return undefined;
     if (replacement !== undefined) {
-      const alone = { sets: [replacement], changeCount };
-      return { ...alone, targetVoters: this.#remainingTarget(alone, targetVoters) };
+      const final = { sets: [replacement], changeCount };
+      return { ...final, targetVoters: this.#remainingTarget(final, targetVoters) };
     }
     const isReady = (node: NodeId) => voters.includes(node) || this.#hasCaughtUp(node, index);
     if (!targetVoters.every(isReady)) return undefined;
-    const between = { sets: this.#replica.options.rules.transitionalVoters(voters, targetVoters), changeCount };
-    return { ...between, targetVoters: this.#remainingTarget(between, targetVoters) };
+    const joint = { sets: this.#replica.options.rules.transitionalVoters(voters, targetVoters), changeCount };
+    return { ...joint, targetVoters: this.#remainingTarget(joint, targetVoters) };
   }
 
   get #mayChange(): boolean {
@@ -378,7 +377,7 @@ class Reconfiguration {
     return this.#progress.matches(learner, Math.max(since, log.last - options.settings.append));
   }
 
-  /** `wanted`, or nobody if exactly these vote already. */
+  /** Returns `wanted`, or an empty list if exactly these nodes are the voters already. */
   #remainingTarget({ sets }: Pick<Configuration, 'sets'>, wanted: readonly NodeId[]): readonly NodeId[] {
     const [voters = [], replacement] = sets;
     const isReached =

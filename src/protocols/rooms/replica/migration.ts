@@ -13,16 +13,16 @@ import type { ReplicaState } from './replica-state.ts';
 
 export class RoomMigrator {
   readonly #replica: ReplicaState;
-  /** By target shard: the replica taken for its leader, and whether it has answered the last question. */
+  /** By target shard: the replica that is assumed to lead it, and whether it has answered the last request. */
   readonly #targetLeaders = new Map<number, { node: NodeId; hasAnswered: boolean }>();
-  /** By arriving room: who sent messages up to position `through`, and is told once they are applied. */
+  /** By arriving room: the node that sent messages up to position `through`. It is notified once they are applied. */
   readonly #sources = new Map<RoomId, { readonly node: NodeId; readonly epoch: number; readonly through: number }>();
 
   constructor(replica: ReplicaState) {
     this.#replica = replica;
   }
 
-  /** Asks the target shards how much of each sealed room has arrived. */
+  /** Asks the target shards how much of each migrating room has arrived. */
   requestProgress(): void {
     for (const [name, { epoch, targetShard }] of this.#replica.state.rooms) {
       if (targetShard === undefined) continue;
@@ -33,7 +33,7 @@ export class RoomMigrator {
     }
   }
 
-  /** Runs after a confirmed read. A room that is moving gets no answer, and the gateway asks again. */
+  /** Runs after a linearizable read. A room that is moving gets no answer, and the gateway asks again. */
   prepareMove(gateway: NodeId, { room, requestId, targetShard }: PacketOf<'prepareMove'>): void {
     const { queries, host, options, state } = this.#replica;
     const hostedRoom = state.rooms.get(room);
@@ -42,7 +42,7 @@ export class RoomMigrator {
     host.send(gateway, { kind: 'prepareMoveResponse', room, requestId, epoch });
   }
 
-  /** Seals a room that an operator wants in another shard. */
+  /** Seals a room that an operator moves to another shard: the room accepts no more requests here. */
   startMigration(gateway: NodeId, { room, epoch, targetShard }: PacketOf<'moveRoom'>): void {
     const { queries, host, state } = this.#replica;
     const hostedRoom = state.rooms.get(room);
@@ -74,7 +74,7 @@ export class RoomMigrator {
     });
   }
 
-  /** Sends what the target lacks: first the room's state with its first messages, then more messages. */
+  /** Sends the next part that the target lacks: first the room's state with its first messages, then more messages. */
   sendNextPart(
     from: NodeId,
     { room: name, epoch, hasArrived, nextPosition }: PacketOf<'migrationStatusResponse'>,

@@ -32,7 +32,7 @@ export class ProgressTracker {
   /** The last append. Most followers get the same one. */
   #last: PacketOf<'appendEntries'> | undefined;
   /** `round` at the last heartbeat. */
-  #roundAtBeat = 0;
+  #roundAtHeartbeat = 0;
 
   constructor(replica: ReplicaState) {
     this.#replica = replica;
@@ -67,8 +67,8 @@ export class ProgressTracker {
    * last heartbeat.
    */
   sendHeartbeat(): void {
-    const isNew = this.#round > this.#roundAtBeat;
-    this.#roundAtBeat = this.#round;
+    const isNew = this.#round > this.#roundAtHeartbeat;
+    this.#roundAtHeartbeat = this.#round;
     for (const node of this.#replica.peers) {
       const progress = this.#progressOf(node);
       const isCurrent = progress.round === this.#round && progress.match >= this.#sentThrough;
@@ -212,7 +212,7 @@ export class ProgressTracker {
   }
 }
 
-/** An unanswered chunk is sent again after this many heartbeats. */
+/** An unanswered chunk is retransmitted after this many heartbeats. */
 const retryHeartbeats = 3;
 
 interface SentChunk {
@@ -239,7 +239,7 @@ class SnapshotSender {
       this.#send(node, sent.from);
   }
 
-  /** The node has everything before byte `next`; or it had all, and found it damaged. */
+  /** The node has everything before byte `nextOffset`, or it had the whole snapshot and found it corrupt. */
   onChunkResponse(node: NodeId, { index, nextOffset, isValid }: PacketOf<'snapshotChunkResponse'>): void {
     const { log } = this.#replica;
     const sent = this.#sent.get(node);

@@ -1,7 +1,7 @@
 /**
- * Answers questions about rooms: messages, memberships, and what became of a session's requests.
- * Committed state never changes, so any replica may answer. Only `answer` guarantees the newest
- * state; it runs after a confirmed read.
+ * Answers queries about rooms: messages, memberships, and the outcome of a session's requests. Committed state never
+ * changes, so any replica may answer. Only `answer` guarantees the newest state; it runs after ReadIndex has confirmed
+ * the commit index.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { type Entry, messageOfEntry } from '../state/entry.ts';
@@ -27,7 +27,7 @@ const maxPageReads = 256;
 
 export class RoomQueries {
   readonly #replica: QueriedReplica;
-  /** Clients for which a search is under way. Each gets one at a time, and asks again. */
+  /** Clients with a search in progress. Each gets one at a time, and asks again. */
   readonly #searching = new Set<NodeId>();
   #pageReads = 0;
 
@@ -45,12 +45,12 @@ export class RoomQueries {
   /** Tells a gateway the memberships and sessions of clients, as of the last applied entry. */
   lookUpMemberships(gateway: NodeId, { clients }: PacketOf<'memberships'>): void {
     const { commitIndex: index, host } = this.#replica;
-    const guests = clients.map((visit) => ({
-      client: visit.client,
-      nonce: visit.nonce,
-      memberships: this.#membershipsOf(visit),
+    const results = clients.map((clientProcess) => ({
+      client: clientProcess.client,
+      nonce: clientProcess.nonce,
+      memberships: this.#membershipsOf(clientProcess),
     }));
-    host.send(gateway, { kind: 'membershipsResponse', index, clients: guests });
+    host.send(gateway, { kind: 'membershipsResponse', index, clients: results });
   }
 
   /** If the room has moved away, tells the gateway where to, and returns true. */
@@ -61,7 +61,7 @@ export class RoomQueries {
     return movedAway !== undefined;
   }
 
-  /** If the room is deleted, reports how far the client's session got, and returns true. */
+  /** If the room is deleted, reports the last applied request of the client's session, and returns true. */
   reportDeleted(
     gateway: NodeId,
     { client, nonce, room, session }: Omit<PacketOf<'roomDeleted'>, 'kind' | 'through' | 'digest'>,
@@ -75,7 +75,7 @@ export class RoomQueries {
   }
 
   /**
-   * Answers a confirmed read. A room that is moving may have newer messages in the other shard, so it is not
+   * Answers a linearizable read. A room that is moving may have newer messages in the other shard, so it is not
    * answered.
    */
   answer(gateway: NodeId, packet: PacketOf<'read' | 'sessionStatus'>): void {
@@ -92,8 +92,8 @@ export class RoomQueries {
   }
 
   /**
-   * Reports up to which request a session was applied. If the room no longer remembers that, the session's
-   * messages after `floor` show it: requests are applied in order.
+   * Reports the last applied request of a session. If the room no longer remembers that, the session's messages after
+   * `floor` show it: requests are applied in order.
    */
   #reportSession(gateway: NodeId, { client, nonce, room: name, session, floor }: PacketOf<'sessionStatus'>): void {
     const { host, state } = this.#replica;
@@ -156,9 +156,9 @@ export class RoomQueries {
     const { log, options, state } = this.#replica;
     const { head = 0, oldest = 1 } = state.rooms.get(name) ?? {};
     const from = Math.max(requestedFrom, oldest);
-    const places = state.rooms.get(name)?.messageIndexesFrom(from, Math.min(limit, options.settings.page)) ?? [];
+    const indexes = state.rooms.get(name)?.messageIndexesFrom(from, Math.min(limit, options.settings.page)) ?? [];
     this.#pageReads++;
-    log.read(places, (entries) => {
+    log.read(indexes, (entries) => {
       this.#pageReads--;
       if (entries === undefined) return;
       const items = entries.map(({ body }) => messageOfEntry(body)?.bytes).filter((bytes) => bytes !== undefined);

@@ -168,8 +168,8 @@ export class ReplicaState {
   }
 
   /**
-   * The first timeout after a boot is short, since a pre-vote disturbs no leader. On a new shard, the first
-   * voter campaigns at once and the others wait.
+   * The first timeout after a boot is short, since a pre-vote cannot depose a leader. On a new shard, the first voter
+   * campaigns at once and the others wait.
    */
   firstElectionTimeoutUs(): number {
     if (this.hardState.term === 0 && this.options.voters[0] === this.host.id) return 0;

@@ -17,7 +17,7 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
   let replica: Replica | undefined;
   let isStopped = false;
   /** Operations that came during recovery. */
-  const early: Operation[] = [];
+  const queuedOperations: Operation[] = [];
   const onFailure = (): void => {
     isStopped = true;
     replica?.stop();
@@ -28,7 +28,7 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
     if (recovered.log.isDamaged) host.observe.sometimes('damage-found');
     if (recovered.wasTorn) host.observe.sometimes('torn-tail-cut');
     replica = new Replica(new ReplicaState(host, options, recovered, disk));
-    for (const operation of early.splice(0)) replica?.perform(operation);
+    for (const operation of queuedOperations.splice(0)) replica?.perform(operation);
   });
   return {
     receive: (from, packet) => replica?.receive(from, packet),
@@ -36,7 +36,7 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
       isStopped ? 'its vote or log is damaged beyond repair; let a spare replace this replica' : undefined,
     perform: (operation) => {
       if (replica !== undefined) replica.perform(operation);
-      else if (!isStopped) early.push(operation);
+      else if (!isStopped) queuedOperations.push(operation);
     },
   };
 }
@@ -97,13 +97,13 @@ class Replica {
     const { hardState } = this.#replica;
     if (packet.term > hardState.term && !isPreVote(packet)) {
       // Writes the new term and the vote in it together.
-      const isVoted = packet.kind === 'requestVote' && this.#isUpToDate(packet);
+      const grantsVote = packet.kind === 'requestVote' && this.#isUpToDate(packet);
       // Votes arrive while nobody leads, so the next campaign should start soon.
       const delayUs =
         packet.kind === 'requestVoteResponse'
           ? this.#replica.firstElectionTimeoutUs()
           : this.#replica.randomElectionTimeoutUs();
-      this.#enterTerm({ term: packet.term, vote: isVoted ? from : 0 }, delayUs);
+      this.#enterTerm({ term: packet.term, vote: grantsVote ? from : 0 }, delayUs);
     }
     if (packet.kind === 'requestVote') this.#answerVoteRequest(from, packet);
     else if (packet.kind === 'appendEntries' && packet.term < hardState.term) {
@@ -142,12 +142,12 @@ class Replica {
     const { hardState, host, options } = this.#replica;
     const { rules } = options;
     const { term, isPreVote } = packet;
-    const isFresh = this.#isUpToDate(packet);
-    if (!isFresh) host.observe.sometimes('stale-candidate-refused');
+    const isUpToDate = this.#isUpToDate(packet);
+    if (!isUpToDate) host.observe.sometimes('stale-candidate-refused');
     if (isPreVote) {
       // A leader that requests a pre-vote has stepped down.
-      const hearsLeader = this.#role.leader !== 0 && this.#role.leader !== from;
-      const granted = isFresh && rules.mayPreVote(hardState.current, term, hearsLeader);
+      const hasRecentLeader = this.#role.leader !== 0 && this.#role.leader !== from;
+      const granted = isUpToDate && rules.mayPreVote(hardState.current, term, hasRecentLeader);
       this.#replica.sendWhenDurable(from, {
         kind: 'requestVoteResponse',
         term: granted ? term : hardState.term,
@@ -156,7 +156,7 @@ class Replica {
       });
       return;
     }
-    const granted = isFresh && rules.mayVote(hardState.current, term, from);
+    const granted = isUpToDate && rules.mayVote(hardState.current, term, from);
     if (granted && hardState.current.vote !== from) {
       hardState.set({ term, vote: from });
       if (this.#role instanceof Follower) this.#role.resetElectionTimer();
@@ -199,7 +199,10 @@ function isPreVote(packet: RaftPacket): boolean {
 
 type Command = Extract<Operation, { kind: 'command' }>;
 
-/** The request to the leader is repeated after this many heartbeats; a transfer request at most this often. */
+/**
+ * The request to the leader is repeated after this many heartbeats; a transfer is requested at most
+ * `maxTransferRequests` times.
+ */
 const retryHeartbeats = 2;
 const maxTransferRequests = 10;
 
@@ -207,14 +210,14 @@ interface ReconfigureRequest {
   /** Distinguishes answers to this request from those to earlier ones. */
   readonly requestId: number;
   readonly voters: readonly NodeId[];
-  /** The number of this change, one above the leader's count; 0 until the leader has told it. */
+  /** The number of this change, one above the leader's count; 0 until the leader has reported its count. */
   changeNumber: number;
 }
 
 /**
- * Operators' commands to a shard, at any of its replicas: `voters` sets who votes (`replicas: 1 2 4`), `lead`
- * makes this replica the leader, `drain` makes another one lead. The replica repeats its request to the leader
- * until it is done. Its own changes of voters follow each other; of concurrent ones at several replicas, any may
+ * Operators' commands to a shard, at any of its replicas: `voters` sets the voters (`replicas: 1 2 4`), `lead` makes
+ * this replica the leader, `drain` makes another one lead. The replica repeats its request to the leader until it is
+ * done. It makes its own changes of voters one at a time. If several replicas request changes concurrently, any may
  * win. Invalid commands do nothing.
  */
 class OperatorCommands {
@@ -263,7 +266,7 @@ class OperatorCommands {
 
   #reconfigure(voters: readonly NodeId[]): void {
     if (voters.length === 0) return;
-    // A numbered request may be in the log already. A new one would get the same number, and be taken for done.
+    // A numbered request may be in the log already. A new one would get the same number, and wrongly count as done.
     if (this.#pending !== undefined && this.#pending.changeNumber > 0) {
       this.#queued = this.#replica.options.rules.queuedChange(voters);
       return;
@@ -289,8 +292,8 @@ class OperatorCommands {
   #requestTransfer(transferee: NodeId, tries: number): void {
     const { hardState, host, options } = this.#replica;
     const leader = this.#leader();
-    const isSettled = transferee === host.id ? leader === host.id : leader !== host.id;
-    if (isSettled || tries === 0) return;
+    const isDone = transferee === host.id ? leader === host.id : leader !== host.id;
+    if (isDone || tries === 0) return;
     if (leader !== 0) this.#replica.send(leader, { kind: 'transferLeadership', term: hardState.term, transferee });
     host.setTimer('requestTransfer', retryHeartbeats * options.settings.heartbeatUs, () =>
       this.#requestTransfer(transferee, tries - 1),

@@ -1,7 +1,7 @@
 /**
- * Receives a snapshot chunk by chunk (Raft, section 7, InstallSnapshot), in order, whatever the
- * network does. The snapshot replaces state and log when it is complete, valid and durable. It
- * holds committed entries only, so the sender need not be the current leader.
+ * Receives a snapshot chunk by chunk (Raft, section 7, InstallSnapshot), in order, despite lost, duplicated or
+ * reordered packets. The snapshot replaces state and log when it is complete, valid and durable. It holds committed
+ * entries only, so the sender need not be the current leader.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import type { DiskOptions } from '../storage/files.ts';
@@ -21,7 +21,7 @@ export class SnapshotReceiver {
   readonly #options: DiskOptions;
   #partial: PartialSnapshot | undefined;
   #index = 0;
-  #draftCount = 0;
+  #partialCount = 0;
   #isBusy = false;
 
   constructor(replica: ReceivingReplica, options: DiskOptions) {
@@ -43,7 +43,7 @@ export class SnapshotReceiver {
       return;
     }
     this.#index = index;
-    this.#partial ??= new PartialSnapshot(this.#options, `received-${++this.#draftCount}`);
+    this.#partial ??= new PartialSnapshot(this.#options, `received-${++this.#partialCount}`);
     const partial = this.#partial;
     this.#isBusy = true;
     partial.write(bytes, () => {

@@ -1,5 +1,5 @@
 /**
- * Gateways that follow a shard. The leader sends them the effects of committed entries, in log
+ * Gateways that follow a shard. The leader sends them the effects of committed entries (their changes to rooms), in log
  * order.
  */
 import type { NodeId } from '../../../contract/index.ts';
