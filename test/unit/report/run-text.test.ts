@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { batchesSummary, batchText, batchWidths, colorsAt } from '../../../src/report/index.ts';
+import { batchesSummary, batchText, batchWidths, colorsAt, runText } from '../../../src/report/index.ts';
 import { type Batch, evaluateBatch, type RunResult } from '../../../src/run/index.ts';
 import { resultWith, scenarioWith, violationOf } from '../../support/results.ts';
 
@@ -255,5 +255,19 @@ describe('the closing line', () => {
   it('counts runs if there are several seeds', () => {
     const batch = evaluateBatch(held, [resultWith(), resultWith({ seed: '2' })]);
     expect(batchesSummary([batch], 500, colorsAt(0))).toBe('1 scenario as expected, 2 runs, 500ms');
+  });
+});
+
+describe('a run of programs', () => {
+  const run = { ...resultWith({}), scenario: 'chat', protocol: 'programs', seed: 'defaults' };
+
+  it('has a headline without protocol and schedule', () => {
+    expect(runText(run)).toMatch(/^held {2}chat\n/);
+  });
+
+  it('shows only the keys of a drawn workload that say something', () => {
+    const workload = { broadcasts: 0, refused: '100%' };
+    expect(runText({ ...run, drawn: { workload } })).not.toContain('workload');
+    expect(runText({ ...run, drawn: { workload: { ...workload, reads: 2 } } })).toContain('workload: { reads: 2 }');
   });
 });
