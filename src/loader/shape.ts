@@ -1,177 +1,98 @@
 /** Checks that a value is a protocol, member by member. The result of `layout` is checked when it is called. */
+import { z } from 'zod';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../contract/index.ts';
-
-interface MemberRule {
-  readonly member: keyof Protocol;
-  readonly isRequired?: true;
-  /** Completes "must be". */
-  readonly requirement: string;
-  readonly isValid: (value: unknown) => boolean;
-}
 
 const topologyParts = ['shards', 'replicas', 'gateways', 'retention'];
 
-const memberRules: readonly MemberRule[] = [
-  {
-    member: 'name',
-    isRequired: true,
-    requirement: 'a name of lower-case letters, digits and hyphens',
-    isValid: isName,
-  },
-  { member: 'summary', isRequired: true, requirement: 'one line of text', isValid: isSingleLine },
-  { member: 'layout', isRequired: true, requirement: 'a function of the topology', isValid: isFunction },
-  {
-    member: 'topologyOptions',
-    requirement: `a list of ${topologyParts.join(', ')}`,
-    isValid: listOf((part) => topologyParts.includes(String(part))),
-  },
-  {
-    member: 'settings',
-    requirement: 'settings by name, each { summary, default, min, max, chaos? } with integers in order',
-    isValid: recordOf(isSetting),
-  },
-  { member: 'codec', requirement: '{ encode, decode, key? } with functions', isValid: isCodec },
-  { member: 'admits', requirement: 'a function of a packet and the rights of a client', isValid: isFunction },
-  { member: 'diskReader', requirement: 'a function of a node', isValid: isFunction },
-  {
-    member: 'observes',
-    requirement: `a list of observations (${observationNames.join(', ')})`,
-    isValid: listOf((name) => observationNames.some((known) => known === name)),
-  },
-  {
-    member: 'faultBudget',
-    requirement:
-      '{ badCopies, lostNodes, redundantFiles? } with whole numbers, or lostNodes: minority, and names of files',
-    isValid: isBudget,
-  },
-  {
-    member: 'commands',
-    requirement: `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values or one of ${commandArgumentKinds.join(', ')}`,
-    isValid: recordOf((names, role) => roles.some((known) => known === role) && isCommandList(names)),
-  },
-  {
-    member: 'positions',
-    requirement: 'consecutive or sparse',
-    isValid: (value) => value === 'consecutive' || value === 'sparse',
-  },
-  { member: 'heartbeats', requirement: 'a list of kinds of packets', isValid: listOf(isSingleLine) },
-  { member: 'sometimes', requirement: 'a list of names', isValid: listOf(isSingleLine) },
-  {
-    member: 'properties',
-    requirement: 'a list of { name, summary, clauses, create }',
-    isValid: listOf(
-      (value) =>
-        hasMember(value, 'name', isSingleLine) &&
-        hasMember(value, 'clauses', isObject) &&
-        hasMember(value, 'create', isFunction),
-    ),
-  },
-  {
-    member: 'mutants',
-    requirement: 'mutants by name, each { summary, breaks, canary?, apply }',
-    isValid: recordOf(
-      (value, name) =>
-        isName(name) &&
-        hasMember(value, 'breaks', listOf(isSingleLine)) &&
-        hasMember(
-          value,
-          'canary',
-          (pin) =>
-            pin === undefined || (hasMember(pin, 'scenario', isSingleLine) && hasMember(pin, 'seed', isSingleLine)),
-        ) &&
-        hasMember(value, 'apply', isFunction),
-    ),
-  },
-];
+const callable = z.function();
+const name = z.string().regex(/^[a-z0-9-]+$/);
+const line = z.string().regex(/^.+$/);
+const lines = z.array(line);
+const count = z.int().nonnegative();
+const bounds = z.object({ min: z.int(), max: z.int() });
+
+const setting = bounds
+  .extend({ summary: line, default: z.int(), chaos: bounds.optional() })
+  .refine(({ min, max, default: value }) => min <= value && value <= max)
+  .refine(({ min, max, chaos = { min, max } }) => min <= chaos.min && chaos.min <= chaos.max && chaos.max <= max);
+
+const commandValues = z.array(z.union([z.string(), z.number(), z.boolean()])).min(1);
+const command = z.object({
+  name: name.regex(/^[a-z]/),
+  arguments: z.record(z.string(), z.enum(commandArgumentKinds).or(commandValues)).optional(),
+  followedBy: name.optional(),
+});
+const commands = z.array(line.or(command)).refine((all) => {
+  const specs = all.filter((one) => typeof one !== 'string');
+  return specs.every(({ name, followedBy = name }) => specs.some((other) => other.name === followedBy));
+});
+
+const mutant = z.object({
+  breaks: lines,
+  canary: z.object({ scenario: line, seed: line }).optional(),
+  apply: callable,
+});
+
+/** Each description completes "must be". */
+const protocolSchema = z.object({
+  name: name.describe('a name of lower-case letters, digits and hyphens'),
+  summary: line.describe('one line of text'),
+  layout: callable.describe('a function of the topology'),
+  topologyOptions: optional(z.array(z.enum(topologyParts)), `a list of ${topologyParts.join(', ')}`),
+  settings: optional(
+    z.record(z.string(), setting),
+    'settings by name, each { summary, default, min, max, chaos? } with integers in order',
+  ),
+  codec: optional(
+    z.object({ encode: callable, decode: callable, key: callable.optional() }),
+    '{ encode, decode, key? } with functions',
+  ),
+  admits: optional(callable, 'a function of a packet and the rights of a client'),
+  diskReader: optional(callable, 'a function of a node'),
+  observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
+  faultBudget: optional(
+    z.object({ badCopies: count, lostNodes: count.or(z.literal('minority')), redundantFiles: lines.optional() }),
+    '{ badCopies, lostNodes, redundantFiles? } with whole numbers, or lostNodes: minority, and names of files',
+  ),
+  commands: optional(
+    z.partialRecord(z.enum(roles), commands),
+    `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values or one of ${commandArgumentKinds.join(', ')}`,
+  ),
+  positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
+  heartbeats: optional(lines, 'a list of kinds of packets'),
+  neverQuiescent: optional(z.boolean(), 'true or false'),
+  sometimes: optional(lines, 'a list of names'),
+  properties: optional(
+    z.array(z.object({ name: line, clauses: z.object(), create: callable })),
+    'a list of { name, summary, clauses, create }',
+  ),
+  mutants: optional(z.record(name, mutant), 'mutants by name, each { summary, breaks, canary?, apply }'),
+} satisfies Record<keyof Protocol, z.ZodType>);
+
+function optional(schema: z.ZodType, requirement: string): z.ZodType {
+  return schema.optional().describe(requirement);
+}
 
 /** @throws ProtocolFileError for the first wrong member. */
 export function validateProtocol(value: unknown, file: string): Protocol {
-  if (!isObject(value)) {
+  const [issue] = protocolSchema.safeParse(value, { jitless: true }).error?.issues ?? [];
+  // Not zod's copy: methods of the protocol may need their own `this`.
+  if (issue === undefined) return value as Protocol;
+  const member = issue.path[0] as keyof Protocol | undefined;
+  if (member === undefined) {
     throw new ProtocolFileError(
       file,
       `the default export must be a protocol, but is ${describeValue(value)}`,
       'write `export default protocol`, with an object that has name, summary and layout',
     );
   }
-  for (const { member, isRequired, requirement, isValid } of memberRules) {
-    const found = value[member];
-    if (found === undefined ? !isRequired : isValid(found)) continue;
-    const description = found === undefined ? 'missing' : describeValue(found);
-    throw new ProtocolFileError(
-      file,
-      `the protocol's \`${member}\` must be ${requirement}, but is ${description}`,
-      `correct \`${member}\`; the type Protocol of 'tutti' says what each member means`,
-    );
-  }
-  return value as unknown as Protocol;
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function isFunction(value: unknown): boolean {
-  return typeof value === 'function';
-}
-
-function isSingleLine(value: unknown): boolean {
-  return typeof value === 'string' && /^.+$/.test(value);
-}
-
-function isName(value: unknown): boolean {
-  return typeof value === 'string' && /^[a-z0-9-]+$/.test(value);
-}
-
-function isCodec(value: unknown): boolean {
-  if (!hasMember(value, 'encode', isFunction) || !hasMember(value, 'decode', isFunction)) return false;
-  return hasMember(value, 'key', (key) => key === undefined || isFunction(key));
-}
-
-function isBudget(value: unknown): boolean {
-  const isCount = (count: unknown) => Number.isSafeInteger(count) && Number(count) >= 0;
-  const hasCounts =
-    hasMember(value, 'badCopies', isCount) &&
-    hasMember(value, 'lostNodes', (lost) => lost === 'minority' || isCount(lost));
-  return hasCounts && hasMember(value, 'redundantFiles', (files) => files === undefined || listOf(isSingleLine)(files));
-}
-
-function isSetting(value: unknown): boolean {
-  if (!isObject(value) || !isSingleLine(value.summary)) return false;
-  const { min, max, chaos = value } = value;
-  return isObject(chaos) && isAscending([min, value.default, max]) && isAscending([min, chaos.min, chaos.max, max]);
-}
-
-function isAscending(values: readonly unknown[]): boolean {
-  return values.every((value, nth) => Number.isSafeInteger(value) && Number(values[nth - 1] ?? value) <= Number(value));
-}
-
-function isCommandList(commands: unknown): boolean {
-  const isValue = (value: unknown) => typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
-  const isArgument = (kind: unknown) =>
-    Array.isArray(kind) ? kind.length > 0 && kind.every(isValue) : commandArgumentKinds.some((known) => known === kind);
-  if (!Array.isArray(commands)) return false;
-  return commands.every((command) => {
-    if (!isObject(command)) return isSingleLine(command);
-    const { name, followedBy = name, arguments: kinds = {} } = command;
-    return (
-      /^[a-z]/.test(String(name)) &&
-      isName(name) &&
-      recordOf(isArgument)(kinds) &&
-      commands.some((other) => other?.name === followedBy)
-    );
-  });
-}
-
-function hasMember(value: unknown, member: string, isValid: (value: unknown) => boolean): boolean {
-  return isObject(value) && isValid(value[member]);
-}
-
-function listOf(isValid: (value: unknown) => boolean): (value: unknown) => boolean {
-  return (value) => Array.isArray(value) && value.every((item) => isValid(item));
-}
-
-function recordOf(isValid: (value: unknown, name: string) => boolean): (value: unknown) => boolean {
-  return (value) => isObject(value) && Object.entries(value).every(([name, item]) => isValid(item, name));
+  const found = (value as Protocol)[member];
+  const description = found === undefined ? 'missing' : describeValue(found);
+  throw new ProtocolFileError(
+    file,
+    `the protocol's \`${member}\` must be ${protocolSchema.shape[member].description}, but is ${description}`,
+    `correct \`${member}\`; the type Protocol of 'tutti' says what each member means`,
+  );
 }
 
 function describeValue(value: unknown): string {
