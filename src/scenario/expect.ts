@@ -21,7 +21,7 @@ const inSomeSeeds: z.ZodType<AtLeast> = mapping({
 /** `3`: at least 3 with every seed. `{ count: 1, of: 50% }`: at least 1 with half of the seeds. */
 export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) =>
   typeof value === 'object' && value !== null ? inSomeSeeds : inEverySeed,
-);
+).meta({ id: 'atLeast' });
 
 export const atLeastsSchema = mapOf('counts', atLeastSchema);
 

@@ -185,9 +185,13 @@ export function countRange() {
 
 /** The JSON Schema of the input, without `$schema`. */
 export function jsonSchemaOf(schema: z.ZodType): JsonSchema {
-  const { $schema, ...rest } = z.toJSONSchema(schema, { io: 'input' });
+  const { $schema, $defs, ...rest } = z.toJSONSchema(schema, { io: 'input' });
+  Object.assign(definitions, $defs);
   return rest;
 }
+
+/** The JSON Schemas of all schemas with an `id`. `oneOf` converts each alternative apart, so they are collected here. */
+export const definitions: Record<string, JsonSchema> = {};
 
 /** `a, b or c`. */
 function joinWithOr(words: readonly string[]): string {

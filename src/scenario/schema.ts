@@ -7,6 +7,7 @@ import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
 import { faultSchema } from './faults.ts';
 import {
   count,
+  definitions,
   flag,
   type JsonSchema,
   jsonSchemaOf,
@@ -127,6 +128,7 @@ export function scenarioSchema(): JsonSchema {
     description:
       'Durations are written 250us, 20ms, 1.5s, 2m; shares 1%, 0.05%, 200ppm; sizes 16B, 4KiB; ranges 1ms..5ms.',
     ...jsonSchemaOf(fileSchema),
+    $defs: definitions,
   };
 }
 

@@ -94,7 +94,7 @@ export const targetSchema = oneOf<Target>(
     if ('gatewayOf' in value) return clientGateway;
     return 'majority' in value ? shardMajority : shardLeader;
   },
-);
+).meta({ id: 'target' });
 
 const isolate: z.ZodType<CutShape> = mapping({
   isolate: targetSchema.describe('These nodes on one side, all others on the other.'),
@@ -160,7 +160,9 @@ export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring
   }
   for (const [key, schema] of cutSchemas) if (key in value) return schema;
   return between;
-}).describe(`Where: ${examples}.`);
+})
+  .meta({ id: 'cut' })
+  .describe(`Where: ${examples}.`);
 
 function isGroup(target: Target): boolean {
   return target.kind === 'named'
@@ -216,4 +218,4 @@ export const eventSchema = oneOf<EventPattern>([...eventSchemas.values()], (valu
   }
   for (const [key, schema] of eventSchemas) if (key in value) return schema;
   return { wrong: 'this pattern does not say which kind of event it waits for', remedy };
-});
+}).meta({ id: 'event' });

@@ -2,15 +2,14 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { shareSchemas } from '../../../src/cli/commands/schema.ts';
 import { diskLatencies, linkLatencies } from '../../../src/scenario/environment.ts';
 import { parseScenario, scenarioSchema } from '../../../src/scenario/index.ts';
 import { latencyPresetNames } from '../../../src/simulator/engine/latency.ts';
 import { shippedFiles } from '../../support/shipped.ts';
-import { breaches, type JsonSchema, understood, within, writtenOut } from './json-schema.ts';
+import { breaches, understood, within, writtenOut } from './json-schema.ts';
 import { head, names } from './known-names.ts';
 
-const schema = scenarioSchema() as JsonSchema;
+const schema = writtenOut(scenarioSchema());
 const shippedTexts = [...shippedFiles.values()].map((file) => [file, readFileSync(file, 'utf8')] as const);
 
 function isValid(text: string): boolean {
@@ -24,11 +23,7 @@ it('a scenario can name every latency that the simulator knows, and no other', (
 describe('the JSON Schema of scenarios', () => {
   it('ships as it is: renew it with `tutti schema > scenarios/scenario.schema.json`', () => {
     const shipped = readFileSync('scenarios/scenario.schema.json', 'utf8');
-    expect(shipped).toBe(`${JSON.stringify(shareSchemas(scenarioSchema()), undefined, 2)}\n`);
-  });
-
-  it('says the same when what it repeats is written once', () => {
-    expect(writtenOut(shareSchemas(scenarioSchema()))).toEqual(schema);
+    expect(shipped).toBe(`${JSON.stringify(scenarioSchema(), undefined, 2)}\n`);
   });
 
   it('is one to others, too, as it ships: takes every scenario, and refuses misspelt ones', () => {
