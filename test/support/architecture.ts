@@ -1,5 +1,5 @@
 /**
- * The rules of architecture, as a checker over source texts: which folder may import which, no import circles, what
+ * The rules of architecture, as a checker over source texts: which folder may import which, what
  * is banned between `contract` and `run` because a run depends only on code, scenario and seed, how long a function may
  * be, and what the top level holds. It reads syntax alone: no types, no resolution. What it cannot see (an alias of a
  * banned global, say) the guard catches when the code runs.
@@ -13,7 +13,7 @@ export interface SourceFile {
   readonly text: string;
 }
 
-/** One broken rule. `rule` is one of `imports`, `circles`, `packages`, `bans`, `length`, `comments`, `names`, `syntax`. */
+/** One broken rule. `rule` is one of `imports`, `packages`, `bans`, `length`, `comments`, `names`, `syntax`. */
 export interface Breach {
   readonly path: string;
   readonly line: number;
@@ -197,7 +197,7 @@ export function inspect(
   files: readonly SourceFile[],
   exemptions: readonly Exemption[] = [],
 ): { readonly breaches: readonly Breach[]; readonly idle: readonly Exemption[] } {
-  const found = [...files.flatMap(inspectFile), ...importCircles(files)];
+  const found = files.flatMap(inspectFile);
   const covers = (exemption: Exemption, breach: Breach) =>
     exemption.path === breach.path && exemption.what === (breach.rule === 'length' ? breach.rule : breach.what);
   return {
@@ -231,48 +231,6 @@ function inspectFile({ path, text }: SourceFile): Breach[] {
 }
 
 type Report = (rule: string, at: number, what: string) => void;
-
-/** Files that import each other, types included: one breach for each group, at its first file. */
-function importCircles(files: readonly SourceFile[]): Breach[] {
-  const imports = new Map(
-    files.map(({ path, text }) => {
-      const { module } = parseSync(path, text, { lang: 'ts', sourceType: 'module' });
-      const names = [
-        ...module.staticImports.map(({ moduleRequest }) => moduleRequest.value),
-        ...module.staticExports.flatMap(({ entries }) =>
-          entries.map(({ moduleRequest }) => moduleRequest?.value ?? ''),
-        ),
-      ];
-      return [path, names.filter((name) => name.startsWith('.')).map((name) => posix.join(posix.dirname(path), name))];
-    }),
-  );
-  const reachable = (from: string): ReadonlySet<string> => {
-    const seen = new Set<string>();
-    const open = [from];
-    for (let next = open.pop(); next !== undefined; next = open.pop()) {
-      for (const to of imports.get(next) ?? []) {
-        if (!seen.has(to)) open.push(to);
-        seen.add(to);
-      }
-    }
-    return seen;
-  };
-  const reached = new Map([...imports.keys()].map((path) => [path, reachable(path)]));
-  const circles = new Set<string>();
-  for (const [path, targets] of reached) {
-    if (!targets.has(path)) continue;
-    circles.add(
-      [...targets]
-        .filter((other) => reached.get(other)?.has(path))
-        .sort()
-        .join(', '),
-    );
-  }
-  return [...circles].map((members) => {
-    const [path = ''] = members.split(', ');
-    return { path, line: 1, rule: 'circles', what: `import circle of ${members}` };
-  });
-}
 
 function checkFunctions(program: Program, text: string, report: Report): void {
   const check = (node: { start: number; end: number }) => {

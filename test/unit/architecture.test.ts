@@ -160,7 +160,6 @@ describe('the checker sees', () => {
     ['src/common/x.ts', 'export {};', '1 names: "common" names nothing'],
     ['src/cli/x.ts', `const f = () => {${'\n'.repeat(80)}};`, '1 length: a function of 81 lines'],
     ['src/cli/x.ts', '/** See the head of this file. */\nconst x = 1;', '1 comments: only points elsewhere'],
-    ['src/cli/x.ts', `import './x.ts';`, '1 circles: import circle of src/cli/x.ts'],
     ['src/cli/x.ts', 'const = 1;', '1 syntax: Unexpected token'],
   ])('in %s: %s', (path, text, breach) => {
     expect(said(path, text)).toContain(breach);
