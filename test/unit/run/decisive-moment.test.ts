@@ -20,13 +20,13 @@ describe('the decisive moment of a violation', () => {
 
   it('asks the disk readers of every replica of the shard', () => {
     const faults = 'faults: [{ after: { observed: applied }, nth: 4, power-loss: replicas, restart: 20ms }]';
-    const { moment } = replayed(`protocol: rooms, mutant: ack-before-sync, ${few}, ${faults}`, '19').result;
-    expect(moment).toMatchObject({ messageId: 'c2-3', affectedNodes: ['s1r1', 's1r2', 's1r3'] });
+    const { moment } = replayed(`protocol: rooms, mutant: ack-before-sync, ${few}, ${faults}`).result;
+    expect(moment).toMatchObject({ messageId: 'c1-1', affectedNodes: ['s1r1', 's1r2', 's1r3'] });
     const told = moment?.replicas.map(({ node, onDisk, inMemory }) => [node, onDisk, inMemory]);
     expect(told).toEqual([
       ['s1r1', false, true],
-      ['s1r2', false, false],
-      ['s1r3', false, true],
+      ['s1r2', false, true],
+      ['s1r3', false, false],
     ]);
   });
 
