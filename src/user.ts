@@ -1,6 +1,6 @@
 /**
- * `tutti/user`: how a program talks to the simulator. A client program plays a user: tutti asks it to send messages, and
- * it reports what the application shows. Outside tutti, every function does nothing.
+ * `tutti/user`: how a program talks to the simulator. A client program plays a user: tutti asks it to send messages,
+ * and it reports what the application shows. Outside tutti, every function does nothing.
  */
 
 /** The requests that `user.on` can handle, each with the argument of its listener. */
@@ -11,7 +11,9 @@ export interface UserRequests {
   readonly leave: { readonly room: string };
   readonly connect: object;
   readonly disconnect: object;
-  /** Load at most `limit` messages, beginning with the room's `from`th (1 is the oldest). Answer with `user.returned`. */
+  /**
+   * Load at most `limit` messages, beginning with the room's `from`th (1 is the oldest). Answer with `user.returned`.
+   */
   readonly read: { readonly read: number; readonly room: string; readonly from: number; readonly limit: number };
   readonly typing: { readonly room: string };
   readonly presence: { readonly room: string };

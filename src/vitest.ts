@@ -7,7 +7,7 @@ import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { type Exploration, keepFailure, type Run, replay, shrink } from './api/index.ts';
 import { rejectUnknownOptions } from './api/inputs.ts';
 import { currentTimeLimit, exploreShare, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
-import { counterexampleText, judgedByText, runText } from './report/index.ts';
+import { checkedText, counterexampleText, runText } from './report/index.ts';
 
 export interface HoldOptions {
   /** The most runs for shrinking a failure. Default: 300; 0 does not shrink. */
@@ -26,8 +26,8 @@ declare module 'vitest' {
      * The run, or every run of the exploration, violates no property. If too little happened to mean anything, both
      * `toHold` and `not.toHold` fail. `not.toHold` shrinks nothing and writes no file.
      *
-     * Give the test a timeout of a minute: `it(name, test, 60_000)`. To run many seeds and shrink a failure takes longer
-     * than the 5 seconds of vitest.
+     * Give the test a timeout of a minute: `it(name, test, 60_000)`. To run many seeds and shrink a failure takes
+     * longer than the 5 seconds of vitest.
      *
      * @example
      * expect(await explore('tutti.yaml', { seeds: 20 })).toHold({ failures: false });
@@ -104,7 +104,7 @@ function summaryOf(received: Holdable): string {
   if ('verdict' in received) return runText(received);
   const lines = received.batches.map(({ scenario, protocol, verdict, runs, problems }) => {
     const why = problems.map(({ description }) => `\n  ${description}`).join('');
-    return `${verdict}  ${scenario}  ${protocol}  ${runs.length} seeds\n  judged by ${judgedByText(runs)}${why}`;
+    return `${verdict}  ${scenario}  ${protocol}  ${runs.length} seeds\n  checked for ${checkedText(runs)}${why}`;
   });
   if (received.isInterrupted) lines.push('interrupted before all seeds were run');
   return [

@@ -98,7 +98,7 @@ export function resolveProtocol(protocol: ProtocolSource): ChosenProtocol {
   if (typeof protocol === 'object' && protocol !== null && 'protocolSpecifier' in protocol) return protocol;
   const { name } = requireProtocol(protocol);
   const isBuiltIn = registry.get(name) === protocol;
-  return { protocolSpecifier: name, protocol, breaches: [], ...(!isBuiltIn && { fingerprint: '' }) };
+  return { protocolSpecifier: name, protocol, contractViolations: [], ...(!isBuiltIn && { fingerprint: '' }) };
 }
 
 interface PrepareOptions extends LoadOptions {
@@ -119,9 +119,9 @@ export function prepareScenario(
 }
 
 /** Turns a SetupError into an InputError. */
-export function withInputErrors<Value>(prepared: PreparedScenario, act: () => Value): Value {
+export function withInputErrors<Value>(prepared: PreparedScenario, action: () => Value): Value {
   try {
-    return act();
+    return action();
   } catch (error) {
     if (error instanceof ScheduleError) throw InputError.of(`schedule.${error.at.join('.')}`, error.message);
     if (error instanceof SetupError) throw new InputError([asScenarioError(error, prepared)]);

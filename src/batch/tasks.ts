@@ -1,4 +1,7 @@
-/** The two tasks of the seed loop: run a seed, and record its failure. Tasks and replies are data, so they can cross threads. */
+/**
+ * The two tasks of the seed loop: run a seed, and record its failure. Tasks and replies are data, so they can cross
+ * threads.
+ */
 
 import {
   type CompactCheckpoints,
@@ -103,9 +106,12 @@ export function runSeedTask(task: SeedTask, target: Target, hooks: TaskHooks): S
 }
 
 /** Turns exceptions into replies. `locate` finds the file and line of a SetupError. */
-export function catchErrors<Reply>(act: () => Reply, locate: (error: SetupError) => ScenarioError): Reply | ErrorReply {
+export function catchErrors<Reply>(
+  action: () => Reply,
+  locate: (error: SetupError) => ScenarioError,
+): Reply | ErrorReply {
   try {
-    return act();
+    return action();
   } catch (error) {
     if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error) };
     const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
@@ -183,9 +189,9 @@ function differenceFromFound({ found, checkpoints }: RecordTask, prepared: Prepa
 
 class GivenUp extends Error {}
 
-function unlessGivenUp<Value>(act: () => Value): Value | undefined {
+function unlessGivenUp<Value>(action: () => Value): Value | undefined {
   try {
-    return act();
+    return action();
   } catch (error) {
     if (error instanceof GivenUp) return undefined;
     throw error;

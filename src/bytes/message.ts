@@ -1,5 +1,5 @@
 /**
- * The checker identifies a message by the id (`token`) at the start of its bytes, and by a digest of all bytes. It does
+ * The checker identifies a message by the id at the start of its bytes, and by a digest of all bytes. It does
  * not trust the protocol's own ids. The digest protects against bugs, not against attackers.
  */
 import type { Message, MessageId } from '../contract/index.ts';
@@ -11,9 +11,9 @@ const space = 0x20;
  * The message id: the bytes before the first space, or all bytes, as Latin-1. Never throws.
  *
  * @example
- * tokenOf(new TextEncoder().encode('c1-7 hello')); // 'c1-7'
+ * messageIdOf(new TextEncoder().encode('c1-7 hello')); // 'c1-7'
  */
-export function tokenOf(bytes: Uint8Array): MessageId {
+export function messageIdOf(bytes: Uint8Array): MessageId {
   let end = 0;
   while (end < bytes.length && bytes[end] !== space) end++;
   return latinText(bytes, 0, end);
@@ -48,10 +48,10 @@ export function digest(bytes: Uint8Array): number {
  * The message with these bytes. They are not copied.
  *
  * @example
- * messageOf(new TextEncoder().encode('c1-7 hello')).token; // 'c1-7'
+ * messageOf(new TextEncoder().encode('c1-7 hello')).id; // 'c1-7'
  */
 export function messageOf(bytes: Uint8Array): Message {
-  return { token: tokenOf(bytes), bytes };
+  return { id: messageIdOf(bytes), bytes };
 }
 
 function wordAt(bytes: Uint8Array, at: number): number {

@@ -3,7 +3,8 @@ import type { RunOptions } from '../run/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Section } from './draws.ts';
 
-export interface ChaosSubject extends Pick<RunOptions, 'scenario' | 'protocol' | 'reload' | 'breaches' | 'onProgress'> {
+export interface ChaosSubject
+  extends Pick<RunOptions, 'scenario' | 'protocol' | 'reload' | 'contractViolations' | 'onProgress'> {
   /** The scenario file as data. */
   readonly data: Section;
   /** Undefined if the data is no valid scenario. */

@@ -4,7 +4,8 @@
  * their event.
  */
 import type {
-  ContractBreach,
+  ContractViolation,
+  EnvironmentEvents,
   Finding,
   LinkOutage,
   Message,
@@ -18,7 +19,6 @@ import type {
   PropertyFactory,
   RoomId,
   Violation,
-  WorldEvents,
 } from '../contract/index.ts';
 import { isProbe } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
@@ -78,7 +78,7 @@ function subjectKey({ room, position, messageId, nodes }: Finding): string {
   return `${room} ${position} ${position === undefined ? messageId : ''} ${nodes[0]}`;
 }
 
-export class PropertyChecker implements Observations, WorldEvents {
+export class PropertyChecker implements Observations, EnvironmentEvents {
   /** Checks that are not possible because of missing observations: "persisted: …". */
   readonly notChecked: readonly string[];
   hasViolation = false;
@@ -453,8 +453,8 @@ export class PropertyChecker implements Observations, WorldEvents {
     for (const property of this.#properties) property.ended?.();
   }
 
-  contractBroken(node: NodeId, breach: ContractBreach): void {
-    for (const property of this.#properties) property.contractBroken?.(node, breach);
+  contractBroken(node: NodeId, violation: ContractViolation): void {
+    for (const property of this.#properties) property.contractBroken?.(node, violation);
   }
 }
 

@@ -3,7 +3,7 @@
  * This file follows the first missing message of a run until that is known. The findings of the message checker take
  * precedence. Rooms that are too large for the message checker get their finding from the deliveries of the one client.
  */
-import { tokenOf } from '../bytes/index.ts';
+import { messageIdOf } from '../bytes/index.ts';
 import type { FindingKind, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import type { HistoryRecorder } from './history/history.ts';
 
@@ -50,7 +50,7 @@ export class MissingMessage {
     const { history, event, findingsById } = this.#options;
     const { nodes, clause, related, messageId: missing } = this.#detected;
     if (node !== nodes[0] || room !== this.#detected.room || this.isDecided) return;
-    const messageId = tokenOf(message.bytes);
+    const messageId = messageIdOf(message.bytes);
     if (missing === undefined ? history.report?.step !== 'behind' : messageId !== missing) return;
     this.#hasArrived = true;
     // If two clients differ at a position, the other client may be the one that skipped a message.

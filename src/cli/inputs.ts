@@ -284,9 +284,9 @@ export function openFailure(given: string, protocol?: string, isAsFound = false)
 }
 
 /** Turns a SetupError into an InputError with a line of the failure file. */
-export function withErrorsInFile<Value>(opened: PreparedFailure, act: () => Value): Value {
+export function withErrorsInFile<Value>(opened: PreparedFailure, action: () => Value): Value {
   try {
-    return act();
+    return action();
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     throw new InputError([setupErrorIn(opened, error) ?? asScenarioError(error, opened.prepared)]);

@@ -89,12 +89,15 @@ function isEnabled(name: 'NO_COLOR' | 'CI'): boolean {
 export interface Interrupts {
   readonly isInterrupted: boolean;
   /** Runs long synchronous code that Ctrl-C can end. Returns undefined then. */
-  withInterrupts<Value extends object>(act: () => Value): Value | undefined;
+  withInterrupts<Value extends object>(action: () => Value): Value | undefined;
   /** Restores the default effect of the signals. */
   stop(): void;
 }
 
-/** Ctrl-C sends SIGINT; `timeout`, Kubernetes and most CI systems send SIGTERM. For commands that do not block this thread. */
+/**
+ * Ctrl-C sends SIGINT; `timeout`, Kubernetes and most CI systems send SIGTERM. For commands that do not block this
+ * thread.
+ */
 export const stopSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM'];
 
 /** One Ctrl-C may arrive twice, from the terminal and from npx. */
@@ -118,8 +121,8 @@ export function watchInterrupts(
     get isInterrupted() {
       return state.seen;
     },
-    withInterrupts(act) {
-      const done = runInterruptible(act);
+    withInterrupts(action) {
+      const done = runInterruptible(action);
       if (done === undefined) onSignal();
       return done?.value;
     },

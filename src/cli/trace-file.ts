@@ -32,9 +32,9 @@ export function openTrace(path: string): TraceFile {
   let pending = '';
   let isOpen = true;
   let problem: ScenarioError | undefined;
-  const attempt = (act: () => void) => {
+  const attempt = (action: () => void) => {
     try {
-      if (problem === undefined) act();
+      if (problem === undefined) action();
     } catch (error) {
       problem = fileProblem(error, 'the trace is incomplete');
     }
@@ -60,7 +60,7 @@ export function openTrace(path: string): TraceFile {
     begin({ mutant = null, seed, ...run }) {
       const { scenario, protocol } = run;
       const nodes = nodeNamesOf(run);
-      const nameOf = (node: number) => nodes[node - 1] ?? 'the world';
+      const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
       write(traceHeaderLine({ tool, scenario: scenario.name, protocol: protocol.name, mutant, seed, nodes }));
       return { record: (entry: TraceEntry) => write(traceLine(entry, nameOf, describeEvent)) };
     },

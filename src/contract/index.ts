@@ -21,8 +21,9 @@ export {
 } from './observer.ts';
 export type { AnyPacket, Boot, Codec, Host, Process } from './process.ts';
 export type {
-  ContractBreach,
+  ContractViolation,
   Deadlines,
+  EnvironmentEvents,
   Finding,
   History,
   LinkOutage,
@@ -32,7 +33,6 @@ export type {
   PropertyContext,
   PropertyFactory,
   Violation,
-  WorldEvents,
 } from './property.ts';
 export {
   type ClientRights,

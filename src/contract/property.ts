@@ -69,7 +69,7 @@ export type Observations = {
 };
 
 /** Events of nodes and links. The simulator reports them, not the protocol. */
-export interface WorldEvents {
+export interface EnvironmentEvents {
   /** A process boots; incarnations count from 1. */
   booted(node: NodeId, incarnation: number): void;
   /** The process ends, for whatever reason. */
@@ -104,11 +104,11 @@ export interface WorldEvents {
   /** The run has ended without a violation. Check the whole history once more here. */
   ended(): void;
   /** A process broke the rules of the contract. */
-  contractBroken(node: NodeId, breach: ContractBreach): void;
+  contractBroken(node: NodeId, violation: ContractViolation): void;
 }
 
-/** A breach: protocol code has violated a rule of the contract. `where` is `file:line:column`, if known. */
-export interface ContractBreach {
+/** Protocol code has violated a rule of the contract. `where` is `file:line:column`, if known. */
+export interface ContractViolation {
   readonly clause:
     | 'asserted'
     | 'threw'
@@ -131,7 +131,7 @@ export interface ContractBreach {
  * observations, events of nodes and links, and durable bytes, never the memory of a process. Each call should take
  * constant time.
  */
-export interface Property extends Partial<Observations>, Partial<WorldEvents> {
+export interface Property extends Partial<Observations>, Partial<EnvironmentEvents> {
   /** Describes an open liveness obligation ("c7 lacks general#41"); undefined if there is none. Called often. */
   pending?(): string | undefined;
   /** The recovery deadline has passed. Reports a violation for each open obligation. */

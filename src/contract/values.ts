@@ -54,26 +54,26 @@ export interface Slot {
   readonly index: number;
 }
 
-/** A broadcast message. `token` is its id. `bytes` begin with the id, so that no protocol can lose it. */
+/** A broadcast message. `bytes` begin with the id, so that no protocol can lose it. */
 export interface Message {
-  readonly token: MessageId;
+  readonly id: MessageId;
   readonly bytes: Uint8Array;
 }
 
 const encoder = new TextEncoder();
 
 /**
- * A message whose bytes are the token, one space, and the body.
+ * A message whose bytes are the id, one space, and the body.
  *
- * @throws RangeError when the token is empty or has a character outside `!`..`~`.
+ * @throws RangeError when the id is empty or has a character outside `!`..`~`.
  * @example
  * new TextDecoder().decode(makeMessage('c1-7', 'hello').bytes); // 'c1-7 hello'
  */
-export function makeMessage(token: MessageId, body: string): Message {
-  if (!/^[!-~]+$/.test(token)) {
-    throw new RangeError(`a token is printable ASCII without spaces, not ${JSON.stringify(token)}`);
+export function makeMessage(messageId: MessageId, body: string): Message {
+  if (!/^[!-~]+$/.test(messageId)) {
+    throw new RangeError(`an id is printable ASCII without spaces, not ${JSON.stringify(messageId)}`);
   }
-  return { token, bytes: encoder.encode(`${token} ${body}`) };
+  return { id: messageId, bytes: encoder.encode(`${messageId} ${body}`) };
 }
 
 /**
@@ -82,8 +82,8 @@ export function makeMessage(token: MessageId, body: string): Message {
  * @example
  * isProbe('c1-7'); // false
  */
-export function isProbe(token: MessageId): boolean {
-  return token.startsWith('probe-');
+export function isProbe(messageId: MessageId): boolean {
+  return messageId.startsWith('probe-');
 }
 
 /**

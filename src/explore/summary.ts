@@ -113,7 +113,9 @@ function failuresOf(findings: Findings): readonly UnmarkedFailure[] {
 /** This many failures of one signature are shrunk, to see whether they have different causes. */
 export const maxPerGroup = 3;
 
-/** Equal for the failures of a subject with the same signature, in the same cell of its table. Sorts mild rows first. */
+/**
+ * Equal for the failures of a subject with the same signature, in the same cell of its table. Sorts mild rows first.
+ */
 export function groupKeyOf({ subject: index, result }: RunRecord, subject: Subject | undefined): string {
   const cell = cellOf(result, subject);
   const prefix = cell === undefined ? '' : `${rowsOf(subject!).indexOf(cell.row)} ${cell.column} `;

@@ -51,7 +51,7 @@ export interface Failure {
   readonly schedule: Schedule;
   readonly violation: FailureViolation;
   /** Number of nodes of each role. Undefined if the file does not have it. */
-  readonly world?: NodeCounts;
+  readonly cluster?: NodeCounts;
   /** The length of the run, if it went on after the violating event to find out what happened to a message. */
   readonly events?: number;
   /** The hash of the whole run. Undefined if a time limit ended the run. */
@@ -68,7 +68,7 @@ export interface Failure {
 
 export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
 
-export type FailureAsFound = Pick<Failure, 'scenario' | 'schedule' | 'violation' | 'world' | 'events' | 'digest'>;
+export type FailureAsFound = Pick<Failure, 'scenario' | 'schedule' | 'violation' | 'cluster' | 'events' | 'digest'>;
 
 /** The last event of the recorded run. */
 export function lastEventOf({ events, violation }: Failure): number {
@@ -114,7 +114,7 @@ function failureOfRun(
   tool: string,
   { result, execution }: ReturnType<typeof runWithDetails>,
 ): Failure | undefined {
-  const violation = violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'world');
+  const violation = violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'environment');
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder, scenario } = prepared;
   const binaries = binaryBuilds(scenario.programs ?? [], folder);
@@ -130,7 +130,7 @@ function failureOfRun(
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
     schedule,
     violation,
-    world: nodeCountsOf(execution.simulator),
+    cluster: nodeCountsOf(execution.simulator),
     ...(result.events > violation.event && { events: result.events }),
     ...(!isTimeout && {
       digest: result.digest,

@@ -86,7 +86,9 @@ const counterexampleSchema = z.strictObject({
   isMinimal: z.boolean(),
 });
 
-const worldSchema = z.partialRecord(z.enum([...roles, 'server']), countSchema).describe('number of nodes of each role');
+const clusterSchema = z
+  .partialRecord(z.enum([...roles, 'server']), countSchema)
+  .describe('number of nodes of each role');
 const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
 
@@ -104,7 +106,7 @@ export const failureSchema = z.strictObject({
     .describe('hash or version of each binary of the programs, by name'),
   schedule: scheduleSchema.describe('all random decisions'),
   violation: violationSchema,
-  world: worldSchema.optional(),
+  cluster: clusterSchema.optional(),
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
   expect: z
@@ -117,7 +119,7 @@ export const failureSchema = z.strictObject({
       scenario: z.record(z.string(), z.unknown()),
       schedule: scheduleSchema,
       violation: violationSchema,
-      world: worldSchema.optional(),
+      cluster: clusterSchema.optional(),
       events: eventsSchema.optional(),
       digest: digestSchema.optional(),
     })
@@ -223,8 +225,8 @@ function operationToJson({
 }: NonNullable<Failure['schedule']['operations']>[number]): OperationJson {
   if (operation.kind !== 'broadcast') return { ...when, operation };
   const { kind, room, message } = operation;
-  const body = decoder.decode(message.bytes).slice(message.token.length + 1);
-  return { ...when, operation: { kind, room, messageId: message.token, body } };
+  const body = decoder.decode(message.bytes).slice(message.id.length + 1);
+  return { ...when, operation: { kind, room, messageId: message.id, body } };
 }
 
 /** The position is as exact as the message of `JSON.parse`. */

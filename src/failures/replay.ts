@@ -21,9 +21,9 @@ import {
 } from './failure.ts';
 
 /**
- * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run. `not-reproduced`: no
- * such violation. A regression, which expects no violation, `holds` or `fails`. Other binaries give another run, so
- * with them the same violation counts as `reproduced`.
+ * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run.
+ * `not-reproduced`: no such violation. A regression, which expects no violation, `holds` or `fails`. Other binaries
+ * give another run, so with them the same violation counts as `reproduced`.
  */
 export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'holds' | 'fails';
 
@@ -67,9 +67,9 @@ export function replay(failure: Failure, prepared: PreparedScenario): Replay {
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
-  const names = execution.simulator.nodes.map((node) => node?.name ?? 'world');
+  const names = execution.simulator.nodes.map((node) => node?.name ?? 'environment');
   const reordered = withViolationFirst(result, failure.violation.signature);
-  const violation = violationOf(reordered, (id) => names[id] ?? 'world');
+  const violation = violationOf(reordered, (id) => names[id] ?? 'environment');
   const checkpoints = compressCheckpoints(execution.simulator.digest.checkpoints());
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
@@ -166,7 +166,7 @@ function stepsAt(
     if (entry.event === by) entries.push(entry);
   };
   const { nodes } = execute(options, { tracer: { record } }).simulator;
-  return entries.map((entry) => stepOf(entry, (id) => nodes[id]?.name ?? 'the world', violating));
+  return entries.map((entry) => stepOf(entry, (id) => nodes[id]?.name ?? 'the environment', violating));
 }
 
 /**

@@ -3,7 +3,7 @@
  * changes of that fault.
  */
 import type { NodeId } from '../contract/index.ts';
-import type { EventPattern, FaultAct, SwizzleAct, Target } from '../scenario/types.ts';
+import type { EventPattern, FaultAction, SwizzleAction, Target } from '../scenario/types.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { ClientInjector, type SendMessage } from './kinds/client.ts';
 import { ClockInjector } from './kinds/clock.ts';
@@ -32,7 +32,7 @@ export class FaultInjector {
   readonly #context: FaultContext;
   readonly #links: LinkInjector;
   readonly #clients: ClientInjector;
-  readonly #injectors: Injectors<Exclude<FaultAct, SwizzleAct>>;
+  readonly #injectors: Injectors<Exclude<FaultAction, SwizzleAction>>;
 
   constructor({ simulator, cluster, badCopies, nodesByRegion, sendMessage = () => undefined }: FaultInjectorOptions) {
     this.#context = new FaultContext(simulator, cluster, nodesByRegion);
@@ -79,10 +79,10 @@ export class FaultInjector {
    * `eventNode` is the node of the event that triggered the fault, or 0. `onInjected` is called when the fault begins.
    * A swizzle (staggered clogs) may begin later, or never if the chaos phase ends first.
    */
-  inject(action: FaultAct, decisionId: string, eventNode: NodeId, onInjected: () => void): boolean {
+  inject(action: FaultAction, decisionId: string, eventNode: NodeId, onInjected: () => void): boolean {
     this.#context.targets.eventNode = eventNode;
     if (action.verb === 'swizzle') return this.#links.swizzle(action, decisionId, onInjected);
-    const inject = this.#injectors[action.verb] as (action: FaultAct, decisionId: string) => boolean;
+    const inject = this.#injectors[action.verb] as (action: FaultAction, decisionId: string) => boolean;
     const isInjected = inject(action, decisionId);
     if (isInjected) onInjected();
     return isInjected;

@@ -6,7 +6,7 @@
 
 import type { NodeId } from '../contract/index.ts';
 import type { FaultTime, ScheduledFault } from '../random/index.ts';
-import type { CutShape, FaultAct, FaultRule, Target } from '../scenario/types.ts';
+import type { CutShape, FaultAction, FaultRule, Target } from '../scenario/types.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { type EventNames, type MatchesTarget, Triggers } from './events.ts';
 import { FaultInjector } from './injector.ts';
@@ -258,7 +258,7 @@ export function ruleLabels(rules: readonly FaultRule[]): readonly string[] {
   });
 }
 
-function ruleLabel(rule: FaultAct): string {
+function ruleLabel(rule: FaultAction): string {
   return `${rule.verb}-${'cut' in rule ? cutLabel(rule.cut) : targetLabel(rule.target)}`;
 }
 

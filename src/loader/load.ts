@@ -8,7 +8,7 @@ import { createRequire, SourceMap } from 'node:module';
 import { dirname, extname, relative, resolve } from 'node:path';
 import type { Jiti, TransformOptions, TransformResult } from 'jiti';
 import * as bytes from '../bytes/index.ts';
-import type { ContractBreach, Protocol } from '../contract/index.ts';
+import type { ContractViolation, Protocol } from '../contract/index.ts';
 import * as contract from '../contract/index.ts';
 import { FileError } from '../files/file-error.ts';
 import { readText } from '../files/read.ts';
@@ -24,14 +24,14 @@ export { ProtocolFileError } from './shape.ts';
 export interface EvaluatedProtocol {
   /** For messages: relative to the current folder if inside it. */
   readonly file: string;
-  /** Undefined if the module threw after a banned call. `breaches` then has at least one item. */
+  /** Undefined if the module threw after a banned call. `contractViolations` then has at least one item. */
   readonly protocol: Protocol | undefined;
   /** Evaluates the modules again, which resets the state in their variables. */
   readonly reload: () => Protocol;
   /** A hash of the module and its imports, without packages: 16 hex digits. */
   readonly fingerprint: string;
   /** Banned calls by module code, even if it caught the exception. */
-  readonly breaches: readonly ContractBreach[];
+  readonly contractViolations: readonly ContractViolation[];
 }
 
 /** Processor time that module code may take. */
@@ -50,7 +50,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
   const { evaluate, sources } = createModuleEvaluator(path, source);
 
   const reload = () => validateProtocol(defaultExport(evaluate(), fileName), fileName);
-  const { ended, value, thrown, breaches } = runUserCode(reload, timeLimitMs);
+  const { ended, value, thrown, contractViolations } = runUserCode(reload, timeLimitMs);
   if (ended === 'endless') {
     throw new ProtocolFileError(
       fileName,
@@ -58,9 +58,9 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
       'move long computations out of the module code, into handlers or timers',
     );
   }
-  if (ended === 'threw' && breaches.length === 0) throw loadError(thrown, path);
+  if (ended === 'threw' && contractViolations.length === 0) throw loadError(thrown, path);
   const fingerprint = fingerprintOf([...sources()].map(([file, text]) => [relative(dirname(path), file), text]));
-  return { file: fileName, protocol: value, reload, fingerprint, breaches };
+  return { file: fileName, protocol: value, reload, fingerprint, contractViolations };
 }
 
 const requireModule = createRequire(import.meta.url);

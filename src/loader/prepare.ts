@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import { drawScenario } from '../chaos/index.ts';
-import type { ContractBreach, FindingKind, Protocol } from '../contract/index.ts';
+import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
 import { programSystem, SetupFailure } from '../programs/index.ts';
 import type { Schedule } from '../random/index.ts';
 import { knownNamesOf, type RunOptions, type RunResult, run, type SetupError } from '../run/index.ts';
@@ -29,7 +29,7 @@ export interface ChosenProtocol {
   readonly protocol: Protocol;
   readonly reload?: () => Protocol;
   /** Calls of banned APIs (such as `Math.random`) while its module was loaded. */
-  readonly breaches: readonly ContractBreach[];
+  readonly contractViolations: readonly ContractViolation[];
   /** A hash of its code. Undefined for a protocol that comes with tutti, empty if the code is unknown. */
   readonly fingerprint?: string;
 }
@@ -54,7 +54,7 @@ export interface PreparedScenario extends ParsedScenario {
   /** Undefined if the scenario names its protocol, or has programs. */
   readonly chosen: ChosenProtocol | undefined;
   readonly reload: (() => Protocol) | undefined;
-  readonly breaches: readonly ContractBreach[];
+  readonly contractViolations: readonly ContractViolation[];
   readonly mutant: string | undefined;
   /** The value of `--protocol`. */
   readonly protocolSpecifier: string | undefined;
@@ -75,13 +75,13 @@ export interface PreparedScenario extends ParsedScenario {
  */
 export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
   const known = registry.get(protocolSpecifier);
-  if (known !== undefined) return { protocolSpecifier, protocol: known, breaches: [] };
+  if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
   if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
   try {
-    const { protocol, reload, fingerprint, breaches } = loadProtocol(protocolSpecifier);
+    const { protocol, reload, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
     return protocol === undefined
-      ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, breaches }
-      : { protocolSpecifier, protocol, reload, fingerprint, breaches };
+      ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
+      : { protocolSpecifier, protocol, reload, fingerprint, contractViolations };
   } catch (error) {
     if (!(error instanceof ProtocolFileError)) throw error;
     const { location, message, remedy } = error;
@@ -112,9 +112,9 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   if ('errors' in system) return system;
   const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, system.protocol);
   if (errors.length > 0) return { errors };
-  const { protocolSpecifier, reload, breaches = [] } = chosen ?? {};
+  const { protocolSpecifier, reload, contractViolations = [] } = chosen ?? {};
   const mutant = input.mutant ?? scenario.mutant;
-  return { ...parsed, ...system, file, folder, chosen, reload, breaches, mutant, protocolSpecifier };
+  return { ...parsed, ...system, file, folder, chosen, reload, contractViolations, mutant, protocolSpecifier };
 }
 
 type LoadedSystem = Pick<PreparedScenario, 'protocol' | 'fingerprint'>;
@@ -181,7 +181,7 @@ export function drawnFor(
   { base }: Schedule,
   onProgress?: RunOptions['onProgress'],
 ): PreparedScenario {
-  const { scenario, protocol, reload, breaches, data, file } = prepared;
+  const { scenario, protocol, reload, contractViolations, data, file } = prepared;
   if (scenario.chaos === undefined) return prepared;
   const seed = base === 'defaults' ? scenario.seed : base.seed;
   const names = knownNamesOf([...registry.values(), protocol]);
@@ -191,7 +191,7 @@ export function drawnFor(
     const parsed = read(changed);
     return 'errors' in parsed ? undefined : parsed.scenario;
   };
-  const drawn = read(drawScenario({ scenario, protocol, reload, breaches, data, parse, onProgress }, seed));
+  const drawn = read(drawScenario({ scenario, protocol, reload, contractViolations, data, parse, onProgress }, seed));
   if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
   return { ...prepared, scenario: drawn.scenario, data: drawn.data, isDrawn: true };
 }
@@ -214,11 +214,18 @@ export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario
 
 export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOptions {
   const prepared = drawnFor(given, schedule);
-  const { scenario: original, protocol, reload, mutant, breaches, handlerMs = Number.POSITIVE_INFINITY } = prepared;
+  const {
+    scenario: original,
+    protocol,
+    reload,
+    mutant,
+    contractViolations,
+    handlerMs = Number.POSITIVE_INFINITY,
+  } = prepared;
   const { limits } = original;
   const isShorter = handlerMs < limits.handlerMs;
   const scenario = isShorter ? { ...original, limits: { ...limits, handlerMs } } : original;
-  return { scenario, protocol, reload, mutant, breaches, schedule, leadingKind: prepared.leadingKind };
+  return { scenario, protocol, reload, mutant, contractViolations, schedule, leadingKind: prepared.leadingKind };
 }
 
 function unknownProtocolError(protocolSpecifier: string): ScenarioError {

@@ -13,7 +13,9 @@ export class OccurrenceCounter {
   #mask = 1023;
   #used = 0;
 
-  /** Counts one occurrence and returns the new count, from 1. `from` and `to` are positive; `what` is any 32-bit word. */
+  /**
+   * Counts one occurrence and returns the new count, from 1. `from` and `to` are positive; `what` is any 32-bit word.
+   */
   next(from: number, to: number, what: number): number {
     const records = this.#records;
     let at = this.#slot(from, to, what);

@@ -25,7 +25,7 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
     '',
     `  ${countsLine(counts)}`,
     '',
-    ...section('judged by', [guaranteesText(guarantees)], colors.strong),
+    ...section('checked', [guaranteesText(guarantees)], colors.strong),
     ...section('unchecked', notChecked, colors.warn),
   ].join('\n');
 }

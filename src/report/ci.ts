@@ -4,9 +4,9 @@ import { commandLine, pathInFolder } from './command.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json.ts';
 import { protocolLabel } from './run-text.ts';
-import { judgedByText } from './sections.ts';
+import { checkedText } from './sections.ts';
 import { survivalMarkdown } from './survival.ts';
-import { counterexampleSection, failureTitle, judgedBySection, violationLines } from './violation.ts';
+import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
 export function annotations(
@@ -38,7 +38,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
       protocolLabel(subject),
       batch.verdict,
       pluralize(batch.runs.length, 'seed'),
-      judgedByText(batch.runs),
+      checkedText(batch.runs),
     ];
     return `| ${cells.map(tableCell).join(' | ')} |`;
   });
@@ -47,7 +47,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
   return [
     title,
     '',
-    '| | scenario | protocol | verdict | | judged by |',
+    '| | scenario | protocol | verdict | | checked |',
     '|---|---|---|---|---|---|',
     ...rows,
     '',
@@ -212,7 +212,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
       const replayLines = found === undefined ? [] : [replayLine(pathInFolder(out, found.name))];
       const [_headline, ...timeline] = violationLines(report, noColors);
       const shrunk = counterexampleSection(found?.caught.failure ?? {}, noColors);
-      const reportLines = [...timeline, ...judgedBySection(report, noColors), ...shrunk].map((line) => line.slice(2));
+      const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
       const failing = `fails with ${seeds.length} of ${batch.runs.length} seeds`;
       problems.push({
         ...of,

@@ -29,7 +29,7 @@ export {
   runText,
   runTitle,
 } from './run-text.ts';
-export { changesSection, type FailureFileChanges, judgedByText } from './sections.ts';
+export { changesSection, checkedText, type FailureFileChanges } from './sections.ts';
 export { survivalText } from './survival.ts';
 export { testSnippet } from './test-snippet.ts';
 export { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';

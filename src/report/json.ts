@@ -168,7 +168,7 @@ const runSchema = z.strictObject({
       to: z.enum(guaranteeValues.to),
       persisted: z.boolean(),
     })
-    .describe('the run was judged by these'),
+    .describe('the run was checked against these'),
   counts: z.strictObject({
     sent: countSchema,
     confirmed: countSchema,

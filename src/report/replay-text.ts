@@ -4,7 +4,7 @@ import type { PathStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
-import { changesSection, type FailureFileChanges, judgedByLines, section } from './sections.ts';
+import { changesSection, checkedLines, type FailureFileChanges, section } from './sections.ts';
 import { counterexampleSection, violationLines } from './violation.ts';
 
 export interface ReplayTextOptions {
@@ -32,7 +32,7 @@ export function replayText(
   if (violation !== undefined) lines.push(...violationLines(shownResult, colors), '');
   if (listing !== undefined && listing.length > 0) lines.push(...listingLines(listing, colors), '');
   lines.push(
-    ...section('judged by', judgedByLines([result]), colors.strong),
+    ...section('checked', checkedLines([result]), colors.strong),
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),
@@ -181,7 +181,7 @@ export function shrinkText(
     '',
     ...violationLines(result, colors),
     '',
-    ...section('judged by', judgedByLines([result]), colors.strong),
+    ...section('checked', checkedLines([result]), colors.strong),
     ...changesSection(changes, colors),
     ...counterexampleSection(failure, colors),
     ...section('digest', [failure.digest ?? 'none, because a time limit ended the run'], colors.strong),

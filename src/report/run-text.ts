@@ -8,8 +8,8 @@ import type { Batch, BatchUnit, RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
-import { exercisedSections, judgedByText, section } from './sections.ts';
-import { counterexampleSection, judgedBySection, violationLines } from './violation.ts';
+import { checkedText, exercisedSections, section } from './sections.ts';
+import { checkedSection, counterexampleSection, violationLines } from './violation.ts';
 
 export interface BatchTextOptions {
   readonly colors: Colors;
@@ -62,7 +62,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   const full = isDetailed || (detail === 'line' && !batch.asExpected && batch.runs.length === 1);
   const lines = [batchHeadline(batch, options), ...beyondBudgetLines(batch, colors)];
   if (!full) {
-    lines.push(colors.faint(`   judged by ${judgedByText(runs)}`));
+    lines.push(colors.faint(`   checked for ${checkedText(runs)}`));
     for (const warning of new Set(runs.flatMap(({ warnings }) => warnings)))
       lines.push(colors.warn(`   warning: ${warning}`));
   }
@@ -257,7 +257,7 @@ export function counterexampleText(
     '',
     ...violationLines(result, colors),
     '',
-    ...judgedBySection(result, colors),
+    ...checkedSection(result, colors),
     ...counterexampleSection(failure, colors),
     ...section('repeat', commands, colors.strong),
   ].join('\n');

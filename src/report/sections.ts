@@ -42,7 +42,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
   const faults = sumCounts(runs.map((run) => run.faults));
   const never = runs[0]?.neverReached.filter((name) => !sometimes.has(name)) ?? [];
   return [
-    ...section('judged by', judgedByLines(runs), colors.strong),
+    ...section('checked', checkedLines(runs), colors.strong),
     ...section('exercised', figures, colors.strong),
     ...section('faults', wrapItems(formatCounts(faults), 'none'), colors.strong),
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
@@ -76,7 +76,7 @@ export function wrapItems(items: readonly string[], emptyText?: string): string[
 }
 
 /** The guarantees, the anomalies that they tolerated, and for a pass whether persistence was exercised. */
-export function judgedByLines(runs: readonly RunResult[]): string[] {
+export function checkedLines(runs: readonly RunResult[]): string[] {
   const isPass = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
   return [
     ...uniqueTexts(runs.map(({ guarantees }) => guaranteesText(guarantees))),
@@ -87,8 +87,8 @@ export function judgedByLines(runs: readonly RunResult[]): string[] {
 }
 
 /** For lists of scenarios. Atomic broadcast needs no definition there. */
-export function judgedByText(runs: readonly RunResult[]): string {
-  const [guarantees, ...rest] = judgedByLines(runs);
+export function checkedText(runs: readonly RunResult[]): string {
+  const [guarantees, ...rest] = checkedLines(runs);
   return [runs.every((run) => isAtomicBroadcast(run.guarantees)) ? 'atomic broadcast' : guarantees, ...rest].join('; ');
 }
 

@@ -1,4 +1,6 @@
-/** A failure as the source of a vitest test that fails until the bug is fixed. It contains everything but the protocol. */
+/**
+ * A failure as the source of a vitest test that fails until the bug is fixed. It contains everything but the protocol.
+ */
 import type { Operation } from '../contract/index.ts';
 import type { Failure } from '../failures/failure.ts';
 
@@ -55,8 +57,8 @@ const decoder = new TextDecoder();
 function operationSource(operation: Operation): unknown {
   if (operation.kind !== 'broadcast') return operation;
   const { message, ...rest } = operation;
-  const body = decoder.decode(message.bytes).slice(message.token.length + 1);
-  return { ...rest, message: new SourceText(`makeMessage(${toSource(message.token, 0)}, ${toSource(body, 0)})`) };
+  const body = decoder.decode(message.bytes).slice(message.id.length + 1);
+  return { ...rest, message: new SourceText(`makeMessage(${toSource(message.id, 0)}, ${toSource(body, 0)})`) };
 }
 
 const maxColumns = 100;

@@ -37,20 +37,20 @@ export function failureTitle({ violations: [violation], verdict }: FailureReport
   return violation === undefined ? verdict : findingTitle(violation);
 }
 
-export function judgedBySection({ guarantees }: Pick<FailureReport, 'guarantees'>, colors: Colors): string[] {
-  return section('judged by', [guaranteesText(guarantees)], colors.strong);
+export function checkedSection({ guarantees }: Pick<FailureReport, 'guarantees'>, colors: Colors): string[] {
+  return section('checked', [guaranteesText(guarantees)], colors.strong);
 }
 
-type ShrunkFailure = Partial<Pick<Failure, 'scenario' | 'counterexample' | 'world' | 'found'>>;
+type ShrunkFailure = Partial<Pick<Failure, 'scenario' | 'counterexample' | 'cluster' | 'found'>>;
 
 /** The elements that a shrunk failure needs, and the failure as it was found. Empty if the failure was not shrunk. */
 export function counterexampleSection(failure: ShrunkFailure, colors: Colors): string[] {
   if (failure.counterexample === undefined) return [];
-  const { world, found } = failure;
-  const sizes = new Set([world, found?.world].flatMap((cluster) => (cluster ? [describeCluster(cluster)] : [])));
+  const { cluster, found } = failure;
+  const sizes = new Set([cluster, found?.cluster].flatMap((cluster) => (cluster ? [describeCluster(cluster)] : [])));
   return [
     ...section('shrunk', counterexampleLines(failure), colors.strong),
-    ...section('cluster', world === undefined ? [] : [[...sizes].join(', found with ')], colors.strong),
+    ...section('cluster', cluster === undefined ? [] : [[...sizes].join(', found with ')], colors.strong),
     ...section('found', found === undefined ? [] : [found.violation.description], colors.strong),
   ];
 }

@@ -12,7 +12,7 @@ import {
   RunHistory,
 } from '../checker/index.ts';
 import type {
-  ContractBreach,
+  ContractViolation,
   Deadlines,
   DiskReader,
   NodeId,
@@ -61,18 +61,18 @@ export interface CheckerWithReaders {
 }
 
 /** Buffers contract violations of user code until the checker exists. */
-class BreachReports {
-  readonly #early: (readonly [NodeId, ContractBreach])[] = [];
+class ContractViolationBuffer {
+  readonly #early: (readonly [NodeId, ContractViolation])[] = [];
   #checker: Checker | undefined;
 
-  report(node: NodeId, breach: ContractBreach): void {
-    if (this.#checker === undefined) this.#early.push([node, breach]);
-    else this.#checker.contractBroken(node, breach);
+  report(node: NodeId, violation: ContractViolation): void {
+    if (this.#checker === undefined) this.#early.push([node, violation]);
+    else this.#checker.contractBroken(node, violation);
   }
 
   subscribe(checker: Checker): void {
     this.#checker = checker;
-    for (const [node, breach] of this.#early) checker.contractBroken(node, breach);
+    for (const [node, violation] of this.#early) checker.contractBroken(node, violation);
   }
 }
 
@@ -92,13 +92,13 @@ export function createChecker({
   checksLatency,
   clock,
 }: CheckerOptions): CheckerWithReaders {
-  const breaches = new BreachReports();
+  const contractViolations = new ContractViolationBuffer();
   const nodes = layout.nodes.map(({ name, role, shard, isFixedLeader = false }, index): NodeInfo => {
     const id = index + 1;
     const reader = layout.readers[index];
-    const onBreach = (breach: ContractBreach) =>
-      breaches.report(id, { ...breach, description: `${name} ${breach.description}` });
-    return { id, name, role, shard, isFixedLeader, disk: reader && new SafeDiskReader(reader, onBreach) };
+    const onContractViolation = (violation: ContractViolation) =>
+      contractViolations.report(id, { ...violation, description: `${name} ${violation.description}` });
+    return { id, name, role, shard, isFixedLeader, disk: reader && new SafeDiskReader(reader, onContractViolation) };
   });
   const history = new HistoryRecorder({
     nodes: [undefined, ...nodes],
@@ -111,7 +111,7 @@ export function createChecker({
   const status = new ClusterStatus(history);
   const budget = new FaultBudgetTracker(protocol.faultBudget, layout.nodes, status);
   const ownProperties = (protocol.properties ?? []).map((factory) =>
-    safePropertyFactory(factory, (breach) => breaches.report(0, breach)),
+    safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),
   );
   const hasPositions = protocol.positions !== 'sparse';
   const usesCursors = hasPositions && isAtomicBroadcast(guarantees);
@@ -126,7 +126,7 @@ export function createChecker({
     event: clock.event,
   });
   checker.addObserver(budget);
-  breaches.subscribe(checker);
+  contractViolations.subscribe(checker);
   return { checker, status, budget, diskReaders: [undefined, ...nodes.map(({ disk }) => disk)] };
 }
 
@@ -137,14 +137,17 @@ const timeLimitMs = 10_000;
  * Protects a run from a user's property. An error while the property is made is a setup error. A later error is a
  * contract violation, and the property gets no more events.
  */
-function safePropertyFactory(factory: PropertyFactory, onBreach: (breach: ContractBreach) => void): PropertyFactory {
+function safePropertyFactory(
+  factory: PropertyFactory,
+  onContractViolation: (violation: ContractViolation) => void,
+): PropertyFactory {
   const { name, summary, clauses, livenessClauses = [], notChecked } = factory;
   return {
     name,
     summary,
     clauses,
     livenessClauses,
-    create: (context) => safeProperty(name, createProperty(factory, context), onBreach),
+    create: (context) => safeProperty(name, createProperty(factory, context), onContractViolation),
     ...(notChecked !== undefined && {
       notChecked: (context) => callOrThrow(name, () => notChecked.call(factory, context)),
     }),
@@ -166,7 +169,11 @@ function callOrThrow<Answer>(name: string, call: () => Answer): Answer {
 }
 
 /** The proxy has exactly the methods of the property, because the checker asks which events it listens to. */
-function safeProperty(name: string, property: Property, onBreach: (breach: ContractBreach) => void): Property {
+function safeProperty(
+  name: string,
+  property: Property,
+  onContractViolation: (violation: ContractViolation) => void,
+): Property {
   const safeMethods = new Map<PropertyKey, (...report: readonly unknown[]) => unknown>();
   let hasFailed = false;
   return new Proxy(property, {
@@ -183,7 +190,7 @@ function safeProperty(name: string, property: Property, onBreach: (breach: Contr
           hasFailed = true;
           const where = callSite(thrown);
           const description = `the property ${name} throws ${describeThrown(thrown)} in ${String(method)}`;
-          onBreach({
+          onContractViolation({
             clause: 'threw',
             description,
             error: describeThrown(thrown),

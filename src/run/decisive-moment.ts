@@ -62,7 +62,7 @@ export function decisiveMomentOf(
   };
   execute({ ...options, keepGoing: false }, { tracer: { record }, onStart });
   if (found === undefined || found.length === 0) return null;
-  const nameOf: NameOf = (id) => nodes[id]?.name ?? 'the world';
+  const nameOf: NameOf = (id) => nodes[id]?.name ?? 'the environment';
   return {
     atUs: decisive.atUs,
     event: decisive.event,
@@ -87,9 +87,9 @@ function messageOfViolation(
   // Protocol code may report anything, even a position without a message.
   const details = reports.map(({ detail }) => detail as readonly [RoomId, number, Message?]);
   const first = details.find(([where, at]) => where === room && at === position);
-  const known = first?.[2]?.token ?? messageId;
+  const known = first?.[2]?.id ?? messageId;
   if (known === undefined) return undefined;
-  const positioned = first ?? details.find(([, , message]) => message?.token === known);
+  const positioned = first ?? details.find(([, , message]) => message?.id === known);
   return { messageId: known, room: positioned?.[0] ?? room, position: positioned?.[1] };
 }
 

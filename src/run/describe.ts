@@ -2,7 +2,7 @@
 import type { Blocker, ClusterStatus, MissingItem } from '../checker/index.ts';
 import {
   type AnyPacket,
-  type ContractBreach,
+  type ContractViolation,
   type Message,
   type MessageId,
   type NodeId,
@@ -74,8 +74,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `links are slow and lossy: ${describeLinks(entry.detail, nameOf)}`;
     case 'heal':
       return 'everything is healed, except retired nodes';
-    case 'breach':
-      return (entry.detail as ContractBreach).description;
+    case 'violation':
+      return (entry.detail as ContractViolation).description;
     case 'observe':
       if (entry.name === 'printed') return `${node} ${describeOutput(entry.detail)}`;
       return `${node} reports ${entry.name}${describeReport(entry, nameOf)}`;
@@ -158,7 +158,7 @@ function describePacket(packet: unknown): string {
 function describeOperation(operation: Operation): string {
   switch (operation.kind) {
     case 'broadcast':
-      return `broadcast ${operation.message.token} in ${operation.room}`;
+      return `broadcast ${operation.message.id} in ${operation.room}`;
     case 'join':
       return `join ${operation.room} (${operation.request})`;
     case 'leave':
@@ -201,13 +201,13 @@ function describeValue(value: unknown): string {
   if (value instanceof Uint8Array) return `${value.length} bytes`;
   if (Array.isArray(value)) return `[${value.map(describeValue).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
-  if (isMessage(value)) return value.token;
+  if (isMessage(value)) return value.id;
   const text = Object.entries(value).map(([name, inner]) => `${name} ${describeValue(inner)}`);
   return `{${text.join(', ')}}`;
 }
 
 function isMessage(value: object): value is Message {
-  return 'token' in value && 'bytes' in value && value.bytes instanceof Uint8Array;
+  return 'id' in value && 'bytes' in value && value.bytes instanceof Uint8Array;
 }
 
 function truncateText(text: string, maxLength: number): string {

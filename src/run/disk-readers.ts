@@ -1,4 +1,12 @@
-import type { ContractBreach, DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../contract/index.ts';
+import type {
+  ContractViolation,
+  DiskReader,
+  DurableMessage,
+  MessageId,
+  NodeId,
+  RoomId,
+  Slot,
+} from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown, type Simulator } from '../simulator/index.ts';
@@ -10,11 +18,11 @@ import { callUserCode, diskReaderOf, type Layout, UserCodeError } from './layout
  */
 export class SafeDiskReader implements DiskReader {
   readonly #reader: DiskReader;
-  readonly #onBreach: (breach: ContractBreach) => void;
+  readonly #onContractViolation: (violation: ContractViolation) => void;
 
-  constructor(reader: DiskReader, onBreach: (breach: ContractBreach) => void) {
+  constructor(reader: DiskReader, onContractViolation: (violation: ContractViolation) => void) {
     this.#reader = reader;
-    this.#onBreach = onBreach;
+    this.#onContractViolation = onContractViolation;
   }
 
   changed(file: string, from: number, to: number, bytes: Uint8Array): void {
@@ -67,7 +75,7 @@ export class SafeDiskReader implements DiskReader {
   #reportThrown(thrown: unknown): void {
     const where = callSite(thrown);
     const description = `throws ${describeThrown(thrown)} in its disk reader`;
-    this.#onBreach({
+    this.#onContractViolation({
       clause: 'threw',
       description,
       error: describeThrown(thrown),
@@ -91,7 +99,7 @@ export interface DiskReaderCheckOptions {
   readonly messages: readonly { readonly room: RoomId; readonly messageId: MessageId }[];
   /** Milliseconds of processor time for each reader. */
   readonly timeLimitMs: number;
-  onBreach(node: NodeId, breach: ContractBreach): void;
+  onContractViolation(node: NodeId, violation: ContractViolation): void;
 }
 
 /** Reports the first difference of each wrong reader. Returns whether all are correct. */
@@ -103,19 +111,19 @@ export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
     const incremental = diskReaders[id];
     // The reader of a wiped disk keeps its old answers.
     if (incremental === undefined || simulator.node(id).disk.isWiped) continue;
-    const report = (breach: ContractBreach) => {
+    const report = (violation: ContractViolation) => {
       areCorrect = false;
-      options.onBreach(id, { ...breach, description: `${spec.name} ${breach.description}` });
+      options.onContractViolation(id, { ...violation, description: `${spec.name} ${violation.description}` });
     };
     try {
-      const { value, breaches } = callUserCode(() => {
+      const { value, contractViolations } = callUserCode(() => {
         const made = diskReaderOf(protocol, spec);
         if (made === undefined) return 'exists at the start of the run, but not at its end';
         const rebuilt = new SafeDiskReader(made, report);
         for (const [file, bytes] of simulator.node(id).disk.durable()) rebuilt.changed(file, 0, bytes.length, bytes);
         return firstMismatch(incremental, rebuilt, messages);
       }, timeLimitMs);
-      for (const breach of breaches) report(breach);
+      for (const violation of contractViolations) report(violation);
       if (value !== undefined) report({ clause: 'misread', description: `has a disk reader that ${value}` });
     } catch (error) {
       if (!(error instanceof UserCodeError)) throw error;

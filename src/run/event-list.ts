@@ -64,7 +64,7 @@ export function eventListOf(
     if (until === undefined) return true;
     return 'event' in until ? event <= until.event : atUs <= until.atUs;
   };
-  const nameOf = (id: NodeId) => nodes[id - 1] ?? 'the world';
+  const nameOf = (id: NodeId) => nodes[id - 1] ?? 'the environment';
   const steps = entries
     .filter((entry) => isWithin(entry) && isFollowed(entry))
     .map((entry) => stepOf(entry, nameOf, violating));
@@ -87,7 +87,7 @@ function followFilter(followed: string, nodes: readonly string[], entries: reado
 /** The ids of the messages in a report. */
 function messageIdsIn({ detail }: TraceEntry): readonly string[] {
   return (detail as readonly unknown[]).flatMap((value) =>
-    typeof value === 'object' && value !== null && 'token' in value ? [String(value.token)] : [],
+    typeof value === 'object' && value !== null && 'id' in value ? [String(value.id)] : [],
   );
 }
 

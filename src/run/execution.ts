@@ -4,7 +4,7 @@
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
-import type { ContractBreach, FindingKind, NodeId, Topology } from '../contract/index.ts';
+import type { ContractViolation, FindingKind, NodeId, Topology } from '../contract/index.ts';
 import { EventNames, Nemesis, needsEvents, ScheduledFaults } from '../faults/index.ts';
 import { Decisions, type Schedule, type TimedOperation } from '../random/index.ts';
 import { type FaultRule, formatDuration, type Scenario } from '../scenario/index.ts';
@@ -83,7 +83,7 @@ export interface RunOptions extends ProtocolUnderTest {
   /** Milliseconds of processor time for protocol code that sets up a run. Default: the limit for handlers. */
   readonly setupMs?: number | undefined;
   /** Contract violations by the protocol's module while it was loaded. */
-  readonly breaches?: readonly ContractBreach[];
+  readonly contractViolations?: readonly ContractViolation[];
   /** Makes the checker. Default: all common properties, and the protocol's own. */
   readonly createChecker?: (options: CheckerOptions) => CheckerWithReaders;
 }
@@ -220,8 +220,8 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
 
   tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.originUs === undefined) });
   phases.start();
-  for (const { description, ...breach } of layout.breaches) {
-    checker.contractBroken(0, { ...breach, description: `the protocol's module ${description}` });
+  for (const { description, ...violation } of layout.contractViolations) {
+    checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
   }
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'endless-event') finishChecks({ plan, checking, simulator, phases });
@@ -285,7 +285,7 @@ function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): Run
   }
   const protocol = instantiateProtocol(options);
   const topology = topologyOf(scenario, protocol);
-  const layout = layOut(protocol, topology, { atLoad: options.breaches ?? [], boundMs: setupMs });
+  const layout = layOut(protocol, topology, { atLoad: options.contractViolations ?? [], boundMs: setupMs });
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs });
   checkNodeNames(scenario, layout);
@@ -455,7 +455,7 @@ function finishChecks(parts: {
   const { protocol, layout, scenario } = plan;
   const { checker, diskReaders } = checking;
   const messages = phases.performedOperations.flatMap(({ operation }) =>
-    operation.kind === 'broadcast' ? [{ room: operation.room, messageId: operation.message.token }] : [],
+    operation.kind === 'broadcast' ? [{ room: operation.room, messageId: operation.message.id }] : [],
   );
   const areCorrect = checkDiskReaders({
     protocol,
@@ -464,7 +464,7 @@ function finishChecks(parts: {
     diskReaders,
     messages,
     timeLimitMs: scenario.limits.handlerMs,
-    onBreach: (node, breach) => checker.contractBroken(node, breach),
+    onContractViolation: (node, violation) => checker.contractBroken(node, violation),
   });
   if (areCorrect) checker.ended();
 }

@@ -4,7 +4,7 @@
  */
 
 import {
-  type ContractBreach,
+  type ContractViolation,
   commandName,
   type DiskReader,
   LayoutError,
@@ -50,7 +50,7 @@ export interface Layout {
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
   /** Contract violations by the protocol's module and by `layout`. */
-  readonly breaches: readonly ContractBreach[];
+  readonly contractViolations: readonly ContractViolation[];
 }
 
 const emptyLayout = { nodes: [], initialFiles: [], readers: [] };
@@ -64,11 +64,13 @@ const emptyLayout = { nodes: [], initialFiles: [], readers: [] };
 export function layOut(
   protocol: SystemUnderTest,
   topology: Topology,
-  { atLoad = [], boundMs = 10_000 }: { readonly atLoad?: readonly ContractBreach[]; readonly boundMs?: number } = {},
+  { atLoad = [], boundMs = 10_000 }: { readonly atLoad?: readonly ContractViolation[]; readonly boundMs?: number } = {},
 ): Layout {
-  const raw = atLoad.length > 0 ? { ...emptyLayout, breaches: atLoad } : callLayout(protocol, topology, boundMs);
-  const { nodes, breaches } = raw;
-  if (breaches.length > 0) return { ...emptyLayout, clients: [], nodeId: () => undefined, breaches };
+  const raw =
+    atLoad.length > 0 ? { ...emptyLayout, contractViolations: atLoad } : callLayout(protocol, topology, boundMs);
+  const { nodes, contractViolations } = raw;
+  if (contractViolations.length > 0)
+    return { ...emptyLayout, clients: [], nodeId: () => undefined, contractViolations };
   const ids = new Map<string, NodeId>();
   const clients: NodeId[] = [];
   for (const [index, node] of nodes.entries()) {
@@ -94,7 +96,7 @@ export function layOut(
  * @throws SetupError for the first unknown name.
  */
 export function checkNodeNames(scenario: Scenario, layout: Layout): void {
-  if (layout.breaches.length > 0) return;
+  if (layout.contractViolations.length > 0) return;
   const check = (name: string, ...path: (string | number)[]) => requireNode(layout, name, path);
   for (const [index, { node }] of scenario.operations.entries()) check(node, 'operations', index);
   for (const [index, rule] of scenario.faults.entries()) {
@@ -131,19 +133,19 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
   throw new SetupError(`there is no node "${name}"; nodes are ${listed}`, path);
 }
 
-type RawLayout = Pick<Layout, 'nodes' | 'initialFiles' | 'readers' | 'breaches'>;
+type RawLayout = Pick<Layout, 'nodes' | 'initialFiles' | 'readers' | 'contractViolations'>;
 
 /** Calls the protocol for its nodes, their initial files and their disk readers. */
 function callLayout(protocol: SystemUnderTest, topology: Topology, boundMs: number): RawLayout {
   try {
-    const { value, breaches } = callUserCode(() => {
+    const { value, contractViolations } = callUserCode(() => {
       const nodes = protocol.layout(topology);
       if (!Array.isArray(nodes)) throw new SetupError(`lays out ${String(nodes)}, not a list of nodes`);
       for (const node of nodes) checkNode(node);
       const initialFiles = nodes.map((node) => node.initialFiles?.());
       return { nodes, initialFiles, readers: nodes.map((node) => diskReaderOf(protocol, node)) };
     }, boundMs);
-    return { ...(value ?? emptyLayout), breaches };
+    return { ...(value ?? emptyLayout), contractViolations };
   } catch (error) {
     if (!(error instanceof UserCodeError)) throw error;
     const { cause } = error;
@@ -194,18 +196,18 @@ export class UserCodeError extends Error {
 export function callUserCode<Value>(
   code: () => Value,
   boundMs: number,
-): Pick<UserCodeResult<Value>, 'value' | 'breaches'> {
+): Pick<UserCodeResult<Value>, 'value' | 'contractViolations'> {
   const { ended, thrown, ...result } = runUserCode(code, boundMs);
   if (ended === 'endless') throw new UserCodeError(`it did not end within ${boundMs} ms`);
-  if (ended === 'returned' || result.breaches.length > 0) return result;
+  if (ended === 'returned' || result.contractViolations.length > 0) return result;
   throw new UserCodeError(`it throws ${describeThrown(thrown)}`, callSite(thrown), thrown);
 }
 
 /** Like `callUserCode`, but a contract violation is an error too. */
 export function requireUserValue<Value>(code: () => Value, boundMs: number): Value {
-  const { value, breaches } = callUserCode(code, boundMs);
-  const [breach] = breaches;
-  if (breach !== undefined) throw new UserCodeError(`it ${breach.description}`, breach.where);
+  const { value, contractViolations } = callUserCode(code, boundMs);
+  const [violation] = contractViolations;
+  if (violation !== undefined) throw new UserCodeError(`it ${violation.description}`, violation.where);
   return value as Value;
 }
 
@@ -220,7 +222,7 @@ export function nodesByRegionOf(
   layout: Layout,
 ): ReadonlyMap<string, readonly NodeId[]> {
   const nodesByRegion = new Map<string, NodeId[]>(regions.map(({ name }) => [name, []]));
-  if (layout.breaches.length > 0) return nodesByRegion;
+  if (layout.contractViolations.length > 0) return nodesByRegion;
   const regionOf = new Map<NodeId, string>();
   const assign = (node: NodeId, region: string, path: readonly (string | number)[]) => {
     const other = regionOf.get(node);

@@ -61,7 +61,7 @@ function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
     ),
   );
   const isDropped = (operation: Operation) =>
-    operation.kind === 'broadcast' && messages.finalReads.has(operation.room) && !arrived.has(operation.message.token);
+    operation.kind === 'broadcast' && messages.finalReads.has(operation.room) && !arrived.has(operation.message.id);
   const operations = phases.performedOperations
     .filter(({ operation }) => operation.kind !== 'read' && operation.kind !== 'disconnect' && !isDropped(operation))
     .map((timed) => ({ ...timed, atUs: timed.atUs - originUs, node: simulator.node(timed.node).name }));
@@ -78,7 +78,7 @@ function recordStored({ simulator, phases, messages }: EndedRun): void {
       if (operation.kind !== 'broadcast') continue;
       const text = decoder.decode(operation.message.bytes);
       if (files.some((file) => file.includes(text)))
-        messages.add({ type: 'stored', node: node.id, message: operation.message.token });
+        messages.add({ type: 'stored', node: node.id, message: operation.message.id });
     }
   }
 }

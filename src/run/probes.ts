@@ -60,9 +60,9 @@ export class SingleProbes implements Probes {
     for (const { room, node, operation } of probes(membership)) {
       const round = (rounds.get(room) ?? 0) + 1;
       rounds.set(room, round);
-      this.#pending.set(operation.message.token, room);
+      this.#pending.set(operation.message.id, room);
       simulator.schedule(simulator.nowUs + round * probeGapUs, () => {
-        if (this.#pending.has(operation.message.token)) requests.perform(node, operation);
+        if (this.#pending.has(operation.message.id)) requests.perform(node, operation);
       });
     }
   }
@@ -84,7 +84,7 @@ export class SingleProbes implements Probes {
       if (room === undefined) continue;
       const operation = repeatedProbe(room, messageId);
       this.#pending.delete(messageId);
-      this.#pending.set(operation.message.token, room);
+      this.#pending.set(operation.message.id, room);
       requests.perform(node, operation);
     }
   }
@@ -95,7 +95,7 @@ export class SingleProbes implements Probes {
     const pending = new Map(this.#pending);
     this.#pending.clear();
     for (const { node, operation } of requests.all) {
-      if (operation.kind !== 'broadcast' || !pending.has(operation.message.token)) continue;
+      if (operation.kind !== 'broadcast' || !pending.has(operation.message.id)) continue;
       const { room } = operation;
       if (this.#workingRooms.has(room) || budget.excuses({ nodes: [node], room })) continue;
       const awaited = [...pending].flatMap(([messageId, probed]) => (probed === room ? [messageId] : []));

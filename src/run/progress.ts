@@ -51,7 +51,7 @@ export class ProgressWatch implements Property {
    */
   delivered(node: NodeId, _room: RoomId, _position: number, message: Message): void {
     if (this.#checker.usesCursors && !this.#checker.hasViolation) this.#hasNewReport ||= !this.#crashed.has(node);
-    else this.#countOnce(`got ${node} ${this.#identify(message.token)}`);
+    else this.#countOnce(`got ${node} ${this.#identify(message.id)}`);
   }
 
   applied(node: NodeId, room: RoomId, position: number, message: Message): void {

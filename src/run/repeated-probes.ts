@@ -117,7 +117,7 @@ export class RepeatedProbes implements Probes {
     if (probe !== undefined && outcome === 'accepted') probe.sender.isProbeAccepted = true;
   }
 
-  delivered(node: NodeId, room: RoomId, _position: number, { token: messageId }: Message): void {
+  delivered(node: NodeId, room: RoomId, _position: number, { id: messageId }: Message): void {
     const { simulator, guarantees } = this.#context;
     const member = Object.assign(this.#member(node, room), { isReceiver: true, isJoining: false });
     const probe = this.#sent.get(messageId);

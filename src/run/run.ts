@@ -161,7 +161,7 @@ export function causesOf(
     entries,
     damage,
     needsAllFaults: options.schedule.base === 'defaults' || options.schedule.faults !== undefined,
-    nameOf: (id) => nodes[id]?.name ?? 'the world',
+    nameOf: (id) => nodes[id]?.name ?? 'the environment',
     isClient: (id) => nodes[id]?.spec.role === 'client',
   });
   const hasMoment = violation !== undefined && execution.diskReaders.some((reader) => reader !== undefined);
@@ -174,7 +174,7 @@ function traceUntilEndless(violation: Violation, options: RunOptions) {
   if (traced.entries.at(-1)?.event !== violation.event) return traceUntil(violation, options);
   // The contract violation in this trace names the short limit, and the user knows only the configured one.
   const detail = { clause: violation.clause, description: violation.description };
-  const entries = traced.entries.map((entry) => (entry.what === 'breach' ? { ...entry, detail } : entry));
+  const entries = traced.entries.map((entry) => (entry.what === 'violation' ? { ...entry, detail } : entry));
   return { ...traced, entries };
 }
 

@@ -177,7 +177,7 @@ function traceWindow(executed: Execute, { after, by }: EventWindow, described?: 
   for (const entry of entries) {
     const description = {
       atUs: entry.atUs,
-      text: describeEvent(entry, (id) => simulator.nodes[id]?.name ?? 'the world'),
+      text: describeEvent(entry, (id) => simulator.nodes[id]?.name ?? 'the environment'),
     };
     getOrCreate(descriptions, entry.event, () => []).push(description);
   }

@@ -22,9 +22,9 @@ export class Statistics implements Property {
   }
 
   requested(_node: NodeId, operation: Operation): void {
-    if (operation.kind !== 'broadcast' || isProbe(operation.message.token)) return;
+    if (operation.kind !== 'broadcast' || isProbe(operation.message.id)) return;
     this.broadcasts++;
-    this.#requestedUs.set(operation.message.token, this.#nowUs());
+    this.#requestedUs.set(operation.message.id, this.#nowUs());
   }
 
   outcome(_node: NodeId, _room: RoomId, messageId: MessageId, outcome: Outcome): void {
@@ -39,7 +39,7 @@ export class Statistics implements Property {
   delivered(_node: NodeId, _room: RoomId, _position: number, message: Message): void {
     if (message !== this.#latest) {
       this.#latest = message;
-      this.#latestRequestedUs = this.#requestedUs.get(message.token);
+      this.#latestRequestedUs = this.#requestedUs.get(message.id);
     }
     if (this.#latestRequestedUs === undefined) return;
     this.deliveries++;

@@ -8,7 +8,7 @@ import { clientPattern, targetRemedy, targetWords } from './targets.ts';
 import { unknownClient } from './topology.ts';
 import type {
   EventPattern,
-  FaultAct,
+  FaultAction,
   FaultRule,
   NetworkPlan,
   PlannedOperation,
@@ -220,11 +220,11 @@ class SectionChecker {
 export type LocatedTarget = readonly [target: Target, at: Path];
 
 /** The targets of a fault, and the clients of `gatewayOf`. */
-export function targetsOf(action: FaultAct): readonly LocatedTarget[] {
+export function targetsOf(action: FaultAction): readonly LocatedTarget[] {
   return directTargetsOf(action).flatMap(withClient);
 }
 
-function directTargetsOf(action: FaultAct): readonly LocatedTarget[] {
+function directTargetsOf(action: FaultAction): readonly LocatedTarget[] {
   if (!('cut' in action)) return [[action.target, [action.verb]]];
   const { verb, cut } = action;
   switch (cut.kind) {

@@ -14,7 +14,7 @@ import {
   verbSchema,
 } from './fields.ts';
 import { cutSchema, eventSchema, targetSchema } from './targets.ts';
-import type { AtLeast, EventPattern, FaultAct, FaultRule, Range, RotExemption, Timing } from './types.ts';
+import type { AtLeast, EventPattern, FaultAction, FaultRule, Range, RotExemption, Timing } from './types.ts';
 import { duration, formatDuration, maxDriftPpm, share } from './units.ts';
 import { quoteValue } from './wording.ts';
 
@@ -71,8 +71,8 @@ function durationOrNeverField(defaultText: string, description: string) {
     .describe(`${description} never: it stays down, also after the chaos.`);
 }
 
-function durationOf(input: Range | 'never'): { readonly durationUs: Range; readonly forGood?: true } {
-  return input === 'never' ? { durationUs: { min: 0, max: 0 }, forGood: true } : { durationUs: input };
+function durationOf(input: Range | 'never'): { readonly durationUs: Range; readonly isPermanent?: true } {
+  return input === 'never' ? { durationUs: { min: 0, max: 0 }, isPermanent: true } : { durationUs: input };
 }
 
 /** Time per handler or packet. */
@@ -149,14 +149,14 @@ function checkCount({ atLeast }: TimingInput, max: number, why: string, context:
 }
 
 /** The fields of a fault with this verb. */
-type FieldsOf<Verb, Act = FaultAct> = Act extends { readonly verb: infer Known }
+type FieldsOf<Verb, Action = FaultAction> = Action extends { readonly verb: infer Known }
   ? Verb extends Known
-    ? Omit<Act, 'verb'>
+    ? Omit<Action, 'verb'>
     : never
   : never;
 
 /** Defines one verb: the schema of its own key, the schemas of its other keys, and how they map to a fault. */
-function fault<const Verb extends FaultAct['verb'], Own extends z.ZodType, Shape extends z.core.$ZodShape>(
+function fault<const Verb extends FaultAction['verb'], Own extends z.ZodType, Shape extends z.core.$ZodShape>(
   verb: Verb,
   own: Own,
   shape: Shape,

@@ -190,7 +190,9 @@ export function jsonSchemaOf(schema: z.ZodType): JsonSchema {
   return rest;
 }
 
-/** The JSON Schemas of all schemas with an `id`. `oneOf` converts each alternative apart, so they are collected here. */
+/**
+ * The JSON Schemas of all schemas with an `id`. `oneOf` converts each alternative apart, so they are collected here.
+ */
 export const definitions: Record<string, JsonSchema> = {};
 
 /** `a, b or c`. */

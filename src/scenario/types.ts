@@ -152,7 +152,10 @@ export type Command = readonly [string, ...string[]];
 export interface ProgramPlan {
   /** Its host name. */
   readonly name: string;
-  /** The nodes of its copies: `name`, or `name1`, `name2` and so on. Clients are `c1`, `c2` and so on, over all programs. */
+  /**
+   * The nodes of its copies: `name`, or `name1`, `name2` and so on. Clients are `c1`, `c2` and so on, over all
+   * programs.
+   */
   readonly nodes: readonly string[];
   /** How connections to its name are spread over the copies. */
   readonly balance: 'sticky' | 'round-robin';
@@ -284,20 +287,20 @@ export type FaultRule = {
   readonly timing: Timing;
   /** Minimum number of these faults; below it the run is vacuous. */
   readonly atLeast: AtLeast | undefined;
-} & FaultAct;
+} & FaultAction;
 
-export type FaultAct =
-  | NodeAct
-  | WipeAct
-  | SignalAct
-  | DeployAct
-  | LinkAct
-  | ClientAct
-  | StormAct
-  | BurstAct
-  | SlowdownAct
-  | ClockAct
-  | DiskAct;
+export type FaultAction =
+  | NodeAction
+  | WipeAction
+  | SignalAction
+  | DeployAction
+  | LinkAction
+  | ClientAction
+  | StormAction
+  | BurstAction
+  | SlowdownAction
+  | ClockAction
+  | DiskAction;
 
 /** A fault of nodes. `durationUs` is the time until it ends; unused if it never does. */
 export interface ActOnNodes<Verb extends string> {
@@ -313,52 +316,52 @@ export interface ActOnCut<Verb extends string> {
   readonly durationUs: Range;
 }
 
-export interface NodeAct extends ActOnNodes<'crash' | 'power-loss' | 'pause'> {
+export interface NodeAction extends ActOnNodes<'crash' | 'power-loss' | 'pause'> {
   /** The nodes never restart, not even after the chaos phase. */
-  readonly forGood?: true;
+  readonly isPermanent?: true;
 }
 
 /** The nodes and their disks are permanently lost. */
-export type WipeAct = ActOnNodes<'wipe'>;
+export type WipeAction = ActOnNodes<'wipe'>;
 
 /** `durationUs` is the time until the restart, if the signal ends the process. */
-export interface SignalAct extends ActOnNodes<'signal'> {
+export interface SignalAction extends ActOnNodes<'signal'> {
   readonly name: string;
 }
 
 /** `durationUs` is the time for which each node is down. */
-export interface DeployAct extends ActOnNodes<'deploy'> {
+export interface DeployAction extends ActOnNodes<'deploy'> {
   readonly graceUs: Range;
 }
 
 /** Faults of the links between nodes. */
-export type LinkAct = CutAct | HoldAct | FlapAct | GreyAct | SwizzleAct | HalfOpenAct;
+export type LinkAction = CutAction | HoldAction | FlapAction | GreyAction | SwizzleAction | HalfOpenAction;
 
 /** Packets over the cut are lost (`partition`), or held until the end (`clog`). */
-export type CutAct = ActOnCut<'partition' | 'clog'>;
+export type CutAction = ActOnCut<'partition' | 'clog'>;
 
 /** Packets are held until the event, or for `durationUs` at most. */
-export interface HoldAct extends ActOnCut<'hold'> {
+export interface HoldAction extends ActOnCut<'hold'> {
   readonly releaseOn: EventPattern;
 }
 
 /** The links are repeatedly down for `downUs` and up for `upUs`. */
-export interface FlapAct extends ActOnCut<'flap'> {
+export interface FlapAction extends ActOnCut<'flap'> {
   readonly downUs: Range;
   readonly upUs: Range;
 }
 
 /** All links of the target are slow and lossy, both ways. */
-export interface GreyAct extends ActOnNodes<'grey'> {
+export interface GreyAction extends ActOnNodes<'grey'> {
   readonly lossPpm: number;
   readonly delayUs: Range;
 }
 
 /** Each node of the target is clogged with probability 1/2, one after another, and released in another order. */
-export type SwizzleAct = ActOnNodes<'swizzle'>;
+export type SwizzleAction = ActOnNodes<'swizzle'>;
 
 /** The links of clients fail in one direction. */
-export type HalfOpenAct = ActOnNodes<'half-open'>;
+export type HalfOpenAction = ActOnNodes<'half-open'>;
 
 /**
  * `isolate`: the target on one side, all others on the other. `one-way`: packets from the first group do not
@@ -374,32 +377,34 @@ export type CutShape =
   | { readonly kind: 'one-way'; readonly from: Target; readonly to: Target };
 
 /** Clients disconnect, because their users do. If `isSilent`, their machines lose every packet instead. */
-export type ClientAct = ActOnNodes<'disconnect'> & { readonly isSilent?: true };
+export type ClientAction = ActOnNodes<'disconnect'> & { readonly isSilent?: true };
 
-export interface BurstAct extends ActOnNodes<'burst'> {
+export interface BurstAction extends ActOnNodes<'burst'> {
   /** For each client, spread evenly over `durationUs`. */
   readonly messages: number;
 }
 
-/** Many clients disconnect at once, each with probability `sharePpm`. They return after `durationUs` plus `jitterUs`. */
-export interface StormAct extends ActOnNodes<'storm'> {
+/**
+ * Many clients disconnect at once, each with probability `sharePpm`. They return after `durationUs` plus `jitterUs`.
+ */
+export interface StormAction extends ActOnNodes<'storm'> {
   readonly sharePpm: number;
   readonly jitterUs: Range;
 }
 
 /** Faults that make processes slow. `costUs` is the time per handler, or per packet. */
-export type SlowdownAct =
+export type SlowdownAction =
   | ActOnNodes<'stop-reading'>
   | (ActOnNodes<'slow' | 'slow-reader'> & { readonly costUs: Range });
 
 /** Faults of clocks. */
-export type ClockAct =
+export type ClockAction =
   | (ActOnNodes<'clock-step'> & { readonly byUs: Range; readonly direction: 'forward' | 'back' | 'either' })
   | (ActOnNodes<'clock-freeze'> & { readonly clock: 'wall' | 'monotonic' })
   | (ActOnNodes<'clock-rate'> & { readonly byPpm: Range; readonly direction: 'fast' | 'slow' | 'either' });
 
 /** Faults of disks. `ageUs` is how far a file is rolled back. */
-export type DiskAct =
+export type DiskAction =
   | ActOnNodes<'disk-stall' | 'disk-full'>
   | (ActOnNodes<'rot'> & { readonly spares: RotExemption })
   | (ActOnNodes<'roll-back'> & { readonly ageUs: Range });

@@ -6,7 +6,7 @@ import http from 'node:http';
 import https from 'node:https';
 import type { Socket } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { tokenOf } from '../bytes/index.ts';
+import { messageIdOf } from '../bytes/index.ts';
 import type { AnyPacket, ClientRights, NodeId } from '../contract/index.ts';
 import { closeCodes, keepAliveMs, maxIdBytes, subprotocol, type Welcome } from './client/login.ts';
 import { type Cluster, type Server, type User, urlOf } from './config.ts';
@@ -169,11 +169,11 @@ export class ClientSockets {
       id,
       mayUseRoom: (room) => this.#rooms.has(room),
       maySend: (bytes) => {
-        const token = tokenOf(bytes.subarray(0, maxIdBytes + 1));
+        const messageId = messageIdOf(bytes.subarray(0, maxIdBytes + 1));
         return (
-          token.length <= maxIdBytes &&
-          token.startsWith(`${name}:`) &&
-          bytes.length - token.length - 1 <= this.#cluster.limits.message
+          messageId.length <= maxIdBytes &&
+          messageId.startsWith(`${name}:`) &&
+          bytes.length - messageId.length - 1 <= this.#cluster.limits.message
         );
       },
     };

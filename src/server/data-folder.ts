@@ -105,9 +105,9 @@ export async function writeSynced(path: string, content: string | Uint8Array): P
 }
 
 /** Turns errors of the operating system into errors for users. */
-export async function withFolderErrors<Value>(folder: string, act: () => Promise<Value>): Promise<Value> {
+export async function withFolderErrors<Value>(folder: string, action: () => Promise<Value>): Promise<Value> {
   try {
-    return await act();
+    return await action();
   } catch (error) {
     throw error instanceof Error && 'syscall' in error
       ? InputError.of(folder, `cannot be used: ${error.message}`)

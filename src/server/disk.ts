@@ -29,7 +29,7 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
     operation: keyof Disk,
     done: DiskCallback<Value>,
     files: string[],
-    act: (path: string, other: string) => Promise<unknown>,
+    action: (path: string, other: string) => Promise<unknown>,
   ): void {
     const [path = folder, other = folder] = files.map((file) => join(folder, checkedName(file)));
     const queue = operation === 'read' ? reads : others;
@@ -41,7 +41,7 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
         onResult({ operation, tookMs: performance.now() - startedMs, error }, () => done(error, value as Value));
       };
       queue.running++;
-      act(path, other).then(
+      action(path, other).then(
         (value) => end(undefined, value),
         ({ code, message }) =>
           end({ code: errorCodes.get(code) ?? 'io', message: `${operation} of ${path}: ${message}` }),
@@ -101,11 +101,11 @@ function writeAt(path: string, offset: number, bytes: Uint8Array): Promise<void>
 async function withFile<Value>(
   path: string,
   flags: string | number,
-  act: (handle: FileHandle) => Promise<Value>,
+  action: (handle: FileHandle) => Promise<Value>,
 ): Promise<Value> {
   const handle = await open(path, flags);
   try {
-    return await act(handle);
+    return await action(handle);
   } finally {
     await handle.close();
   }

@@ -32,10 +32,10 @@ export class HistoryFile {
   }
 
   /** For one process. A report of a broadcast has no bytes, so a client passes `sent` to have them compared. */
-  observer(node: string, sent?: (token: string) => Message): Partial<Observer> {
+  observer(node: string, sent?: (messageId: string) => Message): Partial<Observer> {
     const followed = new Set<RoomId>();
     const delivered: Observer['delivered'] = (room, position, message) =>
-      this.write({ event: 'delivered', node, room, position, message: message.token, body: bodyOf(message) });
+      this.write({ event: 'delivered', node, room, position, message: message.id, body: bodyOf(message) });
     return {
       delivered,
       broadcast: (room, message) =>

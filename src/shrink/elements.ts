@@ -88,7 +88,7 @@ export function withoutElements(schedule: Schedule, removed: ReadonlySet<string>
 export function operationName({ atUs, node, operation }: NonNullable<Schedule['operations']>[number]): string {
   switch (operation.kind) {
     case 'broadcast':
-      return `${node} broadcast ${operation.room} ${operation.message.token}`;
+      return `${node} broadcast ${operation.room} ${operation.message.id}`;
     case 'join':
     case 'leave':
       return `${node} ${operation.kind} ${operation.room} ${operation.request}`;

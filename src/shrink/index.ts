@@ -277,13 +277,13 @@ function toFailure(
   return { ...fields, counterexample, found: foundOf(failure), ...(checkpoints && { checkpoints }) };
 }
 
-function foundOf({ found, scenario, schedule, violation, world, events, digest }: Failure): FailureAsFound {
+function foundOf({ found, scenario, schedule, violation, cluster, events, digest }: Failure): FailureAsFound {
   if (found !== undefined) return found;
   return {
     scenario,
     schedule,
     violation,
-    ...(world && { world }),
+    ...(cluster && { cluster }),
     ...(events !== undefined && { events }),
     ...(digest !== undefined && { digest }),
   };

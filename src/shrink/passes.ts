@@ -30,7 +30,7 @@ function emptyMessages(shrinker: Shrinker): void {
   const operations = schedule.operations?.map((timed) => {
     if (timed.operation.kind !== 'broadcast') return timed;
     const { room, message } = timed.operation;
-    return { ...timed, operation: { kind: 'broadcast', room, message: makeMessage(message.token, '') } as const };
+    return { ...timed, operation: { kind: 'broadcast', room, message: makeMessage(message.id, '') } as const };
   });
   if (operations !== undefined) shrinker.tryCandidate({ schedule: { ...schedule, operations } });
 }

@@ -118,7 +118,7 @@ export type DescribeElement = (element: Element) => string;
 export function describeElements(candidate: Candidate): DescribeElement {
   const { schedule } = candidate;
   const { execution, entries } = traceUntilHeal(candidate);
-  const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the world';
+  const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the environment';
   const { originUs = 0 } = execution.phases;
   const descriptions = new Map<string, string>();
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {

@@ -227,7 +227,7 @@ function executeCandidate(
 }
 
 function violationOfTrial({ result, execution, isCutShort }: TrialRun): FailureViolation | undefined {
-  return isCutShort ? undefined : violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'world');
+  return isCutShort ? undefined : violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'environment');
 }
 
 function membersOf({ simulator }: Execution): FailingCandidate['members'] {

@@ -163,6 +163,6 @@ export class EventDispatcher {
 
   #reportTampering(from: NodeId, packet: AnyPacket): void {
     const description = `somebody changed the bytes of a packet ${packet.kind} from ${this.#nodes[from]?.name} after it was sent`;
-    this.#log.recordBreach(from, { clause: 'impure', description });
+    this.#log.recordContractViolation(from, { clause: 'impure', description });
   }
 }

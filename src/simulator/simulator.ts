@@ -171,7 +171,7 @@ export class Simulator {
     // The simulator itself may have failed because of a change.
     if (changes.length > 0 && !(failure?.error instanceof Starved)) {
       const description = `protocol code changes ${changes.join(', ')}, which the whole program uses`;
-      this.#log.recordBreach(0, { clause: 'banned', description });
+      this.#log.recordContractViolation(0, { clause: 'banned', description });
       return 'violation';
     }
     if (failure !== undefined) throw failure.error;
@@ -237,7 +237,7 @@ export class Simulator {
   #endIfFlooded(): void {
     const description = this.#floods.findFlood();
     if (description === undefined) return;
-    this.#log.recordBreach(0, { clause: 'flood', description });
+    this.#log.recordContractViolation(0, { clause: 'flood', description });
     this.#endReason ??= 'violation';
   }
 }

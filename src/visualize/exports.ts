@@ -4,7 +4,7 @@ import { formatTime } from './diagram.ts';
 import type { Row, Timeline } from './timeline.ts';
 
 /** The pseudo-node for events of the environment. Real node names have no parentheses. */
-const environment = '(world)';
+const environment = '(environment)';
 
 /** Chrome's trace event format, for ui.perfetto.dev. Each node is a process, and each packet that arrives is a flow. */
 export function* perfettoChunks({ nodes, rows, omitted }: Timeline): Generator<string> {

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import type { Survival } from '../explore/survival.ts';
 import type { Counterexample } from '../failures/failure.ts';
 import { countsLine } from '../report/finding.ts';
-import { colorsAt, failureTitle, formatCount, judgedByText, pathLines, pluralize } from '../report/index.ts';
+import { checkedText, colorsAt, failureTitle, formatCount, pathLines, pluralize } from '../report/index.ts';
 import { formatCounts, sumCounts } from '../report/sections.ts';
 import { greenCell, passingAdvice, survivalGrid, survivalNotes, survivalTitle } from '../report/survival.ts';
 import { type Batch, type RunResult, signatureOf } from '../run/index.ts';
@@ -98,7 +98,7 @@ function batchRow(batch: Batch): Markup {
   const faults = formatCounts(sumCounts(runs.map((run) => run.faults))).join(', ');
   return markup`<tr><td>${scenario}<small>${protocolOf(batch)}</small>
 <td class="${asExpected ? 'good' : 'bad'}">${asExpected ? '✓' : '✗'}&nbsp;${verdict}${problems.map(({ description }) => markup`<small>${description}</small>`)}
-<small>judged by ${judgedByText(runs)}</small>
+<small>checked for ${checkedText(runs)}</small>
 <td>${formatCount(runs.length)}<td>${faults || 'none'}</tr>`;
 }
 
@@ -128,7 +128,7 @@ function sectionOf({ result, timeline, counterexample, command }: PicturedRun, n
 <header>
 <h1><span class="${verdict === 'held' ? 'good' : 'bad'}">${failureTitle(result)}:</span> ${headlineOf(result)}</h1>
 <small>${facts.filter(Boolean).join(' · ')}</small>
-<p><small>${countsLine(result.counts)} · judged by ${judgedByText([result])}</small></p>
+<p><small>${countsLine(result.counts)} · checked for ${checkedText([result])}</small></p>
 ${command && markup`<code>${command}</code>`}
 ${timeline.omitted.length > 0 && markup`<p class="omitted">${timeline.omitted.join(' ')}</p>`}
 </header>

@@ -33,7 +33,7 @@ export function recordTimeline(
   const lastEvent = result.violations[0]?.event ?? result.events;
   const { recorder } = lastEvent < result.events ? recordUntil(lastEvent) : whole;
   const { nodes } = execution.simulator;
-  const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the world';
+  const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
   const { columns, messageIds, spans, entries } = recorder;
   const { path } = causesOf(options, result);
   const rows = rowsOf(entries, { columns, nameOf, messageIds, path });
@@ -110,7 +110,7 @@ class Recorder {
   record(entry: TraceEntry): void {
     const { what, node, other } = entry;
     const operation = what === 'perform' ? (entry.detail as Operation) : undefined;
-    if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.token);
+    if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.id);
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
     const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
     // A packet from a hidden node is kept, without an arrow, because its handler may send other packets.

@@ -77,7 +77,7 @@ function kindOf({ what, name, detail }: TraceEntry): Row['kind'] {
   if (what === 'receive') return 'packet';
   if (what === 'perform') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
   if (what === 'observe') return 'report';
-  if (what === 'breach' || (what === 'disk' && detail !== undefined)) return 'fault';
+  if (what === 'violation' || (what === 'disk' && detail !== undefined)) return 'fault';
   return eventKinds[what].fault === undefined || name === 'go-on' || name === 'room' ? 'step' : 'fault';
 }
 

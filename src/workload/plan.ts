@@ -213,9 +213,9 @@ function scriptedOperations(
     switch (operation.kind) {
       case 'broadcast': {
         const { room, text, sizeBytes } = operation;
-        const token = count(name);
-        const body = sizeBytes === undefined ? text : messageBody(hashText(token), sizeBytes, options.alphabet);
-        return { kind: 'broadcast', room, message: makeMessage(token, body) };
+        const messageId = count(name);
+        const body = sizeBytes === undefined ? text : messageBody(hashText(messageId), sizeBytes, options.alphabet);
+        return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
       }
       case 'join':
       case 'leave':

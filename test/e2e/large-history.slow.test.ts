@@ -3,7 +3,7 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../support/command.ts';
-import { judgeLogs } from '../support/history-shorthand.ts';
+import { checkLogs } from '../support/history-shorthand.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 /** Prints the most memory that the process had, in KiB. */
@@ -69,5 +69,5 @@ it.each([
   ['subscribed', 'unsubscribed', { to: 'connected' }, 'held'],
   ['subscribed', 'unsubscribed', {}, 'violated'],
 ] as const)('judges 30,000 sessions from %s to %s by %j', (begin, end, guarantees, verdict) => {
-  expect(judgeLogs([shortSessions(begin, end)], { guarantees }).verdict).toBe(verdict);
+  expect(checkLogs([shortSessions(begin, end)], { guarantees }).verdict).toBe(verdict);
 });

@@ -19,7 +19,7 @@ const cases = [
 ] as const;
 
 function preparedWith(protocol: Protocol, text: string): PreparedScenario {
-  const chosen = { protocolSpecifier: protocol.name, protocol, breaches: [], fingerprint: '' };
+  const chosen = { protocolSpecifier: protocol.name, protocol, contractViolations: [], fingerprint: '' };
   const prepared = prepare({ file: 'x.yaml', text }, chosen);
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   return prepared;
@@ -52,7 +52,7 @@ describe('a shrunk failure', () => {
     const newest = new WeakMap<object, number>();
     const inOrder = relay('in-order', (host, packet) => {
       if (packet.kind !== 'say') return;
-      const number = Number(packet.message.token.split('-')[1]);
+      const number = Number(packet.message.id.split('-')[1]);
       if (number < (newest.get(host) ?? 0)) throw new Error('it was overtaken');
       newest.set(host, number);
     });
@@ -77,7 +77,7 @@ describe('a shrunk failure', () => {
 
   it('does not include runs that only reached a limit of the shrinker', () => {
     const busy = relay('busy', (host, packet) => {
-      if (packet.kind !== 'say' || packet.message.token !== 'c1-1') return;
+      if (packet.kind !== 'say' || packet.message.id !== 'c1-1') return;
       let left = 2_000;
       const tick = () => {
         if (left-- > 0) host.setTimer('tick', 10, tick);
@@ -115,16 +115,16 @@ describe('a shrunk failure is still the one that was found', () => {
     const found = newFailure(prepared, '1', 'tutti 0') as Failure;
     return { found, small: shrink(prepared, found) as Failure };
   };
-  const isFifth = (token: string) => /^c\d-5$/.test(token);
+  const isFifth = (messageId: string) => /^c\d-5$/.test(messageId);
   const elementsOf = ({ counterexample }: Failure) => counterexample?.elements.map(({ description }) => description);
 
   /** Idle gateways, which the server can count. */
-  const withGateways = (name: string, isWrong: (gateways: number, token: string) => boolean): Protocol => ({
+  const withGateways = (name: string, isWrong: (gateways: number, messageId: string) => boolean): Protocol => ({
     ...relay(name),
     topologyOptions: ['shards', 'gateways'],
     layout: (topology) => [
       ...relay(name, (_, packet) => {
-        if (isWrong(topology.gateways, packet.message.token)) throw new Error('there is no gateway');
+        if (isWrong(topology.gateways, packet.message.id)) throw new Error('there is no gateway');
       }).layout(topology),
       ...Array.from({ length: topology.gateways }, (_, nth) => {
         return { name: `g${nth + 1}`, role: 'gateway' as const, boot: () => ({ receive: () => undefined }) };
@@ -132,23 +132,25 @@ describe('a shrunk failure is still the one that was found', () => {
     ],
   });
 
-  it('in a smaller world, unless that world fails by itself', () => {
-    const { found, small } = shrunk(withGateways('needs-two', (gateways, token) => gateways < 2 || isFifth(token)));
+  it('in a smaller cluster, unless that cluster fails by itself', () => {
+    const { found, small } = shrunk(
+      withGateways('needs-two', (gateways, messageId) => gateways < 2 || isFifth(messageId)),
+    );
     expect(elementsOf(small)).toEqual([expect.stringMatching(/asked to broadcast c\d-5 /)]);
-    expect([found.world, small.world]).toMatchObject([{ gateway: 3 }, { gateway: 2 }]);
+    expect([found.cluster, small.cluster]).toMatchObject([{ gateway: 3 }, { gateway: 2 }]);
   });
 
-  it('in the smallest world if every world fails by itself', () => {
+  it('in the smallest cluster if every cluster fails by itself', () => {
     const { small } = shrunk(withGateways('never-works', () => true));
     expect(elementsOf(small)).toEqual([]);
-    expect(small.world).toEqual({ replica: 1, gateway: 1, client: 1 });
+    expect(small.cluster).toEqual({ replica: 1, gateway: 1, client: 1 });
   });
 
   it('with the same error', () => {
     const { small } = shrunk(
       relay('throws-two-errors', (_, { message }) => {
-        if (isFifth(message.token)) throw new Error('the fifth message is too much');
-        if (isProbe(message.token)) throw new Error('probes are not supported');
+        if (isFifth(message.id)) throw new Error('the fifth message is too much');
+        if (isProbe(message.id)) throw new Error('probes are not supported');
       }),
     );
     expect(small.violation.description).toContain('the fifth message is too much');
@@ -159,9 +161,9 @@ describe('a shrunk failure is still the one that was found', () => {
     const { small } = shrunk(
       relay('applies-again', (host, { kind, message }) => {
         if (kind !== 'say') return;
-        if (isFifth(message.token) || (isProbe(message.token) && sent.has(host)))
+        if (isFifth(message.id) || (isProbe(message.id) && sent.has(host)))
           host.observe.applied('general', 1_000, message);
-        if (!isProbe(message.token)) sent.add(host);
+        if (!isProbe(message.id)) sent.add(host);
       }),
     );
     expect(small.violation).toMatchObject({
@@ -180,7 +182,9 @@ describe('a shrunk failure is still the one that was found', () => {
   });
 
   it('and its file has the failure as it was found', () => {
-    const { found, small } = shrunk(withGateways('needs-two', (gateways, token) => gateways < 2 || isFifth(token)));
+    const { found, small } = shrunk(
+      withGateways('needs-two', (gateways, messageId) => gateways < 2 || isFifth(messageId)),
+    );
     const read = readFailure(failureText(small), 'story.json') as Failure;
     const { checkpoints: _, ...facts } = found;
     expect(asFound(read)).toEqual(facts);

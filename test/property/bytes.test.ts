@@ -136,10 +136,10 @@ describe('checksum and digest', () => {
     );
   });
 
-  it('messages keep their token', () => {
+  it('messages keep their id', () => {
     fc.assert(
-      fc.property(fc.stringMatching(/^[!-~]+$/), fc.string({ unit: 'grapheme' }), (token, body) => {
-        const message = makeMessage(token, body);
+      fc.property(fc.stringMatching(/^[!-~]+$/), fc.string({ unit: 'grapheme' }), (messageId, body) => {
+        const message = makeMessage(messageId, body);
         expect(messageOf(message.bytes)).toEqual(message);
       }),
     );

@@ -25,7 +25,7 @@ const content = fc.string({ unit: fc.constantFrom(...'pqrstuvw'), maxLength: 14 
 
 /** Random steps of the given acts. */
 function steps(...acts: readonly Step['act'][]): fc.Arbitrary<Step[]> {
-  const step: { readonly [Act in Step['act']]: fc.Arbitrary<Step> } = {
+  const step: { readonly [Action in Step['act']]: fc.Arbitrary<Step> } = {
     write: fc.record({ act: fc.constant('write'), file, offset: fc.nat(20), content }),
     truncate: fc.record({ act: fc.constant('truncate'), file, size: fc.nat(24) }),
     sync: fc.record({ act: fc.constant('sync'), file }),

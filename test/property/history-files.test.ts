@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { judgeLogs } from '../support/history-shorthand.ts';
+import { checkLogs } from '../support/history-shorthand.ts';
 import { hasCorrectOrder } from '../support/log-orders.ts';
 import {
   chats,
@@ -21,7 +21,7 @@ describe('a recorded chat whose clients come and go', () => {
   it('holds if it is correct', () => {
     fc.assert(
       fc.property(chats(150, 3), machineCounts, (chat, machines) => {
-        expect(judgeLogs(filesOf(linesOf(chat), machines)).violations).toEqual([]);
+        expect(checkLogs(filesOf(linesOf(chat), machines)).violations).toEqual([]);
       }),
       { numRuns: runs(5_000) },
     );
@@ -31,7 +31,7 @@ describe('a recorded chat whose clients come and go', () => {
     fc.assert(
       fc.property(chats(150, 2), fc.nat(100), (chat, cut) => {
         const lines = linesOf(chat).slice(cut);
-        expect(judgeLogs(filesOf(lines, 1)).violations).toEqual([]);
+        expect(checkLogs(filesOf(lines, 1)).violations).toEqual([]);
       }),
       { numRuns: runs(3_000) },
     );
@@ -49,7 +49,7 @@ describe('a recorded chat whose clients come and go', () => {
             .slice(0, -cut() || undefined)
             .join('\n');
         });
-        expect(judgeLogs(files, { isUnfinished: true }).violations).toEqual([]);
+        expect(checkLogs(files, { isUnfinished: true }).violations).toEqual([]);
       }),
       { numRuns: runs(3_000) },
     );
@@ -58,7 +58,7 @@ describe('a recorded chat whose clients come and go', () => {
   it('holds if it is correct, and each connection is logged on another machine', () => {
     fc.assert(
       fc.property(chats(150, 1), machineCounts, (chat, machines) => {
-        expect(judgeLogs(filesOfMovingClients(linesOf(chat), machines)).violations).toEqual([]);
+        expect(checkLogs(filesOfMovingClients(linesOf(chat), machines)).violations).toEqual([]);
       }),
       { numRuns: runs(3_000) },
     );
@@ -78,7 +78,7 @@ describe('a recorded chat whose clients come and go', () => {
           const isCorrect = hasCorrectOrder(files);
           fc.pre(isCorrect !== undefined);
           counts[isCorrect ? 'correct' : 'wrong']++;
-          const sentences = judgeLogs(files).violations.map(({ description }) => description);
+          const sentences = checkLogs(files).violations.map(({ description }) => description);
           expect({ files, sentences, isCorrect: sentences.length === 0 }).toEqual({ files, sentences, isCorrect });
         },
       ),
@@ -112,7 +112,7 @@ describe('a recorded chat of which one client was shown everything', () => {
         const places = placesWithin(lines);
         fc.pre(places.length > 0);
         spoil(lines, places[nth % places.length]!);
-        const { violations } = judgeLogs(filesOf(lines, machines));
+        const { violations } = checkLogs(filesOf(lines, machines));
         expect(violations.map((violation) => violation.kind)).toEqual([kind]);
       }),
       { numRuns: runs(1_000) },

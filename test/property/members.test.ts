@@ -21,7 +21,7 @@ interface ModelInterval {
   best: number;
 }
 
-/** One client. The message at position 3 has the token `t3`; positions beyond `length` have none. */
+/** One client. The message at position 3 has the id `t3`; positions beyond `length` have none. */
 class ModelClient {
   intervals: ModelInterval[] = [];
   /** Positions delivered, each with what stands there, in this life and in any. */
@@ -41,15 +41,15 @@ class ModelClient {
     return this.intervals.findLast(({ start, until }) => start < position && position <= until);
   }
 
-  deliver(position: number, token: string, place: number): { step: string; isRepeat: boolean; expected: number } {
+  deliver(position: number, messageId: string, place: number): { step: string; isRepeat: boolean; expected: number } {
     const interval = this.at(position);
-    const isRepeat = this.misplaced.has(token) || this.life.has(place);
+    const isRepeat = this.misplaced.has(messageId) || this.life.has(place);
     let expected = (interval?.cursor ?? 0) + 1;
     while (this.passed.has(expected)) expected++;
     if (place !== position) this.displaced.add(position);
     if (interval === undefined || place !== position) {
-      this.misplaced.add(token);
-      this.everMisplaced.add(token);
+      this.misplaced.add(messageId);
+      this.everMisplaced.add(messageId);
     }
     if (interval === undefined) return { step: 'non-member', isRepeat, expected };
     if (this.life.has(position)) return { step: 'again', isRepeat, expected };
@@ -153,9 +153,9 @@ class Pair {
     this.#deliver(id, position, 'stray', 0);
   }
 
-  #deliver(id: number, position: number, token: string, place: number): void {
-    const passage = this.members.deliver(id, position, token, place, place === position);
-    expect(passage).toEqual(this.client(id).deliver(position, token, place));
+  #deliver(id: number, position: number, messageId: string, place: number): void {
+    const passage = this.members.deliver(id, position, messageId, place, place === position);
+    expect(passage).toEqual(this.client(id).deliver(position, messageId, place));
   }
 
   next(id: number): void {

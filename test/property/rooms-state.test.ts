@@ -31,9 +31,13 @@ const body: fc.Arbitrary<EntryBody> = fc.oneof(
     .record({ room, client, nonce: small, session: small, number: small, kind: fc.constantFrom('message', 'join') })
     .map(({ room, kind, ...asker }): EntryBody => {
       const sender = { ...asker, digest: 100 * asker.session + asker.number };
-      const token = `t${sender.number}`;
-      const said = { kind: 'message', room, bytes: makeMessage(token, '').bytes } as const;
-      return { kind: 'request', sender, request: kind === 'message' ? said : { kind: 'join', room, request: token } };
+      const messageId = `t${sender.number}`;
+      const said = { kind: 'message', room, bytes: makeMessage(messageId, '').bytes } as const;
+      return {
+        kind: 'request',
+        sender,
+        request: kind === 'message' ? said : { kind: 'join', room, request: messageId },
+      };
     }),
   fc.record({ kind: fc.constant('startMigration' as const), room, epoch, targetShard: small }),
   fc.record({ kind: fc.constant('finishMigration' as const), room, epoch }),

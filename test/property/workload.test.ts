@@ -80,12 +80,12 @@ describe('a workload', () => {
     );
   });
 
-  it('is sorted by time, with unique tokens, requests and reads', () => {
+  it('is sorted by time, with unique ids, requests and reads', () => {
     fc.assert(
       fc.property(cases, fc.string(), (one, seed) => {
         const { operations } = planned(one, { base: { seed }, overrides: [] });
         const names = operations.map(({ operation }) => {
-          if (operation.kind === 'broadcast') return operation.message.token;
+          if (operation.kind === 'broadcast') return operation.message.id;
           if (operation.kind === 'read') return operation.read;
           return operation.kind === 'join' || operation.kind === 'leave' ? operation.request : operation;
         });

@@ -61,7 +61,7 @@ export function mutantAsProtocol(prepared: PreparedScenario): PreparedScenario {
 
 function chosenOf(protocol: Protocol | undefined): ChosenProtocol {
   if (protocol === undefined) throw new Error('there is no such protocol');
-  return { protocolSpecifier: protocol.name, protocol, breaches: [] };
+  return { protocolSpecifier: protocol.name, protocol, contractViolations: [] };
 }
 
 /** Contrasts: sound protocols or not, they fail in these scenarios as they are. */

@@ -72,7 +72,7 @@ export class FakeDiskReader implements DiskReader {
     for (const { slot, content } of this.#entries.slice(Math.max(this.#snapshot, above?.index ?? 0))) {
       if ('voters' in content) continue;
       const { room, message } = content;
-      yield { room, messageId: message.token, slot, digest: digest(message.bytes) };
+      yield { room, messageId: message.id, slot, digest: digest(message.bytes) };
     }
   }
 

@@ -35,7 +35,7 @@
 
 import { ClusterStatus, HistoryRecorder, PropertyChecker, RunHistory } from '../../src/checker/index.ts';
 import {
-  type ContractBreach,
+  type ContractViolation,
   completeGuarantees,
   type LinkOutage,
   type Message,
@@ -313,7 +313,7 @@ class ScriptRunner {
     [
       'break',
       ({ node, name, first }) => {
-        const clause = first as ContractBreach['clause'];
+        const clause = first as ContractViolation['clause'];
         this.checker.contractBroken(node, { clause, description: `${name} ${clause}`, where: 'chat.ts:7:3' });
       },
     ],
@@ -356,7 +356,7 @@ class ScriptRunner {
       message = makeMessage(messageId, word === messageId ? 'as it was' : 'as it was not');
       this.#messages.set(word, message);
     }
-    const report = this.#copied ? { token: message.token, bytes: message.bytes.slice() } : message;
+    const report = this.#copied ? { id: message.id, bytes: message.bytes.slice() } : message;
     this.#reported.set(word, report);
     return report;
   }

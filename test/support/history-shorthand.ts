@@ -13,7 +13,7 @@ export function logLine(event: string): string {
 }
 
 /** Judges one text for each file, with an event on each line. */
-export function judgeLogs(texts: readonly string[], options: CheckOptions = {}): CheckResult {
+export function checkLogs(texts: readonly string[], options: CheckOptions = {}): CheckResult {
   const recording = new Recording();
   for (const [index, text] of texts.entries()) {
     const lines = text.trim() === '' ? [] : text.trim().split('\n');

@@ -1,4 +1,4 @@
-import type { AnyPacket, ContractBreach, Host, NodeSpec, Process } from '../../src/contract/index.ts';
+import type { AnyPacket, ContractViolation, Host, NodeSpec, Process } from '../../src/contract/index.ts';
 import { Decisions, type Schedule, scheduleOfSeed } from '../../src/random/index.ts';
 import {
   type LinkModel,
@@ -12,7 +12,7 @@ import {
 export class ObserverLog implements Partial<RunObserver> {
   readonly isDecided = false;
   readonly lines: string[] = [];
-  readonly breaches: ContractBreach[] = [];
+  readonly contractViolations: ContractViolation[] = [];
 
   static create(): { notes: ObserverLog; observer: RunObserver } {
     const notes = new ObserverLog();
@@ -25,9 +25,9 @@ export class ObserverLog implements Partial<RunObserver> {
     return { notes, observer };
   }
 
-  contractBroken(node: number, breach: ContractBreach): void {
-    this.breaches.push(breach);
-    this.lines.push(`breach ${node} ${breach.clause}`);
+  contractBroken(node: number, violation: ContractViolation): void {
+    this.contractViolations.push(violation);
+    this.lines.push(`violation ${node} ${violation.clause}`);
   }
 }
 

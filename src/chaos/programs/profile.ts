@@ -147,9 +147,9 @@ class ProfilingRun {
   }
 
   #observed(entry: TraceEntry): void {
-    const [room, token, message] = entry.detail as readonly unknown[];
-    if (entry.name === 'broadcast') this.#sent.set(token, entry);
-    const sent = entry.name === 'delivered' ? this.#sent.get((message as Message).token) : undefined;
+    const [room, messageId, message] = entry.detail as readonly unknown[];
+    if (entry.name === 'broadcast') this.#sent.set(messageId, entry);
+    const sent = entry.name === 'delivered' ? this.#sent.get((message as Message).id) : undefined;
     if (sent === undefined || (sent.detail as readonly unknown[])[0] !== room) return;
     this.rooms.add(room as string);
     if (sent.node !== entry.node) this.broadcastUs = Math.min(this.broadcastUs ?? endUs, entry.atUs - sent.atUs);

@@ -137,9 +137,9 @@ class ProfilingRun {
       if (this.broadcastUs !== undefined && atUs < this.#crashedUs) this.steadyKinds.add(kind);
     }
     if (what !== 'observe') return;
-    const [, token, message] = detail as readonly unknown[];
-    if (name === 'broadcast') this.#sentAtUs.set(token, atUs);
-    const sentAtUs = name === 'delivered' ? this.#sentAtUs.get((message as Message).token) : undefined;
+    const [, messageId, message] = detail as readonly unknown[];
+    if (name === 'broadcast') this.#sentAtUs.set(messageId, atUs);
+    const sentAtUs = name === 'delivered' ? this.#sentAtUs.get((message as Message).id) : undefined;
     if (sentAtUs === undefined) return;
     this.broadcastUs = Math.min(this.broadcastUs ?? Number.POSITIVE_INFINITY, atUs - sentAtUs);
     if (sentAtUs > this.#crashedUs) this.failoverUs ??= atUs - this.#crashedUs;

@@ -104,9 +104,9 @@ function tryCluster(data: Section, subject: ChaosSubject): Cluster | undefined {
 }
 
 /** Whether the protocol lays the cluster out, with every node that the scenario names. */
-function hasNamedNodes({ scenario, protocol, breaches = [] }: ChaosSubject): boolean {
+function hasNamedNodes({ scenario, protocol, contractViolations = [] }: ChaosSubject): boolean {
   try {
-    const layout = layOut(protocol, topologyOf(scenario, protocol), { atLoad: breaches });
+    const layout = layOut(protocol, topologyOf(scenario, protocol), { atLoad: contractViolations });
     checkNodeNames(scenario, layout);
     nodesByRegionOf(scenario, layout);
     return true;

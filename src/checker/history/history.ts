@@ -4,7 +4,7 @@
  * properties do, and keeps its analysis of the latest `applied` or `delivered` for them. Nothing is checked here.
  */
 
-import { digest, tokenOf } from '../../bytes/index.ts';
+import { digest, messageIdOf } from '../../bytes/index.ts';
 import {
   type History,
   isPosition,
@@ -236,7 +236,7 @@ export class HistoryRecorder implements History, Property {
       case 'broadcast': {
         const { bytes } = operation.message;
         const [room, atUs] = [this.room(operation.room), this.context.nowUs()];
-        this.broadcasts.addRequest(tokenOf(bytes), { room, sender: node, digest: digest(bytes), atUs });
+        this.broadcasts.addRequest(messageIdOf(bytes), { room, sender: node, digest: digest(bytes), atUs });
         break;
       }
       case 'join':

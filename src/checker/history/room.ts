@@ -3,7 +3,7 @@
  * state of each broadcast.
  */
 
-import { digest, tokenOf } from '../../bytes/index.ts';
+import { digest, messageIdOf } from '../../bytes/index.ts';
 import {
   type DiskReader,
   isPosition,
@@ -222,7 +222,7 @@ export function compareWithLog(
   const { room, position, message } = report;
   const entry = room.log[position];
   if (entry?.matches(message)) return { room, broadcast: entry.broadcast, digest: entry.digest, match: 'same' };
-  const broadcast = broadcasts.of(tokenOf(message.bytes));
+  const broadcast = broadcasts.of(messageIdOf(message.bytes));
   const contents = digest(message.bytes);
   const { end = Number.POSITIVE_INFINITY } = room;
   let match: Match = 'assigned';

@@ -2,7 +2,7 @@
  * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
  * The checker reads the events lazily, so a run whose positions show no anomaly costs only one object per event.
  */
-import { digest, tokenOf } from '../../bytes/index.ts';
+import { digest, messageIdOf } from '../../bytes/index.ts';
 import type {
   LinkOutage,
   Message,
@@ -27,7 +27,7 @@ export interface RunHistoryOptions extends Pick<MessageCheckerOptions, 'guarante
   event(): number;
 }
 
-/** Faults without a duration that `WorldEvents` does not report, by the names of their counters. */
+/** Faults without a duration that `EnvironmentEvents` does not report, by the names of their counters. */
 const instantFaults: ReadonlyMap<string, FaultScope> = new Map([
   ...['drop', 'corrupt', 'tail-drop', 'straggler', 'held'].map((name) => [name, 'network'] as const),
   ...['clock-step', 'clock-rate', 'failed-read', 'refused-write', 'rot', 'signal'].map(
@@ -334,7 +334,7 @@ export class RunHistory implements Property {
 }
 
 function copyOf({ bytes }: Message): MessageCopy {
-  return { message: tokenOf(bytes), digest: digest(bytes) };
+  return { message: messageIdOf(bytes), digest: digest(bytes) };
 }
 
 const maxNameLength = 40;

@@ -2,10 +2,10 @@
  * **contract**: protocol code follows the rules in `src/contract`, such as determinism. The simulator detects
  * violations, and this property reports them, with one clause for each kind.
  */
-import type { ContractBreach, NodeId, Property, PropertyFactory } from '../../contract/index.ts';
+import type { ContractViolation, NodeId, Property, PropertyFactory } from '../../contract/index.ts';
 import { type CheckerContext, formatPosition } from './context.ts';
 
-const clauses: Record<ContractBreach['clause'], string> = {
+const clauses: Record<ContractViolation['clause'], string> = {
   asserted: 'what a program asserts is true',
   threw: 'protocol code does not throw',
   endless: 'protocol code does not run without end',
@@ -23,14 +23,14 @@ export const contract: PropertyFactory = {
   name: 'contract',
   summary: 'protocol code keeps the rules of the contract',
   clauses,
-  create(context: CheckerContext<ContractBreach['clause']>): Property {
+  create(context: CheckerContext<ContractViolation['clause']>): Property {
     return {
-      contractBroken(node: NodeId, { clause, ...breach }: ContractBreach): void {
-        const { description, where } = breach;
+      contractBroken(node: NodeId, { clause, ...violation }: ContractViolation): void {
+        const { description, where } = violation;
         const location = where === undefined || description.includes(where) ? '' : ` (${where})`;
         // Node 0 stands for the protocol's module or layout.
         context.reportViolation(clause, {
-          ...breach,
+          ...violation,
           description: `${description}${location}`,
           nodes: node === 0 ? [] : [node],
         });

@@ -54,13 +54,13 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
       const position = from + index;
       const entry = room.log[position];
       if (entry?.matches(item) || (entry === undefined && !this.appliedIsReported)) continue;
-      const description = `a read of ${who} returns ${describeMisplaced(item.token, room, position)}`;
+      const description = `a read of ${who} returns ${describeMisplaced(item.id, room, position)}`;
       this.context.reportViolation('differs', {
         description,
         nodes: [node],
         room: room.name,
         position,
-        messageId: item.token,
+        messageId: item.id,
       });
     }
   }

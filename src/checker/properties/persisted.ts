@@ -126,9 +126,9 @@ class Persisted extends DurableConfirmations {
       const entry = room.log[position];
       if (entry?.matches(item)) continue;
       if (entry === undefined && !this.appliedIsReported) continue;
-      const description = `the final read of ${this.nameOf(node)} returns ${describeMisplaced(item.token, room, position)}`;
-      const finding = { description, nodes: [node], messageId: item.token, ...subjectAt(room, position) };
-      const kind = entry === undefined ? 'unexpected' : finding.messageId === item.token ? 'altered' : 'lost';
+      const description = `the final read of ${this.nameOf(node)} returns ${describeMisplaced(item.id, room, position)}`;
+      const finding = { description, nodes: [node], messageId: item.id, ...subjectAt(room, position) };
+      const kind = entry === undefined ? 'unexpected' : finding.messageId === item.id ? 'altered' : 'lost';
       this.context.reportViolation('read-back-differs', { ...finding, kind });
     }
   }

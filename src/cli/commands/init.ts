@@ -42,13 +42,13 @@ function client(host: Host<Packet>): Process<Packet> {
   return {
     perform(operation) {
       if (operation.kind !== 'broadcast') return;
-      mine.add(operation.message.token);
-      host.observe.broadcast(operation.room, operation.message.token);
+      mine.add(operation.message.id);
+      host.observe.broadcast(operation.room, operation.message.id);
       host.send(1, { ...operation, kind: 'say', position: 0 });
     },
     receive(_server, { room, message, position }) {
       host.observe.delivered(room, position, message);
-      if (mine.delete(message.token)) host.observe.outcome(room, message.token, 'accepted');
+      if (mine.delete(message.id)) host.observe.outcome(room, message.id, 'accepted');
     },
   };
 }

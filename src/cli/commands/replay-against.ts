@@ -80,7 +80,7 @@ function compareRunToTrace(
 ): Difference | undefined {
   return withInputErrors(() => {
     const nodes = nodeNamesOf(options);
-    const nameOf = (node: number) => nodes[node - 1] ?? 'the world';
+    const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
     const comparison = new LineComparison(trace.parseLine, trace);
     const tracer: RunOptions['tracer'] = {
       record: (entry) => comparison.add(traceLine(entry, nameOf, describeEvent)),
@@ -110,7 +110,7 @@ interface RunSide {
   readonly description: string;
   readonly options: RunOptions;
   /** Converts a SetupError to an InputError. */
-  withInputErrors<Value>(act: () => Value): Value;
+  withInputErrors<Value>(action: () => Value): Value;
 }
 
 interface TraceSide {
@@ -144,7 +144,13 @@ async function openSide(given: string, options: SideOptions): Promise<Side> {
   const { base } = failure.schedule;
   const description = runTitle({ ...labelsOf(prepared), seed: base === 'defaults' ? undefined : base.seed });
   const run = replayOptionsOf(failure, prepared);
-  return { kind: 'failure', given, description, options: run, withInputErrors: (act) => withErrorsInFile(opened, act) };
+  return {
+    kind: 'failure',
+    given,
+    description,
+    options: run,
+    withInputErrors: (action) => withErrorsInFile(opened, action),
+  };
 }
 
 interface ScenarioSideOptions extends SideOptions {
@@ -171,7 +177,7 @@ async function openScenarioSide(
     given,
     description: runTitle({ ...labelsOf(prepared), seed: chosen }),
     options: runOptionsOf(prepared, scheduleOfSeed(chosen)),
-    withInputErrors: (act) => withInputErrors(prepared, act),
+    withInputErrors: (action) => withInputErrors(prepared, action),
   };
 }
 

@@ -218,7 +218,10 @@ function saveCaught({ failure, seed }: CaughtFailure, batch: Batch, output: Outp
   return { scenario, protocol, mutant, signature, description, seed, seeds, file, counterexample: null };
 }
 
-/** @throws InputError if an output file holds one run and the command makes several, or if it would overwrite another file. */
+/**
+ * @throws InputError if an output file holds one run and the command makes several, or if it would overwrite another
+ * file.
+ */
 function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: RunRequest, output: OutputFolder): void {
   if (options.out !== undefined) output.requireWritable();
   if (options.reporter !== undefined) pickOne('--reporter', options.reporter, ['html']);

@@ -135,7 +135,7 @@ export class PossibleDeviations {
     if (what === 'send' || what === 'lost' || what === 'observe') {
       activity.outputs++;
       if (what === 'send' && node !== other) this.#sent(entry, nth);
-    } else if (what !== 'breach' && what !== 'duplicate' && what !== 'straggler') {
+    } else if (what !== 'violation' && what !== 'duplicate' && what !== 'straggler') {
       activity.eventsUs.push(atUs);
       if (what === 'receive') this.#received(entry, activity);
       if (what === 'disk' && syncOperations.has(name)) this.#addPowerLosses(node, activity.atRisk, atUs);

@@ -5,7 +5,7 @@
 
 import type { NodeId } from '../../contract/index.ts';
 import { bernoulli } from '../../random/index.ts';
-import type { BurstAct, ClientAct, StormAct } from '../../scenario/types.ts';
+import type { BurstAction, ClientAction, StormAction } from '../../scenario/types.ts';
 import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors } from './context.ts';
 
 /** A paused client cannot connect, so the injector retries after this time. */
@@ -19,7 +19,7 @@ export class ClientInjector {
   readonly #sendMessage: SendMessage;
   /** Clients disconnected by a fault, with the incarnation that was disconnected. */
   readonly #disconnected = new Map<NodeId, number>();
-  readonly injectors: Injectors<ClientAct | StormAct | BurstAct> = {
+  readonly injectors: Injectors<ClientAction | StormAction | BurstAction> = {
     burst: (action, decisionId) => this.#burst(action, decisionId),
     disconnect: (action, decisionId) => this.#inject(action, decisionId),
     storm: (action, decisionId) => this.#storm(action, decisionId),
@@ -35,7 +35,7 @@ export class ClientInjector {
   }
 
   /** Decision IDs: `target`, and `lasts`, or `lasts c1` for each node of a group. */
-  #inject(action: ClientAct, decisionId: string): boolean {
+  #inject(action: ClientAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node));
     for (const id of targetIds) this.#disconnect(this.#context.node(id), action.isSilent);
@@ -52,7 +52,7 @@ export class ClientInjector {
    * Decision IDs: `target` and `lasts`; for each client `joins c1` (default 0: it stays connected)
    * and `connect c1`.
    */
-  #storm(action: StormAct, decisionId: string): boolean {
+  #storm(action: StormAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const isIncluded = ({ name }: FaultTarget) =>
       simulator.decisions.decide(`${decisionId} joins ${name}`, 0, (word) =>
@@ -74,7 +74,7 @@ export class ClientInjector {
   }
 
   /** Decision IDs: `target` and `lasts`; for each message `c1 sends 3` (default 0), so that shrinking can remove it. */
-  #burst({ target, messages, durationUs }: BurstAct, decisionId: string): boolean {
+  #burst({ target, messages, durationUs }: BurstAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const isClient = ({ spec, state }: FaultTarget) => spec.role === 'client' && state === 'up';
     const targetIds = targets.resolve(target, `${decisionId} target`, isClient);

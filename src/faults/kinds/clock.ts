@@ -3,14 +3,14 @@
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { uniformBelow } from '../../random/index.ts';
-import type { ClockAct } from '../../scenario/types.ts';
+import type { ClockAction } from '../../scenario/types.ts';
 import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors } from './context.ts';
 
 export class ClockInjector {
   readonly #context: FaultContext;
   /** By kind of fault, the nodes that have it now. */
   readonly #busyByKind = new Map<string, Set<NodeId>>();
-  readonly injectors: Injectors<ClockAct> = {
+  readonly injectors: Injectors<ClockAction> = {
     'clock-step': (action, decisionId) => this.#inject(action, decisionId),
     'clock-freeze': (action, decisionId) => this.#inject(action, decisionId),
     'clock-rate': (action, decisionId) => this.#inject(action, decisionId),
@@ -24,7 +24,7 @@ export class ClockInjector {
    * Decision IDs: `target`, `by`, `direction` (default 0: back, or slow) and `lasts`. For a group,
    * all but `target` end with the name of the node.
    */
-  #inject(action: ClockAct, decisionId: string): boolean {
+  #inject(action: ClockAction, decisionId: string): boolean {
     const { targets } = this.#context;
     const busy = this.#busyNodes(action);
     const targetIds = targets.resolve(
@@ -36,7 +36,7 @@ export class ClockInjector {
     return targetIds.length > 0;
   }
 
-  #injectOn(action: ClockAct, decisionId: string, node: FaultTarget, busy: Set<NodeId>): void {
+  #injectOn(action: ClockAction, decisionId: string, node: FaultTarget, busy: Set<NodeId>): void {
     const { simulator } = this.#context;
     const { clocks } = simulator;
     const { id } = node;
@@ -55,13 +55,13 @@ export class ClockInjector {
     });
   }
 
-  #sign({ direction }: Extract<ClockAct, { direction: string }>, decisionId: string): 1 | -1 {
+  #sign({ direction }: Extract<ClockAction, { direction: string }>, decisionId: string): 1 | -1 {
     if (direction !== 'either') return direction === 'forward' || direction === 'fast' ? 1 : -1;
     return this.#context.simulator.decisions.decide(decisionId, 0, (word) => uniformBelow(word, 2)) === 0 ? -1 : 1;
   }
 
   /** Nodes that already have this fault. A clock step has no duration, so its set stays empty. */
-  #busyNodes(action: ClockAct): Set<NodeId> {
+  #busyNodes(action: ClockAction): Set<NodeId> {
     const what = action.verb === 'clock-freeze' ? `${action.verb} ${action.clock}` : action.verb;
     return getOrCreate(this.#busyByKind, what, () => new Set());
   }

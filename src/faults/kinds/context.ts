@@ -2,7 +2,7 @@
 
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { type Decisions, uniformBelow } from '../../random/index.ts';
-import type { ClientTarget, EventPattern, FaultAct, Range, Target } from '../../scenario/types.ts';
+import type { ClientTarget, EventPattern, FaultAction, Range, Target } from '../../scenario/types.ts';
 import type {
   ClockControl,
   Counters,
@@ -18,8 +18,8 @@ import { matchesEvent } from '../events.ts';
  * By verb (`crash`, `partition`, …): injects a fault now, and returns false if no node fits its target. The IDs of its
  * random decisions begin with `decisionId`.
  */
-export type Injectors<Act extends FaultAct> = {
-  readonly [Verb in Act['verb']]: (action: Act & { readonly verb: Verb }, decisionId: string) => boolean;
+export type Injectors<Action extends FaultAction> = {
+  readonly [Verb in Action['verb']]: (action: Action & { readonly verb: Verb }, decisionId: string) => boolean;
 };
 
 export class FaultContext {

@@ -6,7 +6,7 @@
 import type { NodeId } from '../../contract/index.ts';
 import { holdsRooms } from '../../contract/values.ts';
 import { uniformBelow } from '../../random/index.ts';
-import type { DiskAct } from '../../scenario/types.ts';
+import type { DiskAction } from '../../scenario/types.ts';
 import {
   type BadCopyBudget,
   drawInRange,
@@ -16,12 +16,12 @@ import {
   isSingle,
 } from './context.ts';
 
-type ActionWithVerb<Name extends DiskAct['verb']> = Extract<DiskAct, { verb: Name }>;
+type ActionWithVerb<Name extends DiskAction['verb']> = Extract<DiskAction, { verb: Name }>;
 
 export class DiskInjector {
   readonly #context: FaultContext;
   readonly #badCopies: BadCopyBudget;
-  readonly injectors: Injectors<DiskAct> = {
+  readonly injectors: Injectors<DiskAction> = {
     'disk-stall': (action, decisionId) => this.#inject(action, decisionId),
     'disk-full': (action, decisionId) => this.#inject(action, decisionId),
     rot: (action, decisionId) => this.#inject(action, decisionId),
@@ -37,7 +37,7 @@ export class DiskInjector {
    * Decision IDs: `target`; for a single node `… lasts` and so on, for a group `… s1 lasts`. Rot
    * draws `file` and `place` (from 0) and `bits`. A rollback draws `file` and `age`.
    */
-  #inject(action: DiskAct, decisionId: string): boolean {
+  #inject(action: DiskAction, decisionId: string): boolean {
     const { targets } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(action, node));
     const idOf = (id: NodeId) =>
@@ -48,7 +48,7 @@ export class DiskInjector {
     return targetIds.length > 0;
   }
 
-  #isEligible(action: DiskAct, { id, retired, spec }: FaultTarget): boolean {
+  #isEligible(action: DiskAction, { id, retired, spec }: FaultTarget): boolean {
     const { disks } = this.#context.simulator;
     // Such a node does not use its disk.
     if (retired || (!holdsRooms(spec.role) && disks.files(id).length === 0)) return false;

@@ -7,12 +7,12 @@ import type { NodeId } from '../../contract/index.ts';
 import { uniformBelow } from '../../random/index.ts';
 import type {
   CutShape,
-  FlapAct,
-  GreyAct,
-  HalfOpenAct,
-  HoldAct,
-  LinkAct,
-  SwizzleAct,
+  FlapAction,
+  GreyAction,
+  HalfOpenAction,
+  HoldAction,
+  LinkAction,
+  SwizzleAction,
   Target,
 } from '../../scenario/types.ts';
 import type { LinkFault } from '../../simulator/index.ts';
@@ -29,7 +29,7 @@ import {
 export class LinkInjector {
   readonly #context: FaultContext;
   readonly #shapes: PartitionShapes;
-  readonly injectors: Injectors<Exclude<LinkAct, SwizzleAct>> = {
+  readonly injectors: Injectors<Exclude<LinkAction, SwizzleAction>> = {
     partition: (action, decisionId) => this.#inject(action, decisionId),
     clog: (action, decisionId) => this.#inject(action, decisionId),
     hold: (action, decisionId) => this.#inject(action, decisionId),
@@ -44,7 +44,7 @@ export class LinkInjector {
   }
 
   /** Decision IDs: those of `PartitionShapes`, `lasts` (the duration), and those listed at the methods below. */
-  #inject(action: Exclude<LinkAct, SwizzleAct>, decisionId: string): boolean {
+  #inject(action: Exclude<LinkAction, SwizzleAction>, decisionId: string): boolean {
     const isInjected = this.#begin(action, decisionId);
     if (isInjected) this.#context.simulator.counters.count(action.verb);
     return isInjected;
@@ -58,7 +58,7 @@ export class LinkInjector {
    *
    * Decision IDs: `clogs NODE` (default 0), `begins NODE`, `ends NODE`.
    */
-  swizzle(action: SwizzleAct, decisionId: string, onInjected: () => void): boolean {
+  swizzle(action: SwizzleAction, decisionId: string, onInjected: () => void): boolean {
     const { simulator, targets } = this.#context;
     const nodes = targets.resolve(action.target, `${decisionId} target`, isSingle(action.target) ? isRunning : anyNode);
     const chosen = nodes.filter((id) => {
@@ -93,7 +93,7 @@ export class LinkInjector {
     });
   }
 
-  #begin(action: Exclude<LinkAct, SwizzleAct>, decisionId: string): boolean {
+  #begin(action: Exclude<LinkAction, SwizzleAction>, decisionId: string): boolean {
     const { links } = this.#context.simulator;
     switch (action.verb) {
       case 'partition':
@@ -124,7 +124,7 @@ export class LinkInjector {
   #breakLinks(
     oneWayLinks: readonly OneWayLinks[],
     begin: (ends: OneWayLinks) => LinkFault,
-    { durationUs }: Pick<LinkAct, 'durationUs'>,
+    { durationUs }: Pick<LinkAction, 'durationUs'>,
     decisionId: string,
   ): boolean {
     if (oneWayLinks.length === 0) return false;
@@ -134,7 +134,7 @@ export class LinkInjector {
   }
 
   /** Releases the packets once: on the event, or when the duration ends. */
-  #hold({ cut, releaseOn, durationUs }: HoldAct, decisionId: string): boolean {
+  #hold({ cut, releaseOn, durationUs }: HoldAction, decisionId: string): boolean {
     const oneWayLinks = this.#shapes.of(cut, decisionId);
     if (oneWayLinks.length === 0) return false;
     const clogs = oneWayLinks.map((ends) => this.#context.simulator.links.clog(...ends));
@@ -148,7 +148,7 @@ export class LinkInjector {
     return true;
   }
 
-  #grey(action: GreyAct, decisionId: string): boolean {
+  #grey(action: GreyAction, decisionId: string): boolean {
     const { links } = this.#context.simulator;
     const { lossPpm, delayUs } = action;
     const oneWayLinks = this.#shapes.isolating(action.target, decisionId);
@@ -161,7 +161,7 @@ export class LinkInjector {
   }
 
   /** Decision IDs: `down #n` and `up #n` for the nth cut. */
-  #flap(action: FlapAct, decisionId: string): boolean {
+  #flap(action: FlapAction, decisionId: string): boolean {
     const oneWayLinks = this.#shapes.of(action.cut, decisionId);
     if (oneWayLinks.length === 0) return false;
     const endUs = this.#context.simulator.nowUs + this.#context.drawDurationUs(decisionId, action.durationUs);
@@ -169,7 +169,13 @@ export class LinkInjector {
     return true;
   }
 
-  #cutOnce(action: FlapAct, oneWayLinks: readonly OneWayLinks[], endUs: number, decisionId: string, nth: number): void {
+  #cutOnce(
+    action: FlapAction,
+    oneWayLinks: readonly OneWayLinks[],
+    endUs: number,
+    decisionId: string,
+    nth: number,
+  ): void {
     const { simulator } = this.#context;
     const cuts = oneWayLinks.map((ends) => simulator.links.cut(...ends));
     const downUs = drawInRange(simulator, `${decisionId} down #${nth}`, action.downUs);
@@ -183,7 +189,7 @@ export class LinkInjector {
   }
 
   /** Decision ID: `direction NODE`. With 0 the client's packets are lost, with 1 the packets to it. */
-  #halfOpen(action: HalfOpenAct, decisionId: string): boolean {
+  #halfOpen(action: HalfOpenAction, decisionId: string): boolean {
     const { simulator, targets } = this.#context;
     const clients = targets.resolve(action.target, `${decisionId} target`, (node) => {
       return node.spec.role === 'client' && (!isSingle(action.target) || isRunning(node));

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
-import type { NodeAct, SlowdownAct, WipeAct } from '../../scenario/types.ts';
+import type { NodeAction, SlowdownAction, WipeAction } from '../../scenario/types.ts';
 import {
   anyNode,
   aspectId,
@@ -17,7 +17,7 @@ import {
 
 export class NodeInjector {
   readonly #context: FaultContext;
-  readonly injectors: Injectors<NodeAct | WipeAct> = {
+  readonly injectors: Injectors<NodeAction | WipeAction> = {
     crash: (action, decisionId) => this.#inject(action, decisionId),
     'power-loss': (action, decisionId) => this.#inject(action, decisionId),
     pause: (action, decisionId) => this.#inject(action, decisionId),
@@ -29,7 +29,7 @@ export class NodeInjector {
   }
 
   /** Decision IDs: `target`, and `lasts`, or `lasts s1` for each node of a group. */
-  #inject(action: NodeAct, decisionId: string): boolean {
+  #inject(action: NodeAction, decisionId: string): boolean {
     const { targets } = this.#context;
     const isEligible = (node: FaultTarget) => (action.verb === 'pause' ? node.state === 'up' : isRunning(node));
     let targetIds = targets.resolve(action.target, `${decisionId} target`, isEligible);
@@ -40,7 +40,7 @@ export class NodeInjector {
       targetIds = targets.resolve(action.target, `${decisionId} target`, anyNode);
     }
     this.#injectAll(action.verb, targetIds);
-    if (action.forGood === true) {
+    if (action.isPermanent === true) {
       for (const id of targetIds) this.#context.simulator.nodeControl.retire(id);
       return true;
     }
@@ -56,21 +56,21 @@ export class NodeInjector {
   }
 
   /** Decision ID: `target`. Includes nodes that are down, but not retired ones. */
-  #wipe({ target }: WipeAct, decisionId: string): boolean {
+  #wipe({ target }: WipeAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(target, `${decisionId} target`, ({ retired }) => !retired);
     for (const id of targetIds) simulator.nodeControl.wipe(id);
     return targetIds.length > 0;
   }
 
-  #injectAll(verb: NodeAct['verb'], targetIds: readonly NodeId[]): void {
+  #injectAll(verb: NodeAction['verb'], targetIds: readonly NodeId[]): void {
     const { nodeControl } = this.#context.simulator;
     if (verb === 'power-loss') nodeControl.powerLoss(targetIds);
     else for (const id of targetIds) nodeControl[verb](id);
   }
 
   /** `incarnation` is the one that the fault hit. */
-  #undo(verb: NodeAct['verb'], id: NodeId, incarnation: number): void {
+  #undo(verb: NodeAction['verb'], id: NodeId, incarnation: number): void {
     const { simulator } = this.#context;
     const node = this.#context.node(id);
     if (node.incarnation !== incarnation) return;
@@ -86,8 +86,8 @@ export class NodeInjector {
 export class SlowdownInjector {
   readonly #context: FaultContext;
   /** By verb, the nodes that a fault has slowed down, with their incarnation. */
-  readonly #slowedByVerb = new Map<SlowdownAct['verb'], Map<NodeId, number>>();
-  readonly injectors: Injectors<SlowdownAct> = {
+  readonly #slowedByVerb = new Map<SlowdownAction['verb'], Map<NodeId, number>>();
+  readonly injectors: Injectors<SlowdownAction> = {
     slow: (action, decisionId) => this.#inject(action, decisionId),
     'stop-reading': (action, decisionId) => this.#inject(action, decisionId),
     'slow-reader': (action, decisionId) => this.#inject(action, decisionId),
@@ -101,7 +101,7 @@ export class SlowdownInjector {
    * Decision IDs: `target`, `cost` (not for `stop-reading`) and `lasts`. For a group, the last two
    * end with the name of the node.
    */
-  #inject(action: SlowdownAct, decisionId: string): boolean {
+  #inject(action: SlowdownAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const slowed = getOrCreate(this.#slowedByVerb, action.verb, () => new Map());
     const isEligible = (node: FaultTarget) =>

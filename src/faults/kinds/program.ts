@@ -1,6 +1,6 @@
 /** Faults that apply only to programs: signals, and rolling deploys. */
 import type { NodeId } from '../../contract/index.ts';
-import type { DeployAct, SignalAct, Target } from '../../scenario/types.ts';
+import type { DeployAction, SignalAction, Target } from '../../scenario/types.ts';
 import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors, isRunning } from './context.ts';
 
 const readinessPollUs = 10_000;
@@ -14,7 +14,7 @@ export class ProgramInjector {
   readonly #context: FaultContext;
   /** The nodes of all deploys in progress. A second deploy leaves them out. */
   readonly #deploying = new Set<NodeId>();
-  readonly injectors: Injectors<SignalAct | DeployAct> = {
+  readonly injectors: Injectors<SignalAction | DeployAction> = {
     signal: (action, decisionId) => this.#signal(action, decisionId),
     deploy: (action, decisionId) => this.#deploy(action, decisionId),
   };
@@ -24,7 +24,7 @@ export class ProgramInjector {
   }
 
   /** Decision IDs: `target`, and `lasts`, or `lasts s1` for each node of a group. */
-  #signal(action: SignalAct, decisionId: string): boolean {
+  #signal(action: SignalAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, hasProcess);
     for (const id of targetIds) {
@@ -35,7 +35,7 @@ export class ProgramInjector {
   }
 
   /** Decision IDs: `target`, `grace` and `lasts`. The name of a program means all its copies. */
-  #deploy(action: DeployAct, decisionId: string): boolean {
+  #deploy(action: DeployAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const target: Target =
       action.target.kind === 'copy' ? { kind: 'named', names: action.target.names } : action.target;

@@ -4,7 +4,7 @@
  */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { Machine, MachineHost } from '../../simulator/index.ts';
-import { recordBreach } from '../../simulator/sandbox/guard.ts';
+import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { DiskImage } from './files/overlay.ts';
@@ -152,7 +152,8 @@ export class ProgramMachine implements Machine<Packet> {
       },
       noteTimer: (durationUs) => diagnostics.timerSet(durationUs),
       warn: (description) => void diagnostics.warnings.add(description),
-      reportViolation: (clause, description, error) => recordBreach(clause, description, this.#withRealPaths(error)),
+      reportViolation: (clause, description, error) =>
+        recordContractViolation(clause, description, this.#withRealPaths(error)),
     };
   }
 
@@ -175,10 +176,15 @@ export class ProgramMachine implements Machine<Packet> {
       warnings.add(`connects to ${early} before ${early} listens; \`after\` sets the order of starts`);
     }
     if (error !== undefined) {
-      if (error.isReported !== true) recordBreach('threw', `throws ${exitReason}`, this.#withRealPaths(error));
+      if (error.isReported !== true)
+        recordContractViolation('threw', `throws ${exitReason}`, this.#withRealPaths(error));
     } else if (code !== 0) {
       const last = output.length === 0 ? '' : ` after it printed "${output.at(-1)}"`;
-      recordBreach('threw', `ends with ${exitReason}${last}; with \`restart\` it would be started again`, undefined);
+      recordContractViolation(
+        'threw',
+        `ends with ${exitReason}${last}; with \`restart\` it would be started again`,
+        undefined,
+      );
     }
   }
 

@@ -1,6 +1,6 @@
 /** Holds the requests of `tutti/user` until a starting process listens for them. They keep their order. */
 import type { MachineHost } from '../../simulator/index.ts';
-import { recordBreach } from '../../simulator/sandbox/guard.ts';
+import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import type { UserRequest } from './user-messages.ts';
 
@@ -58,6 +58,6 @@ export class RequestQueue {
   #requireListener(kind: string): void {
     if (this.#diagnostics.handles.has(kind) || this.#held.length === 0) return;
     const description = `has no listener that ${requiredListeners.get(kind)}; call user.on('${kind}', …) of tutti/user`;
-    recordBreach('misused', description, undefined);
+    recordContractViolation('misused', description, undefined);
   }
 }

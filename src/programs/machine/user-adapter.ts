@@ -2,7 +2,7 @@
  * The simulator's side of `tutti/user`: operations become requests, and reports become observations. It infers nothing.
  * It outlives processes, because a client with a durable outbox reports outcomes after a restart.
  */
-import { messageOf, tokenOf } from '../../bytes/index.ts';
+import { messageIdOf, messageOf } from '../../bytes/index.ts';
 import type { Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { Diagnostics } from './diagnostics.ts';
@@ -31,8 +31,8 @@ export class UserAdapter {
     switch (operation.kind) {
       case 'broadcast': {
         const { room, message } = operation;
-        observe.broadcast(room, message.token);
-        this.#roomOf.set(message.token, room);
+        observe.broadcast(room, message.id);
+        this.#roomOf.set(message.id, room);
         return { kind: 'broadcast', room, text: decoder.decode(message.bytes) };
       }
       case 'read':
@@ -62,9 +62,9 @@ export class UserAdapter {
       case 'accepted':
       case 'refused':
       case 'unknown': {
-        const token = tokenOf(encoder.encode(report.text));
-        const room = this.#roomOf.get(token);
-        if (room !== undefined) observe.outcome(room, token, report.type, report.reason);
+        const messageId = messageIdOf(encoder.encode(report.text));
+        const room = this.#roomOf.get(messageId);
+        if (room !== undefined) observe.outcome(room, messageId, report.type, report.reason);
         break;
       }
       case 'returned':
@@ -80,7 +80,7 @@ export class UserAdapter {
 
   #delivered({ room, text, position }: Extract<UserReport, { type: 'delivered' }>, observe: Observer): void {
     const message = messageOf(encoder.encode(text));
-    getOrCreate(this.#diagnostics.shown, room, () => new Set()).add(message.token);
+    getOrCreate(this.#diagnostics.shown, room, () => new Set()).add(message.id);
     if (this.#replayed === undefined) observe.delivered(room, positionOf(position), message);
     else getOrCreate(this.#replayed, room, () => []).push(message);
   }

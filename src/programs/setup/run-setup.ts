@@ -1,5 +1,5 @@
 /** Runs a `setup` command in a simulation of its own: one machine, no faults, and the same result each time. */
-import type { ContractBreach } from '../../contract/index.ts';
+import type { ContractViolation } from '../../contract/index.ts';
 import { Decisions, hashText } from '../../random/index.ts';
 import { latencyDistribution, type ProgramNodeSpec, type RunObserver, Simulator } from '../../simulator/index.ts';
 import { Diagnostics } from '../machine/diagnostics.ts';
@@ -62,9 +62,9 @@ export function runSetup({ program, image, diskImage, createGuest }: Setup): Sav
 }
 
 /** Runs until the program exits, or until it first violates the contract, as by an uncaught exception. */
-function simulate(options: MachineOptions): ContractBreach | undefined {
+function simulate(options: MachineOptions): ContractViolation | undefined {
   const { diagnostics, image } = options;
-  const violations: ContractBreach[] = [];
+  const violations: ContractViolation[] = [];
   const node: ProgramNodeSpec<Packet> = {
     name: image.hostName,
     role: 'server',

@@ -2,7 +2,7 @@
  * A client: sends one request at a time, and retransmits it until it is answered. Its heartbeats say which messages it
  * has, so the server can send the rest. It keeps no state across a restart. Left out: a retry limit, and backpressure.
  */
-import { messageOf, tokenOf } from '../../bytes/index.ts';
+import { messageIdOf, messageOf } from '../../bytes/index.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
 import type { Change, Changes, Cursor, Fetch, Packet } from './packets.ts';
 
@@ -45,7 +45,7 @@ export class Client implements Process<Packet> {
     switch (operation.kind) {
       case 'broadcast': {
         const { room, message } = operation;
-        observe.broadcast(room, message.token);
+        observe.broadcast(room, message.id);
         this.#changes.push({ kind: 'message', room, bytes: message.bytes });
         break;
       }
@@ -153,7 +153,7 @@ export class Client implements Process<Packet> {
     const { observe } = this.#host;
     if (request.kind === 'changes') {
       for (const change of this.#changes.splice(0, request.changes.length)) {
-        if (change.kind === 'message') observe.outcome(change.room, tokenOf(change.bytes), 'accepted');
+        if (change.kind === 'message') observe.outcome(change.room, messageIdOf(change.bytes), 'accepted');
       }
     } else if (answer.kind === 'page') {
       const read = this.#reads.shift()?.read ?? 0;

@@ -1,5 +1,5 @@
 /** Shows the checker which messages are durable: those in the synced bytes of the server's file. */
-import { digest, FileImage, tokenOf } from '../../bytes/index.ts';
+import { digest, FileImage, messageIdOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
 import { readBatches } from './log.ts';
 
@@ -61,5 +61,5 @@ export class LogReader implements DiskReader {
 }
 
 function messageAt(slot: Slot, { room, bytes }: { room: RoomId; bytes: Uint8Array }): DurableMessage {
-  return { room, messageId: tokenOf(bytes), slot, digest: digest(bytes) };
+  return { room, messageId: messageIdOf(bytes), slot, digest: digest(bytes) };
 }

@@ -11,7 +11,7 @@ import {
   type VariantsOf,
   variants,
 } from '../../bytes/format.ts';
-import { tokenOf } from '../../bytes/index.ts';
+import { messageIdOf } from '../../bytes/index.ts';
 import type { Codec } from '../../contract/index.ts';
 
 /** A change to a room. */
@@ -55,6 +55,6 @@ export const codec: Codec<Packet> = {
   key(packet) {
     if (packet.kind === 'messages') return `${packet.room}#${packet.from}`;
     const first = packet.kind === 'changes' ? packet.changes[0] : undefined;
-    return first?.kind === 'message' ? `${first.room}/${tokenOf(first.bytes)}` : undefined;
+    return first?.kind === 'message' ? `${first.room}/${messageIdOf(first.bytes)}` : undefined;
   },
 };

@@ -27,13 +27,13 @@ export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<P
         switch (operation.kind) {
           case 'broadcast': {
             const { room, message } = operation;
-            host.observe.broadcast(room, message.token);
+            host.observe.broadcast(room, message.id);
             if (!online) {
-              host.observe.outcome(room, message.token, 'refused', 'offline');
+              host.observe.outcome(room, message.id, 'refused', 'offline');
               break;
             }
             host.send(gateway, { kind: 'post', room, bytes: message.bytes });
-            host.observe.outcome(room, message.token, 'accepted');
+            host.observe.outcome(room, message.id, 'accepted');
             break;
           }
           case 'join':
@@ -53,8 +53,8 @@ export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<P
         const message = messageOf(bytes);
         const feed = shown.get(room) ?? new Set();
         shown.set(room, feed);
-        if (feed.has(message.token)) return;
-        feed.add(message.token);
+        if (feed.has(message.id)) return;
+        feed.add(message.id);
         host.observe.delivered(room, feed.size, message);
       },
     };

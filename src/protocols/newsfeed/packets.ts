@@ -1,7 +1,7 @@
 /** The packets of the newsfeed, and their binary format. */
 
 import { byteString, flag, text, type ValueOf, variants } from '../../bytes/format.ts';
-import { ByteReader, ByteWriter, tokenOf } from '../../bytes/index.ts';
+import { ByteReader, ByteWriter, messageIdOf } from '../../bytes/index.ts';
 import type { Codec } from '../../contract/index.ts';
 
 const message = { room: text, bytes: byteString };
@@ -31,6 +31,6 @@ export const codec: Codec<Packet> = {
   },
 
   key(packet) {
-    return packet.kind === 'follow' ? packet.room : `${packet.room}/${tokenOf(packet.bytes)}`;
+    return packet.kind === 'follow' ? packet.room : `${packet.room}/${messageIdOf(packet.bytes)}`;
   },
 };

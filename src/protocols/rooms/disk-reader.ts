@@ -2,7 +2,7 @@
  * Tells the checker which messages a replica has durably: its synced bytes, read as recovery would
  * read them. Appends are read incrementally; any other change makes it read the log again.
  */
-import { digest, FileImage, tokenOf } from '../../bytes/index.ts';
+import { digest, FileImage, messageIdOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { ConfigurationHistory, type VoterSets } from './state/configuration.ts';
@@ -151,7 +151,7 @@ export class RoomsDiskReader implements DiskReader {
     const logged = messageOfEntry(body);
     if (logged === undefined) return undefined;
     const { room, bytes } = logged;
-    const message = { room, messageId: tokenOf(bytes), slot: this.#slot(index, term), digest: digest(bytes) };
+    const message = { room, messageId: messageIdOf(bytes), slot: this.#slot(index, term), digest: digest(bytes) };
     this.#messages.push(message);
     const messages = getOrCreate(this.#rooms, room, () => new Map<MessageId, DurableMessage>());
     if (!messages.has(message.messageId)) messages.set(message.messageId, message);

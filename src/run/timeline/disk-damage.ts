@@ -31,8 +31,7 @@ export class DiskDamage {
 
   record({ what, event, node, detail }: TraceEntry): void {
     const operation = what === 'perform' ? (detail as Operation) : undefined;
-    if (operation?.kind === 'broadcast' && operation.message.token === this.#messageId)
-      this.#message = operation.message;
+    if (operation?.kind === 'broadcast' && operation.message.id === this.#messageId) this.#message = operation.message;
     if (event !== this.#powerLoss?.event) this.flush();
     for (const [name, text] of silentFaults) {
       const count = this.#simulator.counters.of(name);
@@ -73,7 +72,7 @@ function describeLosses(before: Files, after: Files, message: Message | undefine
  * Empty if the file lacks the message, or is intact up to the end of the message. Recovery of a log often stops at the
  * first damage.
  */
-function describeFate({ token: messageId, bytes }: Message, before: Uint8Array, after: Uint8Array | undefined): string {
+function describeFate({ id: messageId, bytes }: Message, before: Uint8Array, after: Uint8Array | undefined): string {
   if (!mentions(before, messageId)) return '';
   if (!mentions(after, messageId)) return `, including ${messageId}`;
   const intact = before.subarray(

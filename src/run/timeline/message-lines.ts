@@ -217,7 +217,7 @@ export function readLines(messageId: MessageId, { entries, finding, nameOf }: Ti
   if (entry === undefined) return [];
   const messageIds = pages
     .flatMap((page) => (page.node === entry.node ? (argumentsOf(page)[2] as readonly Message[]) : []))
-    .map((message) => message.token)
+    .map((message) => message.id)
     .filter((each) => isProbe(messageId) || !isProbe(each));
   const read = entry.event > healedIn ? 'the final read' : `a read of ${nameOf(entry.node)}`;
   const count = messageIds.length === 1 ? '1 message' : `${messageIds.length} messages`;

@@ -71,7 +71,7 @@ function withMissedMessage(subject: TimelineSubject): TimelineSubject {
     const changesNetwork = operation.kind === 'connect' || operation.kind === 'disconnect';
     if (changesNetwork && node === finding.nodes[0]) isOffline = operation.kind === 'disconnect';
     if (isOffline || operation.kind !== 'broadcast' || operation.room !== room) continue;
-    return { ...subject, finding: { ...finding, messageId: operation.message.token } };
+    return { ...subject, finding: { ...finding, messageId: operation.message.id } };
   }
   return subject;
 }
@@ -137,8 +137,8 @@ function causeChain({ entries, finding }: TimelineSubject): readonly TraceEntry[
     what === 'fire' ||
     (what === 'disk' && ['list', 'size'].includes(name ?? '')) ||
     (what === 'receive' && (detail as { kind: string }).kind === 'ack' && 'connection' in (detail as object));
-  const breaches = entries.filter(({ what, event }) => what === 'breach' && event === finding.event);
-  return [...chain.filter((entry, nth) => nth === 0 || !isRoutine(entry)), ...breaches.slice(0, 1)];
+  const contractViolations = entries.filter(({ what, event }) => what === 'violation' && event === finding.event);
+  return [...chain.filter((entry, nth) => nth === 0 || !isRoutine(entry)), ...contractViolations.slice(0, 1)];
 }
 
 const connectionReports = ['connected', 'disconnected', 'subscribed', 'unsubscribed'];

@@ -205,10 +205,10 @@ class Session implements ChatClient {
   #observer({ onMessage, onGap, onStatus, after = {} }: ConnectOptions): Partial<Observer> {
     const known = new Map(Object.entries(after));
     // The application runs after the handler: it may call `send`, or throw.
-    const later = (act: () => void) => queueMicrotask(() => this.#isClosed || act());
+    const later = (action: () => void) => queueMicrotask(() => this.#isClosed || action());
     return {
       outcome: (_room, id, outcome, reason) => this.#pending.get(id)?.(outcome, reason),
-      delivered(room, position, { token: id, bytes }) {
+      delivered(room, position, { id, bytes }) {
         if (position <= (known.get(room) ?? 0)) return;
         const [sender = ''] = id.split(':', 1);
         later(() => onMessage?.({ room, position, id, sender, text: decoder.decode(bytes.subarray(id.length + 1)) }));

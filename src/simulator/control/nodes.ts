@@ -109,7 +109,7 @@ export class NodeControl {
     this.#runner.run(node, 'boot', '', () => {
       node.process = spec.boot(host);
       if (typeof node.process?.receive === 'function') return;
-      guard.breaches.push({
+      guard.contractViolations.push({
         clause: 'misused',
         description: 'boots without a process: what boot returns has no receive',
       });

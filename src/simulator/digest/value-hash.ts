@@ -83,11 +83,11 @@ export function finishRecordHash(sum: number, properties: number): number {
 }
 
 /** Digest tags for details of an event. They differ from the numbers of event kinds and of `observations`. */
-export const DigestTag = { disk: 47, breach: 48 } as const;
+export const DigestTag = { disk: 47, violation: 48 } as const;
 
 /** Hashes the message id and the bytes. Bytes from a packet were already hashed when it was sealed. */
-export function hashMessage({ token, bytes }: Message): number {
-  return hashAppend(hashString(token), sealedHashOf(bytes) ?? hashBytes(bytes));
+export function hashMessage({ id: messageId, bytes }: Message): number {
+  return hashAppend(hashString(messageId), sealedHashOf(bytes) ?? hashBytes(bytes));
 }
 
 export function hashMessages(messages: readonly Message[]): number {

@@ -2,7 +2,7 @@
  * The event log. Every part of the simulator reports its events here. The log numbers them and passes them on to the
  * digest, the tracer, the counters and the observer.
  */
-import type { ContractBreach, NodeId, Observations, WorldEvents } from '../../contract/index.ts';
+import type { ContractViolation, EnvironmentEvents, NodeId, Observations } from '../../contract/index.ts';
 import { hashText } from '../../random/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
 import { DigestTag } from '../digest/value-hash.ts';
@@ -10,7 +10,7 @@ import type { EventQueue } from './event-queue.ts';
 import { type EventKind, eventKinds, type TraceEntry, type Tracer } from './events.ts';
 
 /** Receives the observations of processes and the events of the environment. In a run, this is the checker. */
-export interface RunObserver extends Observations, WorldEvents {
+export interface RunObserver extends Observations, EnvironmentEvents {
   /** Whether a violation was found that ends the run. */
   readonly isDecided: boolean;
 }
@@ -60,11 +60,11 @@ export class EventLog {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, what, other, detail, name });
   }
 
-  /** Reports a breach: protocol code has violated the contract of its host. */
-  recordBreach(node: NodeId, breach: ContractBreach): void {
-    this.trace('breach', node, 0, this.event, breach);
-    this.digest.addDetail(DigestTag.breach, node, 0, hashText(breach.clause));
-    this.observer.contractBroken(node, breach);
+  /** Reports that protocol code has violated the contract of its host. */
+  recordContractViolation(node: NodeId, violation: ContractViolation): void {
+    this.trace('violation', node, 0, this.event, violation);
+    this.digest.addDetail(DigestTag.violation, node, 0, hashText(violation.clause));
+    this.observer.contractBroken(node, violation);
   }
 }
 

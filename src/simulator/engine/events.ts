@@ -72,7 +72,7 @@ export const eventKinds = byName({
   straggler: duringEvent('straggler', { fault: 'packet' }),
   observe: duringEvent('observe'),
   /** Protocol code violates the contract of its host. */
-  breach: duringEvent('breach'),
+  violation: duringEvent('violation'),
 });
 
 export function eventKindOf(number: number): EventKind {

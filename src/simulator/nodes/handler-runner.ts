@@ -1,13 +1,13 @@
 /**
  * Runs the handlers of processes, one at a time. While a handler runs, the sandbox guard is on and only that process
- * may call its host. Afterwards every breach (contract violation) is reported, even if the process caught the
+ * may call its host. Afterwards every contract violation is reported, even if the process caught the
  * exception, and a process that threw is ended. The kernel of a program runs without the guard.
  */
-import type { AnyPacket, ContractBreach, Host, NodeId, Operation } from '../../contract/index.ts';
+import type { AnyPacket, ContractViolation, Host, NodeId, Operation } from '../../contract/index.ts';
 import { SealError } from '../digest/seal.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
-import { BannedCall, guard, HostMisuse, recordBreach } from '../sandbox/guard.ts';
+import { BannedCall, guard, HostMisuse, recordContractViolation } from '../sandbox/guard.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
 import { isSlowed, type SimNode, slowdowns } from './node.ts';
 
@@ -40,7 +40,7 @@ export class HandlerRunner {
     }
     guard.isGuarding = false;
     this.runningHost = undefined;
-    if (returned !== undefined || guard.breaches.length > 0) this.#checkReturned(node, returned);
+    if (returned !== undefined || guard.contractViolations.length > 0) this.#checkReturned(node, returned);
   }
 
   /** Runs any other handler. Error messages identify it by `what` and `name`: "timer election". */
@@ -59,7 +59,7 @@ export class HandlerRunner {
     }
     guard.isGuarding = false;
     this.runningHost = undefined;
-    if (returned !== undefined || guard.breaches.length > 0) this.#checkReturned(node, returned);
+    if (returned !== undefined || guard.contractViolations.length > 0) this.#checkReturned(node, returned);
   }
 
   perform(node: SimNode, operation: Operation): void {
@@ -67,9 +67,9 @@ export class HandlerRunner {
   }
 
   /** Records a contract violation of the running process, and throws into its handler. */
-  reject(clause: ContractBreach['clause'], description: string): never {
+  reject(clause: ContractViolation['clause'], description: string): never {
     const misuse = new HostMisuse(description);
-    this.recordBreach(clause, description, misuse);
+    this.recordContractViolation(clause, description, misuse);
     throw misuse;
   }
 
@@ -80,22 +80,22 @@ export class HandlerRunner {
     } catch (thrown) {
       if (thrown instanceof BannedCall) throw thrown;
       const description = `throws ${describeThrown(thrown)} ${what}`;
-      this.recordBreach('threw', description, thrown);
+      this.recordContractViolation('threw', description, thrown);
       throw new HostMisuse(description);
     }
   }
 
   /** Records that the codec of the running process decodes a packet wrongly. */
   recordMisread(description: string): void {
-    guard.breaches.push({ clause: 'misread', description });
+    guard.contractViolations.push({ clause: 'misread', description });
   }
 
   /**
    * Records a contract violation of the running process, with the source location of `thrown` if it is known. Does
    * nothing for code that is still running after the run has ended.
    */
-  recordBreach(clause: ContractBreach['clause'], description: string, thrown: unknown): void {
-    if (guard.isRecording) recordBreach(clause, description, thrown);
+  recordContractViolation(clause: ContractViolation['clause'], description: string, thrown: unknown): void {
+    if (guard.isRecording) recordContractViolation(clause, description, thrown);
   }
 
   /** Cleans up after the time limit has aborted a handler; false if no handler was running. */
@@ -106,8 +106,8 @@ export class HandlerRunner {
     this.runningHost = undefined;
     if (node === undefined || !isRunning) return false;
     const description = `does not return from handling ${this.#describeHandled()}; it was ended after ${afterMs} ms`;
-    guard.breaches.push({ clause: 'endless', description });
-    this.#reportBreaches(node);
+    guard.contractViolations.push({ clause: 'endless', description });
+    this.#reportContractViolations(node);
     return true;
   }
 
@@ -155,27 +155,30 @@ export class HandlerRunner {
     // The kernel is tutti's code, so its exception is not the program's fault.
     if (this.#node?.spec.program !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;
-    if (thrown instanceof SealError) this.recordBreach('impure', thrown.message, thrown);
-    else this.recordBreach('threw', `throws ${describeThrown(thrown)}`, thrown);
+    if (thrown instanceof SealError) this.recordContractViolation('impure', thrown.message, thrown);
+    else this.recordContractViolation('threw', `throws ${describeThrown(thrown)}`, thrown);
   }
 
   #checkReturned(node: SimNode, returned: unknown): void {
     if (isThenable(returned)) {
       const description = `answers ${this.#describeHandled()} with a promise; handlers are synchronous`;
       // The guard has already recorded the promise. Replace that report, and keep its source location.
-      const begun = guard.breaches.findIndex(({ clause }) => clause === 'asynchronous');
-      const [{ where } = {}] = begun < 0 ? [] : guard.breaches.splice(begun, 1);
-      guard.breaches.push({ clause: 'asynchronous', description, ...(where !== undefined && { where }) });
+      const begun = guard.contractViolations.findIndex(({ clause }) => clause === 'asynchronous');
+      const [{ where } = {}] = begun < 0 ? [] : guard.contractViolations.splice(begun, 1);
+      guard.contractViolations.push({ clause: 'asynchronous', description, ...(where !== undefined && { where }) });
       // A later rejection must not end the Node process.
       returned.then(undefined, () => undefined);
     }
-    this.#reportBreaches(node);
+    this.#reportContractViolations(node);
   }
 
-  #reportBreaches(node: SimNode): void {
-    for (const breach of guard.breaches.splice(0)) {
-      this.#log.recordBreach(node.id, { ...breach, description: `${node.name} ${breach.description}` });
-      if (breach.clause === 'threw') this.endProcess(node);
+  #reportContractViolations(node: SimNode): void {
+    for (const violation of guard.contractViolations.splice(0)) {
+      this.#log.recordContractViolation(node.id, {
+        ...violation,
+        description: `${node.name} ${violation.description}`,
+      });
+      if (violation.clause === 'threw') this.endProcess(node);
     }
   }
 

@@ -28,7 +28,9 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   nowUs(): number;
   /** Adds a supervisor message to the output, after the node's name. */
   note(text: string): void;
-  /** The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff. */
+  /**
+   * The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff.
+   */
   exit(restartUs: number, hasFailed: boolean): void;
 }
 

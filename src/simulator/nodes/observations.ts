@@ -48,7 +48,7 @@ const checks: Readonly<Record<ArgumentKind, ArgumentCheck>> = {
     description: 'an integer from 0 on',
     isValid: (value) => Number.isSafeInteger(value) && (value as number) >= 0,
   },
-  message: { description: 'a message ({ token, bytes })', isValid: isMessage },
+  message: { description: 'a message ({ id, bytes })', isValid: isMessage },
   messages: {
     description: 'a list of messages',
     isValid: (value) => Array.isArray(value) && value.every(isMessage),
@@ -140,8 +140,8 @@ function isText(value: unknown): value is string {
 
 function isMessage(value: unknown): value is Message {
   if (typeof value !== 'object' || value === null) return false;
-  const { token, bytes } = value as Partial<Message>;
-  return typeof token === 'string' && bytes instanceof Uint8Array;
+  const { id: messageId, bytes } = value as Partial<Message>;
+  return typeof messageId === 'string' && bytes instanceof Uint8Array;
 }
 
 function showValue(value: unknown): string {

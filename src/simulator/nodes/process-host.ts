@@ -123,17 +123,17 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#timers.clear(name);
   };
 
-  broadcast(room: RoomId, token: string): void {
-    if (!this.#accepts('broadcast', room, token)) return;
-    this.#addToDigest('broadcast', 0, hashAppend(hashString(room), hashString(token)));
-    this.#observer.broadcast(this.id, room, token);
+  broadcast(room: RoomId, messageId: string): void {
+    if (!this.#accepts('broadcast', room, messageId)) return;
+    this.#addToDigest('broadcast', 0, hashAppend(hashString(room), hashString(messageId)));
+    this.#observer.broadcast(this.id, room, messageId);
   }
 
-  outcome(room: RoomId, token: string, outcome: Outcome, reason?: string): void {
-    if (!this.#accepts('outcome', room, token, outcome, reason)) return;
+  outcome(room: RoomId, messageId: string, outcome: Outcome, reason?: string): void {
+    if (!this.#accepts('outcome', room, messageId, outcome, reason)) return;
     const outcomeHash = hashAppend(hashString(outcome), reason === undefined ? 0 : hashString(reason));
-    this.#addToDigest('outcome', outcomeHash, hashAppend(hashString(room), hashString(token)));
-    this.#observer.outcome(this.id, room, token, outcome, reason);
+    this.#addToDigest('outcome', outcomeHash, hashAppend(hashString(room), hashString(messageId)));
+    this.#observer.outcome(this.id, room, messageId, outcome, reason);
   }
 
   readonly delivered = (room: RoomId, position: number, message: Message): void => {
@@ -281,7 +281,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     if (log.tracer !== undefined) log.trace('observe', this.id, 0, log.event, [a, b, c, d, e], name);
     if (isValid) return true;
     const problem = validator.describeProblem(this.id, name, [a, b, c, d, e]);
-    runner.recordBreach('misused', problem, new HostMisuse(problem));
+    runner.recordContractViolation('misused', problem, new HostMisuse(problem));
     return false;
   }
 

@@ -1,11 +1,11 @@
 /**
  * The guard stops protocol code from calling sources of nondeterminism: the time of day, randomness, timers, promises,
- * files, sockets, the locale. Each banned function is replaced once by a trap, which checks a flag and records a breach
- * (contract violation). Calls by Node itself, module loaders and test runners pass. Left out: calls through a reference
- * that was taken before the traps were installed.
+ * files, sockets, the locale. Each banned function is replaced once by a trap, which checks a flag and records a
+ * contract violation (contract violation). Calls by Node itself, module loaders and test runners pass. Left out: calls
+ * through a reference that was taken before the traps were installed.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import type { ContractBreach } from '../../contract/index.ts';
+import type { ContractViolation } from '../../contract/index.ts';
 import { callSite, describeThrown, isCalledByUser } from './stack-trace.ts';
 
 type Callable = (...args: readonly unknown[]) => unknown;
@@ -14,26 +14,29 @@ type Callable = (...args: readonly unknown[]) => unknown;
 export interface Guard {
   /** True exactly while protocol code runs. */
   isGuarding: boolean;
-  /** True while breaches can be reported; false once the run has ended. */
+  /** True while contract violations can be reported; false once the run has ended. */
   isRecording: boolean;
-  /** Breaches that the simulator has not reported yet: without duplicates, at most 100. */
-  readonly breaches: ContractBreach[];
+  /** Contract violations that the simulator has not reported yet: without duplicates, at most 100. */
+  readonly contractViolations: ContractViolation[];
 }
 
-export const guard: Guard = { isGuarding: false, isRecording: false, breaches: [] };
+export const guard: Guard = { isGuarding: false, isRecording: false, contractViolations: [] };
 
-/** Thrown into protocol code after the breach was recorded. */
+/** Thrown into protocol code after the contract violation was recorded. */
 export class BannedCall extends Error {
   override readonly name = 'BannedCall';
 }
 
-/** Thrown into protocol code that misuses its host. The breach is recorded first, so catching does not hide it. */
+/**
+ * Thrown into protocol code that misuses its host. The contract violation is recorded first, so catching does not hide
+ * it.
+ */
 export class HostMisuse extends Error {
   override readonly name = 'MisusedHost';
 }
 
 /** Bounds the memory for code that catches the error in a loop. */
-const maxBreaches = 100;
+const maxContractViolations = 100;
 
 /** Traps by original function, so that a function with two names has one trap. */
 const traps = new Map<Callable, Callable>();
@@ -152,25 +155,31 @@ function readTrap(get: () => unknown, phrase: string, ban: Ban): () => unknown {
   };
 }
 
-/** Records the breach and throws, if user code called `trap`. */
+/** Records the contract violation and throws, if user code called `trap`. */
 function rejectCall(phrase: string, ban: Ban, trap: Callable): void {
   const error = runUnguarded(() => {
     const banned = new BannedCall(`protocol code ${phrase}; ${ban.advice}`);
     captureCaller(banned, trap);
     if (!isCalledByUser(banned, ban.throughNode)) return undefined;
-    recordBreach('banned', phrase, banned);
+    recordContractViolation('banned', phrase, banned);
     return banned;
   });
   if (error) throw error;
 }
 
-/** Records a breach, with the location in user code where the error was created. */
-export function recordBreach(clause: ContractBreach['clause'], description: string, error: unknown): void {
+/** Records a contract violation, with the location in user code where the error was created. */
+export function recordContractViolation(
+  clause: ContractViolation['clause'],
+  description: string,
+  error: unknown,
+): void {
   const where = callSite(error);
-  const known = guard.breaches.some((breach) => breach.description === description && breach.where === where);
-  if (known || guard.breaches.length >= maxBreaches) return;
+  const known = guard.contractViolations.some(
+    (violation) => violation.description === description && violation.where === where,
+  );
+  if (known || guard.contractViolations.length >= maxContractViolations) return;
   const isUsersError = clause === 'threw' || clause === 'asserted';
-  guard.breaches.push({
+  guard.contractViolations.push({
     clause,
     description,
     ...(where !== undefined && { where }),

@@ -7,7 +7,7 @@
 
 import { promiseHooks } from 'node:v8';
 import { Script } from 'node:vm';
-import { captureCaller, guard, recordBreach, runUnguarded } from './guard.ts';
+import { captureCaller, guard, recordContractViolation, runUnguarded } from './guard.ts';
 import { processorClock } from './processor-time.ts';
 import { isCalledByUser } from './stack-trace.ts';
 
@@ -220,7 +220,7 @@ function onPromise(promise: unknown): void {
     const beginning = new Error('a promise begins');
     captureCaller(beginning, onPromise);
     if (!isCalledByUser(beginning)) return;
-    recordBreach('asynchronous', 'begins a promise; handlers are synchronous', beginning);
+    recordContractViolation('asynchronous', 'begins a promise; handlers are synchronous', beginning);
     (promise as PromiseLike<unknown>).then(undefined, () => undefined);
   });
 }

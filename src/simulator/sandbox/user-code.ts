@@ -1,5 +1,5 @@
 /** Sandboxes protocol code that runs outside any handler: a module's top level, or `Protocol.layout`. */
-import type { ContractBreach } from '../../contract/index.ts';
+import type { ContractViolation } from '../../contract/index.ts';
 import { watchBuiltins } from './builtins.ts';
 import { guard, installGuard, runGuarded } from './guard.ts';
 import { retryIfStarved, runWithTimeLimit } from './time-limit.ts';
@@ -12,7 +12,7 @@ export interface UserCodeResult<Value> {
   /** Defined when it threw. */
   readonly thrown: unknown;
   /** Calls of banned functions, even if the code caught the error. */
-  readonly breaches: readonly ContractBreach[];
+  readonly contractViolations: readonly ContractViolation[];
 }
 
 /** Runs protocol code under the guard, and aborts it after `limitMs` milliseconds of CPU time. */
@@ -22,7 +22,7 @@ export function runUserCode<Value>(callback: () => Value, limitMs: number): User
 
 function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
   installGuard();
-  guard.breaches.length = 0;
+  guard.contractViolations.length = 0;
   let ended: UserCodeResult<Value>['ended'] = 'endless';
   let value: Value | undefined;
   let thrown: unknown;
@@ -41,5 +41,5 @@ function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<
     // No contract violation: packages install polyfills when they load.
     undoChanges();
   }
-  return { ended, value, thrown, breaches: guard.breaches.splice(0) };
+  return { ended, value, thrown, contractViolations: guard.contractViolations.splice(0) };
 }

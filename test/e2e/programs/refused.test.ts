@@ -5,11 +5,11 @@ import { simulatedProgram } from '../../support/simulated-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** What the program did wrong, each with its line: `12: sentence`. */
-function breachesOf(source: string, handlerMs = 1_000): readonly string[] {
+function violationsOf(source: string, handlerMs = 1_000): readonly string[] {
   const options = { keepsHandlerLimit: true, limits: { events: 10_000, virtualUs: 5_000_000, handlerMs } };
   const { simulator, notes } = simulatedProgram(`\n${source}`, {}, options);
   simulator.run();
-  return notes.breaches.map(({ description, where = '' }) => {
+  return notes.contractViolations.map(({ description, where = '' }) => {
     const [, line = '?'] = /program\.cjs:(\d+):\d+$/.exec(where) ?? [];
     return `${Number(line) - 1}: ${description}`;
   });
@@ -28,7 +28,7 @@ describe('a program cannot', () => {
     const [module, name] = call.split('.');
     const source = `const { ${name} } = require('node:${module}');\nsetTimeout(() => {\n  ${name}('touch ${file}');\n}, 9);`;
     const exec = module === 'dgram' ? '' : '; on Linux, `exec: node program.cjs` in place of `run` allows it';
-    expect(breachesOf(source)).toEqual([`3: server calls ${call}, which cannot be simulated; ${advice}${exec}`]);
+    expect(violationsOf(source)).toEqual([`3: server calls ${call}, which cannot be simulated; ${advice}${exec}`]);
     expect(existsSync(file)).toBe(false);
   });
 });
@@ -73,16 +73,16 @@ describe('a program that', () => {
       /^[12]: server does not become idle within 1 s of processor time$/,
     ],
   ])('%s is reported with its line', (_what, source, expected) => {
-    expect(breachesOf(source)).toEqual([expect.stringMatching(expected)]);
+    expect(violationsOf(source)).toEqual([expect.stringMatching(expected)]);
   });
 
   it('keeps more and more buffers is reported', () => {
     const source = `const all = [];\nsetInterval(() => all.push(Buffer.alloc(1e7)), 10);`;
-    expect(breachesOf(source, 20_000)).toEqual([expect.stringContaining('more than 512 MB of buffers')]);
+    expect(violationsOf(source, 20_000)).toEqual([expect.stringContaining('more than 512 MB of buffers')]);
   });
 
   it('leaks memory is reported with its line', () => {
     const source = `const all = [];\nsetTimeout(() => {\n  for (;;) all.push(new Array(1e5).fill(all.length));\n}, 9);`;
-    expect(breachesOf(source, 20_000)).toEqual(['3: server needs more than 512 MB of memory']);
+    expect(violationsOf(source, 20_000)).toEqual(['3: server needs more than 512 MB of memory']);
   });
 });

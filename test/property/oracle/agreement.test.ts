@@ -9,7 +9,7 @@ import { compare, describeDisagreement } from './agreement.ts';
 import { cases, sample, validCases } from './cases.ts';
 import { Choices } from './choices.ts';
 import { mutations } from './mutations.ts';
-import { breaches } from './oracle.ts';
+import { contractViolations } from './oracle.ts';
 
 describe('the properties and the oracle', () => {
   it('agree on every history, property by property', () => {
@@ -31,7 +31,7 @@ describe('the mutation', () => {
   it.each(mutations)('"$name" breaks $breaks in some history', ({ apply, breaks }) => {
     const isCaught = found.some(({ valid, choices }) => {
       const history = apply(valid, new Choices(choices));
-      return history !== undefined && breaches(history).has(breaks);
+      return history !== undefined && contractViolations(history).has(breaks);
     });
     expect(isCaught).toBe(true);
   });

@@ -2,7 +2,7 @@
 import type { PropertyFactory, Violation } from '../../../src/contract/index.ts';
 import { checkHistory, describeHistory } from './check-history.ts';
 import type { History } from './facts.ts';
-import { breaches, oracles } from './oracle.ts';
+import { contractViolations, oracles } from './oracle.ts';
 
 export interface Disagreement {
   readonly history: History;
@@ -20,7 +20,7 @@ export interface Comparison {
 
 /** Compares property by property. */
 export function compare(history: History, properties: readonly PropertyFactory[]): Comparison {
-  const oracle = breaches(history);
+  const oracle = contractViolations(history);
   const { violations } = checkHistory(history, properties);
   const names = properties.map(({ name }) => name).filter((name) => oracles.has(name));
   const disagreements: Disagreement[] = [];
@@ -48,7 +48,7 @@ export function describeDisagreement({ history, property, oracle, online }: Disa
   const says = ({ clause, event, description }: Violation) => `  ${clause} at ${event}: ${description}`;
   return [
     `${property}: ${online.length === 0 ? 'only the oracle finds a violation' : 'only the property finds a violation'}`,
-    ...oracle.map((breach) => `  ${breach}`),
+    ...oracle.map((violation) => `  ${violation}`),
     ...online.map(says),
     describeHistory(history),
   ].join('\n');

@@ -2,7 +2,7 @@
 import type { RoomId } from '../../../src/contract/index.ts';
 import { type HistoryView, same } from './history-view.ts';
 
-/** Every breach, in a sentence. */
+/** Every contract violation, in a sentence. */
 export function* allOrNothingBreaches(view: HistoryView): Generator<string> {
   yield* beforeDurable(view);
   yield* refused(view);
@@ -22,8 +22,8 @@ export function* allOrNothingBreaches(view: HistoryView): Generator<string> {
 function* beforeDurable(view: HistoryView): Generator<string> {
   if (!view.hasDisks) return;
   for (const { kind, node, message, at } of [...view.of('applied'), ...view.of('delivered')]) {
-    if (view.wasDurable(message.token, at)) continue;
-    yield `${view.name(node)} ${kind} ${message.token} before it was durable`;
+    if (view.wasDurable(message.id, at)) continue;
+    yield `${view.name(node)} ${kind} ${message.id} before it was durable`;
   }
 }
 
@@ -32,7 +32,7 @@ function* refused(view: HistoryView): Generator<string> {
   for (const { messageId, room, outcome } of view.of('outcome')) {
     if (outcome !== 'refused') continue;
     const placed = [...view.of('delivered'), ...view.of('applied')];
-    const isPlaced = placed.some((each) => each.room === room && each.message.token === messageId);
+    const isPlaced = placed.some((each) => each.room === room && each.message.id === messageId);
     const isAccepted = view.of('outcome').some((each) => each.messageId === messageId && each.outcome === 'accepted');
     if (isPlaced || isAccepted) yield `${messageId} was refused, and stands or was accepted`;
   }

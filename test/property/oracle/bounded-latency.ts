@@ -1,7 +1,7 @@
 /** The oracle for **bounded-latency**, as far as histories go: time runs out for everything at once, in the end. */
 import type { HistoryView } from './history-view.ts';
 
-/** Every breach, in a sentence. */
+/** Every contract violation, in a sentence. */
 export function* boundedLatencyBreaches(view: HistoryView): Generator<string> {
   const overdue = view.first('overdue');
   if (overdue === Number.POSITIVE_INFINITY || !view.observes('connected')) return;

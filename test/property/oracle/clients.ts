@@ -59,7 +59,7 @@ export class Clients {
   readonly #setup: HistorySetup;
   readonly #cluster: Cluster;
   readonly #emit: (fact: Fact) => void;
-  #tokens = 0;
+  #idCount = 0;
 
   constructor({ setup, durable }: RandomSetup, cluster: Cluster, emit: (fact: Fact) => void) {
     this.#setup = setup;
@@ -124,7 +124,7 @@ export class Clients {
     else this.#emit({ kind: 'disconnected', node: client.id });
   }
 
-  ask(client: Client, room: RoomId, messageId = `m${++this.#tokens}`): Broadcast {
+  ask(client: Client, room: RoomId, messageId = `m${++this.#idCount}`): Broadcast {
     const message = makeMessage(messageId, 'hello');
     this.#emit({ kind: 'asked', node: client.id, operation: { kind: 'broadcast', room, message } });
     const { incarnation } = client;
@@ -148,7 +148,7 @@ export class Clients {
       const { sender, incarnation, room, message } = broadcast;
       if (sender !== client || incarnation !== client.incarnation || broadcast.isBegun) continue;
       broadcast.isBegun = true;
-      this.#emit({ kind: 'broadcast', node: client.id, room, messageId: message.token });
+      this.#emit({ kind: 'broadcast', node: client.id, room, messageId: message.id });
     }
   }
 
@@ -182,7 +182,7 @@ export class Clients {
   wantOther(client: Client, room: RoomId): void {
     const place = client.places.get(room)!;
     const kind = place.isWanted ? 'leave' : 'join';
-    const request = `${kind[0]}${++this.#tokens}`;
+    const request = `${kind[0]}${++this.#idCount}`;
     place.isWanted = !place.isWanted;
     place.requests.push({ kind: kind === 'join' ? 'memberJoined' : 'memberLeft', request });
     this.#emit({ kind: 'asked', node: client.id, operation: { kind, room, request } });

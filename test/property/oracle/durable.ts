@@ -57,5 +57,5 @@ export class Durable {
 function change(log: LogEntry[], fact: Change): void {
   if (fact.kind === 'cuts') log.length = fact.index - 1;
   else if (fact.kind === 'votes') log.push({ epoch: fact.epoch, content: { sets: fact.sets } });
-  else log.push({ epoch: fact.epoch, content: { messageId: fact.message.token } });
+  else log.push({ epoch: fact.epoch, content: { messageId: fact.message.id } });
 }

@@ -54,7 +54,7 @@ export function move(history: History, from: number, to: number): History {
 }
 
 /** The same message id with other bytes. */
-export function altered({ token: messageId }: Message): Message {
+export function altered({ id: messageId }: Message): Message {
   return makeMessage(messageId, 'jello');
 }
 

@@ -1,18 +1,18 @@
 /** The oracle for **exactly-once**. Each check follows the sentence of the definition that it implements. */
 import { type HistoryView, same } from './history-view.ts';
 
-/** Every breach, in a sentence. */
+/** Every contract violation, in a sentence. */
 export function* exactlyOnceBreaches(view: HistoryView): Generator<string> {
   for (const room of view.rooms) {
     for (const { position, message } of view.sequence(room)) {
       // "a message id stands at most once in `L(r)`"
-      const first = view.positionOf(room, message.token);
-      if (first !== position) yield `${message.token} stands at ${room}#${first} and ${position}`;
+      const first = view.positionOf(room, message.id);
+      if (first !== position) yield `${message.id} stands at ${room}#${first} and ${position}`;
     }
   }
   // Who applies or delivers a message says that it stands there.
   for (const { room, message, at } of [...view.of('applied'), ...view.of('delivered')]) {
-    const { token: messageId } = message;
+    const { id: messageId } = message;
     // "only if it was broadcast there"
     const begun = view
       .of('broadcast')
@@ -20,7 +20,7 @@ export function* exactlyOnceBreaches(view: HistoryView): Generator<string> {
     if (begun.length === 0) yield `${messageId} stands in ${room} and was not broadcast there`;
     // "bytes unchanged"
     const asks = view.asked('broadcast').map(({ operation }) => operation);
-    const asked = asks.find((each) => each.room === room && each.message.token === messageId);
+    const asked = asks.find((each) => each.room === room && each.message.id === messageId);
     if (asked !== undefined && !same(asked.message, message)) yield `${messageId} stands with other bytes`;
   }
   yield* deliveredOnce(view);
@@ -39,10 +39,10 @@ function* deliveredOnce(view: HistoryView): Generator<string> {
     yield `${view.name(resumed.node)} reports a cursor of ${resumed.room} after deliveries`;
   }
   for (const { node, room, message, at } of view.of('delivered')) {
-    const { token: messageId } = message;
+    const { id: messageId } = message;
     const former = view
       .of('delivered')
-      .filter((each) => each.node === node && each.room === room && each.message.token === messageId && each.at < at)
+      .filter((each) => each.node === node && each.room === room && each.message.id === messageId && each.at < at)
       .some((each) => view.isDurable(node) || view.incarnation(node, each.at) === view.incarnation(node, at));
     const fixed = view.fixed(room, view.positionOf(room, messageId) ?? 0);
     const resumed = fixed !== undefined && view.resumedTo(room, node, fixed, at);

@@ -113,7 +113,7 @@ export class HistoryView {
 
   /** Where the message id stands first. */
   positionOf(room: RoomId, messageId: MessageId): number | undefined {
-    return this.sequence(room).find(({ message }) => message.token === messageId)?.position;
+    return this.sequence(room).find(({ message }) => message.id === messageId)?.position;
   }
 
   /** The highest position fixed by then. */
@@ -272,16 +272,16 @@ export class HistoryView {
     const isResumed =
       fixed === undefined ? cursors.some(({ cursor }) => position <= cursor) : this.resumedTo(room, client, fixed);
     if (isResumed) return false;
-    const messageId = fixed?.message.token;
+    const messageId = fixed?.message.id;
     return !this.of('delivered').some((each) => {
       if (each.node !== client || each.room !== room) return false;
-      if (each.position === position) return messageId === undefined || each.message.token === messageId;
-      return each.message.token === messageId && this.fixed(room, each.position)?.message.token !== messageId;
+      if (each.position === position) return messageId === undefined || each.message.id === messageId;
+      return each.message.id === messageId && this.fixed(room, each.position)?.message.id !== messageId;
     });
   }
 
   isDeliveredAnywhere(room: RoomId, messageId: MessageId): boolean {
-    return this.of('delivered').some((delivery) => delivery.room === room && delivery.message.token === messageId);
+    return this.of('delivered').some((delivery) => delivery.room === room && delivery.message.id === messageId);
   }
 
   /** Whether anyone is a member, and due, to the end. */
@@ -324,7 +324,7 @@ export class HistoryView {
         resumed.at < by &&
         (at < resumed.at || !this.observes('applied')) &&
         position <= resumed.cursor &&
-        (!this.setup.stores || this.#holds(client, room, message.token, resumed.at)) &&
+        (!this.setup.stores || this.#holds(client, room, message.id, resumed.at)) &&
         !this.#hasPassed(client, room, { position, message, at: resumed.at }),
     );
   }
@@ -350,20 +350,20 @@ export class HistoryView {
 
   #holds(client: NodeId, room: RoomId, messageId: MessageId, by: number): boolean {
     return this.of('writes').some(
-      (write) => write.node === client && write.room === room && write.message.token === messageId && write.at < by,
+      (write) => write.node === client && write.room === room && write.message.id === messageId && write.at < by,
     );
   }
 
   /** Whether it reported other deliveries, at this position or beyond it. */
   #hasPassed(client: NodeId, room: RoomId, { position, message, at }: Fixed): boolean {
-    const { token: messageId } = message;
+    const { id: messageId } = message;
     return this.of('delivered').some(
       (delivery) =>
         delivery.node === client &&
         delivery.room === room &&
         delivery.at < at &&
         delivery.position >= position &&
-        delivery.message.token !== messageId,
+        delivery.message.id !== messageId,
     );
   }
 

@@ -6,7 +6,7 @@ import type { MessageId, NodeId, RoomId } from '../../../src/contract/index.ts';
 import { isProbe } from '../../../src/workload/probes.ts';
 import type { HistoryView } from './history-view.ts';
 
-/** Every breach, in a sentence. */
+/** Every contract violation, in a sentence. */
 export function* livenessBreaches(view: HistoryView): Generator<string> {
   const overdue = view.first('overdue');
   // "while nothing fails … no `unknown`"
@@ -18,7 +18,7 @@ export function* livenessBreaches(view: HistoryView): Generator<string> {
   // "after heal every pending one is resolved": the application that asked went with its process
   for (const { node, at, operation } of view.asked('broadcast')) {
     if (!isRunning(node, at) || at > overdue) continue;
-    const { token: messageId } = operation.message;
+    const { id: messageId } = operation.message;
     const outcomes = view
       .of('outcome')
       .filter((each) => each.room === operation.room && each.messageId === messageId && each.at > at);
@@ -29,7 +29,7 @@ export function* livenessBreaches(view: HistoryView): Generator<string> {
     if (!view.isDeliveredAnywhere(operation.room, messageId) && isLacked(view, operation.room, messageId))
       yield `probe ${messageId} was not delivered`;
   }
-  // "What it declares is due: a join asked for and never reported is a breach of answered"
+  // "What it declares is due: a join asked for and never reported is a contract violation of answered"
   for (const { node, at, operation } of view.of('asked')) {
     if (!isRunning(node, at) || at > overdue) continue;
     const { kind } = operation;
@@ -57,7 +57,7 @@ function isLacked(view: HistoryView, room: RoomId, messageId: MessageId): boolea
 
 /** Whether nothing was down, and nothing crashed, from the broadcast on until then. Other clients do not matter. */
 function isCalm(view: HistoryView, client: NodeId, messageId: MessageId, by: number): boolean {
-  const since = view.asked('broadcast').find(({ operation }) => operation.message.token === messageId)?.at;
+  const since = view.asked('broadcast').find(({ operation }) => operation.message.id === messageId)?.at;
   if (since === undefined) return false;
   const matters = (node: NodeId) => node === client || !view.clients.includes(node);
   const crashes = view.of('crashed').filter(({ node, at }) => matters(node) && at < by);

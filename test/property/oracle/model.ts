@@ -90,13 +90,13 @@ export class HistoryModel {
 
   /** A pending broadcast gets its outcome. */
   resolve(): void {
-    const pending = this.clients.broadcasts.filter((each) => this.isPending(each) && !isProbe(each.message.token));
+    const pending = this.clients.broadcasts.filter((each) => this.isPending(each) && !isProbe(each.message.id));
     const broadcast = this.choices.pick(pending);
     if (broadcast === undefined) return;
     const { room, message, sender } = broadcast;
     const outcome = (word: 'accepted' | 'refused' | 'unknown') => {
       broadcast.hasOutcome = true;
-      this.facts.push({ kind: 'outcome', node: sender.id, room, messageId: message.token, outcome: word });
+      this.facts.push({ kind: 'outcome', node: sender.id, room, messageId: message.id, outcome: word });
     };
     const isIn = (count: number) => this.cluster.messages(room, count).includes(message);
     const { applied, committed, entries } = this.cluster;

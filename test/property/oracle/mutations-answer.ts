@@ -51,11 +51,11 @@ export const answerMutations: readonly Mutation[] = [
     breaks: 'all-or-nothing',
     apply(history, choices) {
       const applied = pick(history, choices, 'applied');
-      const messageId = applied?.fact.message.token ?? '';
+      const messageId = applied?.fact.message.id ?? '';
       const begun = find(history, 'broadcast', (fact) => fact.messageId === messageId)[0];
       if (begun === undefined) return undefined;
       const isLater = (fact: Fact) =>
-        (fact.kind === 'delivered' && fact.message.token === messageId) ||
+        (fact.kind === 'delivered' && fact.message.id === messageId) ||
         (fact.kind === 'outcome' && fact.messageId === messageId);
       const end = history.facts.findIndex(isLater);
       const facts = history.facts.slice(0, end < 0 ? history.facts.length : end);

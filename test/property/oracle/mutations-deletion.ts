@@ -14,13 +14,13 @@ export const deletionMutations: readonly Mutation[] = [
       const { node, room, position } = deleted.fact;
       // Best one that found no place in the room before it was gone.
       const isPlaced = (messageId: string) =>
-        find(history, 'applied', ({ message }) => message.token === messageId).length > 0;
+        find(history, 'applied', ({ message }) => message.id === messageId).length > 0;
       const begun = find(history, 'broadcast', (fact, at) => fact.room === room && at < deleted.at);
       const { messageId } = (begun.find(({ fact }) => !isPlaced(fact.messageId)) ?? begun[0])?.fact ?? {};
       const asked = history.facts.flatMap((fact) =>
         fact.kind === 'asked' && fact.operation.kind === 'broadcast' ? [fact.operation.message] : [],
       );
-      const message = asked.find((each) => each.token === messageId);
+      const message = asked.find((each) => each.id === messageId);
       const applied = message && ({ kind: 'applied', node, room, position: position + 1, message } as const);
       return applied && insert(history, deleted.at + 1, applied);
     },

@@ -194,7 +194,7 @@ export const deliveryMutations: readonly Mutation[] = [
     breaks: 'all-or-nothing',
     apply(history, choices) {
       const first = pick(history, choices, 'delivered', ({ position }) => position === 1);
-      const begun = first && find(history, 'broadcast', ({ messageId }) => messageId === first.fact.message.token)[0];
+      const begun = first && find(history, 'broadcast', ({ messageId }) => messageId === first.fact.message.id)[0];
       return begun && move(history, first.at, begun.at + 1);
     },
   },
@@ -206,7 +206,7 @@ export const deliveryMutations: readonly Mutation[] = [
         history,
         choices,
         'outcome',
-        (fact) => find(history, 'delivered', ({ message }) => message.token === fact.messageId).length > 0,
+        (fact) => find(history, 'delivered', ({ message }) => message.id === fact.messageId).length > 0,
       );
       return outcome && replace(history, outcome.at, { ...outcome.fact, outcome: 'refused' });
     },

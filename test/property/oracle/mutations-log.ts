@@ -117,7 +117,7 @@ export const logMutations: readonly Mutation[] = [
       const pair = twoMessages(history, choices);
       if (pair === undefined) return undefined;
       const [a, b] = pair;
-      return exchange(history, (message) => (message.token === a.token ? b : message.token === b.token ? a : message));
+      return exchange(history, (message) => (message.id === a.id ? b : message.id === b.id ? a : message));
     },
   },
   {
@@ -126,7 +126,7 @@ export const logMutations: readonly Mutation[] = [
     apply(history, choices) {
       const pair = twoMessages(history, choices);
       if (pair === undefined) return undefined;
-      return exchange(history, (message) => (message.token === pair[0].token ? pair[1] : message));
+      return exchange(history, (message) => (message.id === pair[0].id ? pair[1] : message));
     },
   },
   {
@@ -136,7 +136,7 @@ export const logMutations: readonly Mutation[] = [
       const messageId = pick(history, choices, 'broadcast')?.fact.messageId;
       return messageId === undefined
         ? undefined
-        : exchange(history, (message) => (message.token === messageId ? altered(message) : message));
+        : exchange(history, (message) => (message.id === messageId ? altered(message) : message));
     },
   },
   {
@@ -168,8 +168,7 @@ export const logMutations: readonly Mutation[] = [
     breaks: 'exactly-once',
     apply(history, choices) {
       const applied = pick(history, choices, 'applied');
-      const begun =
-        applied && find(history, 'broadcast', ({ messageId }) => messageId === applied.fact.message.token)[0];
+      const begun = applied && find(history, 'broadcast', ({ messageId }) => messageId === applied.fact.message.id)[0];
       return begun && move(history, begun.at, applied.at);
     },
   },
@@ -191,7 +190,7 @@ export const logMutations: readonly Mutation[] = [
       const other =
         applied &&
         pick(history, choices, 'applied', ({ room, message }) => {
-          return room === applied.fact.room && message.token !== applied.fact.message.token;
+          return room === applied.fact.room && message.id !== applied.fact.message.id;
         });
       return other && replace(history, applied.at, { ...applied.fact, message: other.fact.message });
     },
@@ -221,8 +220,7 @@ export const logMutations: readonly Mutation[] = [
     breaks: 'all-or-nothing',
     apply(history, choices) {
       const applied = pick(history, choices, 'applied', ({ position }) => position === 1);
-      const begun =
-        applied && find(history, 'broadcast', ({ messageId }) => messageId === applied.fact.message.token)[0];
+      const begun = applied && find(history, 'broadcast', ({ messageId }) => messageId === applied.fact.message.id)[0];
       return begun && move(history, applied.at, begun.at + 1);
     },
   },
@@ -279,7 +277,7 @@ export const logMutations: readonly Mutation[] = [
 ];
 
 function firstApplied(history: History, messageId: string) {
-  return find(history, 'applied', ({ message }) => message.token === messageId)[0];
+  return find(history, 'applied', ({ message }) => message.id === messageId)[0];
 }
 
 /** The replica's next position in the room. */
@@ -307,21 +305,21 @@ function twoMessages(history: History, choices: Choices): readonly [Message, Mes
 
 function isBeginning(fact: Fact, messageId: string): boolean {
   if (fact.kind === 'broadcast') return fact.messageId === messageId;
-  return fact.kind === 'asked' && fact.operation.kind === 'broadcast' && fact.operation.message.token === messageId;
+  return fact.kind === 'asked' && fact.operation.kind === 'broadcast' && fact.operation.message.id === messageId;
 }
 
 /** Two messages change places in what was asked for and begun. */
 function rename(history: History, [a, b]: readonly [string, string]): History {
   const asked = new Map(
     find(history, 'asked').flatMap(({ fact: { operation } }) =>
-      operation.kind === 'broadcast' ? [[operation.message.token, operation.message]] : [],
+      operation.kind === 'broadcast' ? [[operation.message.id, operation.message]] : [],
     ),
   );
   const other = (messageId: string) => (messageId === a ? b : messageId === b ? a : messageId);
   const facts = history.facts.map((fact): Fact => {
     if (fact.kind === 'broadcast') return { ...fact, messageId: other(fact.messageId) };
     if (fact.kind !== 'asked' || fact.operation.kind !== 'broadcast') return fact;
-    const message = asked.get(other(fact.operation.message.token))!;
+    const message = asked.get(other(fact.operation.message.id))!;
     return { ...fact, operation: { ...fact.operation, message } };
   });
   return { ...history, facts };

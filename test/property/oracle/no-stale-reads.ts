@@ -1,7 +1,7 @@
 /** The oracle for **no-stale-reads**. Each check follows the sentence of the definition that it implements. */
 import { type HistoryView, same } from './history-view.ts';
 
-/** Every breach, in a sentence. */
+/** Every contract violation, in a sentence. */
 export function* noStaleReadsBreaches(view: HistoryView): Generator<string> {
   // What nobody asked for has no beginning, and answers nothing.
   for (const { node, read, room, at } of view.of('readStarted')) {

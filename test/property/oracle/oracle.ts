@@ -27,8 +27,8 @@ export const oracles: ReadonlyMap<string, Oracle> = new Map<string, Oracle>([
   ['one-leader', oneLeaderBreaches],
 ]);
 
-/** The breaches of each broken guarantee, in sentences. */
-export function breaches(history: History): ReadonlyMap<string, readonly string[]> {
+/** The contract violations of each broken guarantee, in sentences. */
+export function contractViolations(history: History): ReadonlyMap<string, readonly string[]> {
   const view = new HistoryView(history);
   const all = new Map<string, readonly string[]>();
   for (const [name, oracle] of oracles) {

@@ -2,7 +2,7 @@
 import type { MessageId, NodeId, RoomId } from '../../../src/contract/index.ts';
 import { type HistoryView, same } from './history-view.ts';
 
-/** Every breach, in a sentence. */
+/** Every contract violation, in a sentence. */
 export function* orderedBreaches(view: HistoryView): Generator<string> {
   yield* appliedInTurn(view);
   yield* appliedAsFixed(view);
@@ -124,7 +124,7 @@ function* realTimeOrder(view: HistoryView, room: RoomId): Generator<string> {
     .map(({ messageId, at }) => ({ messageId, at, position: view.positionOf(room, messageId) ?? 0 }));
   const delivered = view
     .deliveredInPlace(room)
-    .map(({ message, at, position }) => ({ messageId: message.token, at, position }));
+    .map(({ message, at, position }) => ({ messageId: message.id, at, position }));
   const seen = [...delivered, ...accepted];
   for (const begun of view.of('broadcast')) {
     if (begun.room !== room) continue;
@@ -144,5 +144,5 @@ function placeOf(
   room: RoomId,
   { messageId, at }: { messageId: MessageId; at: number },
 ): number | undefined {
-  return view.sequence(room).find((fixed) => fixed.message.token === messageId && fixed.at > at)?.position;
+  return view.sequence(room).find((fixed) => fixed.message.id === messageId && fixed.at > at)?.position;
 }

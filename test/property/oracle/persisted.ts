@@ -2,7 +2,7 @@
 import type { RoomId } from '../../../src/contract/index.ts';
 import { type HistoryView, same } from './history-view.ts';
 
-/** Every breach, in a sentence. */
+/** Every contract violation, in a sentence. */
 export function* persistedBreaches(view: HistoryView): Generator<string> {
   // "what was applied, accepted or delivered was durable by then"; "not durable but accepted is persisted's clause"
   for (const { messageId, outcome, at } of view.of('outcome')) {
@@ -35,9 +35,9 @@ function* stored(view: HistoryView): Generator<string> {
     for (const entry of log.slice(forgotten)) {
       if (entry.kind !== 'writes') continue;
       const { room, message } = entry;
-      const fixed = view.fixed(room, view.positionOf(room, message.token) ?? 0);
+      const fixed = view.fixed(room, view.positionOf(room, message.id) ?? 0);
       if (fixed === undefined || same(fixed.message, message)) continue;
-      yield `${view.name(replica)} stores other bytes of ${message.token}`;
+      yield `${view.name(replica)} stores other bytes of ${message.id}`;
     }
   }
 }

@@ -69,7 +69,7 @@ export class PostHeal {
       }
     }
     const isWanted = ({ message, sender, incarnation }: Broadcast) =>
-      isProbe(message.token) || sender.isDurable || sender.incarnation === incarnation;
+      isProbe(message.id) || sender.isDurable || sender.incarnation === incarnation;
     for (
       let next = this.#model.clients.appendable.find(isWanted);
       next !== undefined;
@@ -109,7 +109,7 @@ export class PostHeal {
       const hasFailed = broadcast.sender.failures > broadcast.failures;
       const outcome = this.#model.clients.isAppended(broadcast) ? 'accepted' : hasFailed ? 'unknown' : 'refused';
       broadcast.hasOutcome = true;
-      this.#model.facts.push({ kind: 'outcome', node: sender.id, room, messageId: message.token, outcome });
+      this.#model.facts.push({ kind: 'outcome', node: sender.id, room, messageId: message.id, outcome });
     }
   }
 

@@ -1,6 +1,6 @@
 /** Clauses that no random history violates, each with the reason. */
 
-const ofContract = 'contract: histories have no contract breaches; its unit test has one of each';
+const ofContract = 'contract: histories have no contractViolations; its unit test has one of each';
 const timed = 'timed: histories have no deadlines; its unit test has them';
 
 export const unreachableClauses: ReadonlyMap<string, string> = new Map([

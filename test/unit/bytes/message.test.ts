@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { digest, messageOf, tokenOf } from '../../../src/bytes/index.ts';
+import { digest, messageIdOf, messageOf } from '../../../src/bytes/index.ts';
 import { makeMessage } from '../../../src/contract/index.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
-describe('tokenOf', () => {
-  it('finds the token that makeMessage put there', () => {
+describe('messageIdOf', () => {
+  it('finds the id that makeMessage put there', () => {
     const message = makeMessage('c1/7', 'hello: wörld with spaces');
-    expect(tokenOf(message.bytes)).toBe('c1/7');
+    expect(messageIdOf(message.bytes)).toBe('c1/7');
     expect(messageOf(message.bytes)).toEqual(message);
   });
 
-  it('takes bytes without a space as a token whole, and garbage without complaint', () => {
-    expect(tokenOf(utf8('alone'))).toBe('alone');
-    expect(tokenOf(utf8(' nothing before'))).toBe('');
-    expect(tokenOf(new Uint8Array(0))).toBe('');
-    expect(tokenOf(Uint8Array.of(0xff, 0x00, 0x20))).toBe('\u00ff\u0000');
+  it('takes bytes without a space as an id whole, and garbage without complaint', () => {
+    expect(messageIdOf(utf8('alone'))).toBe('alone');
+    expect(messageIdOf(utf8(' nothing before'))).toBe('');
+    expect(messageIdOf(new Uint8Array(0))).toBe('');
+    expect(messageIdOf(Uint8Array.of(0xff, 0x00, 0x20))).toBe('\u00ff\u0000');
   });
 });
 

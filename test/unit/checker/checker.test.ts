@@ -160,7 +160,7 @@ describe('PropertyChecker', () => {
     ]);
   });
 
-  it('names the place of a contract breach once', () => {
+  it('names the place of a contract violation once', () => {
     const checker = checkScript('s1 breaks banned', { properties: commonProperties });
     checker.contractBroken(0, { clause: 'threw', description: 'layout throws at chat.ts:1:1', where: 'chat.ts:1:1' });
     checker.contractBroken(1, { clause: 'endless', description: 'c1 runs without end' });
@@ -228,7 +228,7 @@ describe('PropertyChecker', () => {
     for (const name of names) property[name] = () => heard.push(name);
     const checker = checkScript('', { properties: [listening(() => property as Property)] });
     heard.length = 0;
-    const message = { token: 'a', bytes: new Uint8Array([97]) };
+    const message = { id: 'a', bytes: new Uint8Array([97]) };
     checker.broadcast(1, 'general', 'a');
     checker.outcome(1, 'general', 'a', 'unknown', 'no reason');
     checker.delivered(1, 'general', 1, message);
@@ -279,7 +279,7 @@ describe('PropertyChecker', () => {
        c3 crashes`,
       { properties: [looking] },
     );
-    expect(history?.messageAt('general', 1)?.token).toBe('a');
+    expect(history?.messageAt('general', 1)?.id).toBe('a');
     expect(history?.messageAt('general', 2)).toBeUndefined();
     expect(history?.lengthOf('general')).toBe(1);
     expect(history?.lengthOf('nowhere')).toBe(0);

@@ -176,7 +176,7 @@ describe('a replay', () => {
     const file = 'endless.yaml';
     const text =
       'summary: It does not end.\nprotocol: relay\ntopology: { clients: 2 }\nworkload: { broadcasts: 3 }\nlimits: { handler: 50ms }\n';
-    const chosen = { protocolSpecifier: './loops.ts', protocol, reload, breaches: [], fingerprint: '0' };
+    const chosen = { protocolSpecifier: './loops.ts', protocol, reload, contractViolations: [], fingerprint: '0' };
     const looping = prepare({ file, text: text.replace('relay', protocol.name) }, chosen);
     if ('errors' in looping) throw new Error(looping.errors[0]?.message);
     const endless = failureOf(looping, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;

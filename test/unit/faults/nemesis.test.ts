@@ -3,7 +3,7 @@ import type { NodeId } from '../../../src/contract/index.ts';
 import { Nemesis } from '../../../src/faults/index.ts';
 import type { NemesisOptions } from '../../../src/faults/nemesis.ts';
 import { type Schedule, scheduleOfSeed } from '../../../src/random/index.ts';
-import type { ClientTarget, CutShape, FaultAct, FaultRule, Target, Timing } from '../../../src/scenario/types.ts';
+import type { ClientTarget, CutShape, FaultAction, FaultRule, Target, Timing } from '../../../src/scenario/types.ts';
 import { byHand, FakeSimulator } from './fake-simulator.ts';
 
 const leader: Target = { kind: 'leader', shard: undefined };
@@ -12,11 +12,11 @@ const all = (role: 'replica' | 'client' | 'server' | 'node'): Target => ({ kind:
 const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
 const lasts = (us: number) => ({ durationUs: { min: us, max: us } });
 
-function once(atUs: number, act: FaultAct): FaultRule {
+function once(atUs: number, act: FaultAction): FaultRule {
   return { timing: { kind: 'at', atUs }, atLeast: undefined, ...act };
 }
 
-function again(everyUs: Extract<Timing, { kind: 'every' }>['everyUs'], act: FaultAct, untilUs?: number): FaultRule {
+function again(everyUs: Extract<Timing, { kind: 'every' }>['everyUs'], act: FaultAction, untilUs?: number): FaultRule {
   return { timing: { kind: 'every', everyUs, fromUs: 0, untilUs, between: undefined }, atLeast: undefined, ...act };
 }
 
@@ -97,13 +97,13 @@ describe('the time of a fault', () => {
 });
 
 describe('the target', () => {
-  const strike = (names: string, act: FaultAct, prepare?: (world: FakeSimulator) => void, leads?: NodeId) => {
+  const strike = (names: string, act: FaultAction, prepare?: (world: FakeSimulator) => void, leads?: NodeId) => {
     const world = new FakeSimulator(names);
     prepare?.(world);
     const made = nemesis(world, [once(0, act)], { leaderOf: () => leads });
     return { log: world.runUntil(0), acts: made.faultCounts[0], world };
   };
-  const crash = (target: Target): FaultAct => ({ verb: 'crash', target, ...lasts(1000) });
+  const crash = (target: Target): FaultAction => ({ verb: 'crash', target, ...lasts(1000) });
 
   it('is the leader, or another replica of the shard if the leader is not eligible', () => {
     expect(strike('s1 s2 s3', crash(leader), undefined, 3).log).toEqual(['0 crash s3']);
@@ -148,7 +148,7 @@ describe('the target', () => {
   it('counts current voters: a minority leaves a majority of each set', () => {
     const hit = (kind: 'minority' | 'majority', sets: readonly (readonly NodeId[])[]) => {
       const world = new FakeSimulator('s1 s2 s3 s4 s5');
-      const act: FaultAct = { verb: 'power-loss', target: { kind, shard: 1 }, ...lasts(1) };
+      const act: FaultAction = { verb: 'power-loss', target: { kind, shard: 1 }, ...lasts(1) };
       nemesis(world, [again({ min: 100, max: 100 }, act)], { votersOf: () => sets });
       const groups = world.runUntil(10_000).filter((line) => line.includes('power-loss'));
       return [...new Set(groups.map((line) => line.split(' ').slice(2).sort().join(' ')))].sort();

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ruleLabels } from '../../../src/faults/index.ts';
-import type { FaultAct, FaultRule } from '../../../src/scenario/types.ts';
+import type { FaultAction, FaultRule } from '../../../src/scenario/types.ts';
 
 const durationUs = { min: 1, max: 1 };
-const rule = (act: FaultAct): FaultRule => ({ timing: { kind: 'at', atUs: 1 }, atLeast: undefined, ...act });
+const rule = (act: FaultAction): FaultRule => ({ timing: { kind: 'at', atUs: 1 }, atLeast: undefined, ...act });
 
 describe('rule labels', () => {
   it('consist of verb and target', () => {

@@ -34,10 +34,10 @@ function failure(file: string): ProtocolFileError {
 }
 
 describe('a valid protocol file', () => {
-  it('gives its protocol, without breaches', () => {
-    const { file, protocol, breaches } = loadProtocol(fixture('relay'));
+  it('gives its protocol, without contract violations', () => {
+    const { file, protocol, contractViolations } = loadProtocol(fixture('relay'));
     expect(file).toBe('test/fixtures/protocols/relay.ts');
-    expect(breaches).toEqual([]);
+    expect(contractViolations).toEqual([]);
     expect(protocol?.layout(topology).map(({ name }) => name)).toEqual(['s1', 'c1', 'c2']);
   });
 
@@ -54,7 +54,7 @@ describe('a valid protocol file', () => {
     'mutates-packet',
     'reads-file',
   ])('is accepted if only its handlers break rules: %s', (name) => {
-    expect(loadProtocol(fixture(name))).toMatchObject({ protocol: { name }, breaches: [] });
+    expect(loadProtocol(fixture(name))).toMatchObject({ protocol: { name }, contractViolations: [] });
   });
 
   it.each([
@@ -67,7 +67,7 @@ describe('a valid protocol file', () => {
       'imports.ts',
       "import { crc32c } from 'tutti/bytes';",
       "import { makeMessage } from 'tutti/contract';",
-      sound.replace("'a'", "makeMessage('a', String(crc32c(new Uint8Array(0)))).token"),
+      sound.replace("'a'", "makeMessage('a', String(crc32c(new Uint8Array(0)))).id"),
     ],
     ['instance.ts', "export default new (class { name = 'a'; summary = 'b'; layout() { return []; } })();"],
   ])('may be %s', (name, ...lines) => {
@@ -121,20 +121,22 @@ describe('a valid protocol file', () => {
 });
 
 describe('a banned call by module code', () => {
-  it('is a breach, even if the module throws', () => {
+  it('is a contract violation, even if the module throws', () => {
     expect(loadProtocol(fixture('date-at-load'))).toEqual({
       file: fixture('date-at-load'),
       protocol: undefined,
       reload: expect.any(Function),
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),
-      breaches: [{ clause: 'banned', description: 'calls Date.now()', where: `${fixture('date-at-load')}:4:31` }],
+      contractViolations: [
+        { clause: 'banned', description: 'calls Date.now()', where: `${fixture('date-at-load')}:4:31` },
+      ],
     });
   });
 
-  it('is a breach, even if the error is caught', () => {
-    const { protocol, breaches } = loadProtocol(fixture('swallowed-date-at-load'));
+  it('is a contract violation, even if the error is caught', () => {
+    const { protocol, contractViolations } = loadProtocol(fixture('swallowed-date-at-load'));
     expect(protocol?.name).toBe('swallowed-date-at-load');
-    expect(breaches).toEqual([
+    expect(contractViolations).toEqual([
       { clause: 'banned', description: 'calls Date.now()', where: `${fixture('swallowed-date-at-load')}:6:20` },
     ]);
   });
@@ -146,18 +148,20 @@ describe('a banned call by module code', () => {
     ['export const x: number =', '  [1].map(Math.random)[0];', 'calls Math.random()', '2:7'],
   ])('is found behind %s', (first, second, description, place) => {
     const file = write('banned.ts', first, second, sound);
-    expect(loadProtocol(file).breaches).toEqual([{ clause: 'banned', description, where: `${file}:${place}` }]);
+    expect(loadProtocol(file).contractViolations).toEqual([
+      { clause: 'banned', description, where: `${file}:${place}` },
+    ]);
   });
 
   it('is found in the first line, and in a module that the file imports', () => {
     const imported = write('parts/chance.ts', '  export const chance: number = Math.random();');
     const file = write('imports.ts', "import { chance } from './parts/chance.ts';", 'chance.toFixed();', sound);
-    expect(loadProtocol(file).breaches).toMatchObject([{ where: `${imported}:1:38` }]);
+    expect(loadProtocol(file).contractViolations).toMatchObject([{ where: `${imported}:1:38` }]);
   });
 
   it('leaves the guard off and empty', () => {
     loadProtocol(fixture('date-at-load'));
-    expect(guard).toEqual({ isGuarding: false, isRecording: false, breaches: [] });
+    expect(guard).toEqual({ isGuarding: false, isRecording: false, contractViolations: [] });
   });
 });
 

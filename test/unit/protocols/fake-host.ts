@@ -95,8 +95,8 @@ export class FakeHost<Packet extends AnyPacket> implements Host<Packet> {
   }
 }
 
-/** Messages by token, lists in brackets. */
+/** Messages by id, lists in brackets. */
 function tell(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(tell).join(' ')}]`;
-  return typeof value === 'object' && value !== null && 'token' in value ? `${value.token}` : `${value}`;
+  return typeof value === 'object' && value !== null && 'id' in value ? `${value.id}` : `${value}`;
 }

@@ -41,10 +41,10 @@ describe('an exploration as text', () => {
     expect(text(strange)).toBe(
       `
 ✗  violated  leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
-   judged by atomic broadcast
+   checked for atomic broadcast
   expected held, but violated (exactly-once) with 1 of 2 seeds (2)
 ✓  held      steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
-   judged by atomic broadcast; persistence was not exercised: no server restarted after a message
+   checked for atomic broadcast; persistence was not exercised: no server restarted after a message
 
 leader-crash  rooms  fails with 1 seed (2)
 
@@ -136,7 +136,7 @@ describe('an exploration for JUnit', () => {
 fails with 1 of 1 seeds
 
 400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
-judged by   atomic broadcast: exactly-once, total order, to all members, persisted</failure>
+checked     atomic broadcast: exactly-once, total order, to all members, persisted</failure>
     </testcase>
   </testsuite>
 </testsuites>
@@ -165,7 +165,7 @@ describe('an exploration for GitHub', () => {
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
         '%0Afails with 1 of 2 seeds%0A%0A400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
-        '%0Ajudged by   atomic broadcast: exactly-once, total order, to all members, persisted' +
+        '%0Achecked     atomic broadcast: exactly-once, total order, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
         '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-2-0c9a1f.json',
     );

@@ -50,7 +50,7 @@ describe('a self-check', () => {
   it('that diverged comes first, with the command to repeat it', () => {
     const divergence = { cause: 'unrepeatable', firstDifference: undefined } as const;
     expect(text(evaluateBatch(held, runs, { selfChecks: [{ seed: '1', divergence }] }))).toMatch(
-      /^✗ {2}held .*\n {3}judged by .*\n {2}seed 1 gives two different runs: .*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
+      /^✗ {2}held .*\n {3}checked for .*\n {2}seed 1 gives two different runs: .*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
     );
   });
 });
@@ -59,7 +59,7 @@ describe('a batch that held', () => {
   it('has its verdict and its guarantees among many', () => {
     expect(text(evaluateBatch(held, [resultWith()]))).toBe(
       '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
-        '   judged by atomic broadcast; persistence was not exercised: no server restarted after a message',
+        '   checked for atomic broadcast; persistence was not exercised: no server restarted after a message',
     );
   });
 
@@ -79,7 +79,7 @@ describe('a batch that held', () => {
       lines(
         '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
         '',
-        '  judged by   atomic broadcast: exactly-once, total order, to all members, persisted',
+        '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
         '              persistence was not exercised: no server restarted after a message',
         '  exercised   400 broadcasts: 398 confirmed, 0 refused, 2 unknown',
         '              4,800 deliveries, half within 2.1ms, 99% within 19ms, all within 412ms',
@@ -170,7 +170,7 @@ describe('a batch that is not as expected', () => {
         '',
         '  400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order',
         '',
-        '  judged by   atomic broadcast: exactly-once, total order, to all members, persisted',
+        '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
       ),
     );
     expect(text(evaluateBatch(held, [violation]))).toMatch(
@@ -207,7 +207,7 @@ describe('a violation that was expected', () => {
     expect(text(batch)).toBe(
       lines(
         '✓  caught    leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
-        '   judged by atomic broadcast',
+        '   checked for atomic broadcast',
         '   exactly-once/twice-at-client: c7 delivered general#41 twice',
       ),
     );

@@ -3,7 +3,7 @@ import { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from '../..
 import { resultWith } from '../../support/results.ts';
 
 const entry: TraceEntry = { event: 7, cause: 3, atUs: 1_500, node: 1, what: 'receive', other: 2, name: '' };
-const nameOf = (node: number) => ['the world', 's1', 'c1'][node] ?? '?';
+const nameOf = (node: number) => ['the environment', 's1', 'c1'][node] ?? '?';
 
 function detailOf(detail: unknown): unknown {
   return JSON.parse(traceLine({ ...entry, detail }, nameOf, () => 'told')).detail;

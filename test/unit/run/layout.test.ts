@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type ContractBreach,
+  type ContractViolation,
   type DiskReader,
   LayoutError,
   type NodeSpec,
@@ -76,12 +76,14 @@ describe('layOut', () => {
       } catch {}
       return new Map<string, Uint8Array>();
     };
-    const { nodes, breaches } = layOut(
+    const { nodes, contractViolations } = layOut(
       protocolOf(() => [{ ...server, initialFiles }, client]),
       topology,
     );
     expect(nodes).toEqual([]);
-    expect(breaches).toEqual([expect.objectContaining({ clause: 'banned', description: 'calls Date.now()' })]);
+    expect(contractViolations).toEqual([
+      expect.objectContaining({ clause: 'banned', description: 'calls Date.now()' }),
+    ]);
   });
 });
 
@@ -93,16 +95,19 @@ describe('SafeDiskReader', () => {
   });
   const slot = { log: 'l', epoch: 0, index: 1 };
 
-  it('reports errors of the reader as contract breaches, and answers that the disk is empty', () => {
-    const breaches: ContractBreach[] = [];
-    const reader = new SafeDiskReader(broken, (breach) => breaches.push(breach));
+  it('reports errors of the reader as contract violations, and answers that the disk is empty', () => {
+    const contractViolations: ContractViolation[] = [];
+    const reader = new SafeDiskReader(broken, (violation) => contractViolations.push(violation));
     reader.changed('f', 0, 0, new Uint8Array(1));
     reader.removed('f');
     const answers = [reader.head(), reader.holds(slot), reader.votersAt(slot), reader.slotOf('r', 't')];
     expect(answers).toEqual([undefined, false, [], undefined]);
     expect([...reader.contents()]).toEqual([]);
-    expect(breaches).toHaveLength(7);
-    expect(breaches[0]).toMatchObject({ clause: 'threw', description: 'throws Error: torn in its disk reader' });
+    expect(contractViolations).toHaveLength(7);
+    expect(contractViolations[0]).toMatchObject({
+      clause: 'threw',
+      description: 'throws Error: torn in its disk reader',
+    });
   });
 });
 

@@ -75,8 +75,8 @@ describe('a stuck run without any failure', () => {
 
   it('names a delivered message without outcome, but none that was never sent', () => {
     const silent = changed<Packet>(relay('silent'), (host, operation) => {
-      if (operation.kind !== 'broadcast' || !operation.message.token.startsWith('probe-')) return false;
-      host.observe.broadcast(operation.room, operation.message.token);
+      if (operation.kind !== 'broadcast' || !operation.message.id.startsWith('probe-')) return false;
+      host.observe.broadcast(operation.room, operation.message.id);
       host.send(1, { ...operation, kind: 'say' });
       return true;
     });

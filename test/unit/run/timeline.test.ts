@@ -17,7 +17,7 @@ function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, nee
     entries,
     damage: new Map(),
     needsAllFaults,
-    nameOf: (node) => ['the world', 'q1', 'c1', 'c2'][node] ?? '?',
+    nameOf: (node) => ['the environment', 'q1', 'c1', 'c2'][node] ?? '?',
     isClient: (node) => node > 1,
   });
   return steps.map(({ text, mark }) => `${{ fault: '! ', violation: '✗ ', none: '' }[mark ?? 'none']}${text}`);

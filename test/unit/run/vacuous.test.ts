@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
-import type { FaultAct, FaultRule, Target } from '../../../src/scenario/types.ts';
+import type { FaultAction, FaultRule, Target } from '../../../src/scenario/types.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const nobody: Target = { kind: 'one', role: 'gateway' };
@@ -10,7 +10,7 @@ const replica: Target = { kind: 'one', role: 'replica' };
 const some = { min: 1_000, max: 1_000 };
 const timed = { costUs: some, durationUs: some };
 
-const acts: readonly FaultAct[] = [
+const acts: readonly FaultAction[] = [
   { verb: 'slow', target: nobody, ...timed },
   { verb: 'wipe', target: nobody, durationUs: some },
   { verb: 'storm', target: replica, sharePpm: 1_000_000, jitterUs: some, durationUs: some },
@@ -28,7 +28,7 @@ const outcome = (keys: string) =>
     schedule: scheduleOfSeed('1'),
   });
 
-function under(act: FaultAct) {
+function under(act: FaultAction) {
   const { scenario, protocol } = inlineScenario(
     'protocol: chat-server, topology: { clients: 3 }, workload: { broadcasts: 20 }',
   );

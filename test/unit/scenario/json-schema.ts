@@ -19,7 +19,7 @@ export interface JsonSchema {
   readonly default?: unknown;
 }
 
-/** Words of JSON Schema that {@link breaches} understands, or that say nothing about validity. */
+/** Words of JSON Schema that {@link contract violations} understands, or that say nothing about validity. */
 export const understood: readonly string[] = [
   'type',
   'const',
@@ -43,14 +43,14 @@ export const understood: readonly string[] = [
 ];
 
 /** Where a value is not what the schema asks for; nowhere if it is valid. */
-export function breaches(schema: JsonSchema, value: unknown, path = ''): readonly string[] {
+export function contractViolations(schema: JsonSchema, value: unknown, path = ''): readonly string[] {
   const found: string[] = [];
   const types = schema.type === undefined ? [] : [schema.type].flat();
   if (types.length > 0 && !types.some((type) => isOf(type, value))) found.push(`${path}: not ${types.join(' or ')}`);
   if ('const' in schema && value !== schema.const) found.push(`${path}: not ${String(schema.const)}`);
   if (schema.enum !== undefined && !schema.enum.includes(value))
     found.push(`${path}: none of ${schema.enum.join(', ')}`);
-  if (schema.anyOf !== undefined && !schema.anyOf.some((way) => breaches(way, value).length === 0)) {
+  if (schema.anyOf !== undefined && !schema.anyOf.some((way) => contractViolations(way, value).length === 0)) {
     found.push(`${path}: no way to write it`);
   }
   if (typeof value === 'string' && !new RegExp(schema.pattern ?? '').test(value))
@@ -63,14 +63,14 @@ export function breaches(schema: JsonSchema, value: unknown, path = ''): readonl
     if (value.length < minItems || value.length > maxItems) found.push(`${path}: ${value.length} items`);
     for (const [index, item] of value.entries()) {
       const own = schema.prefixItems?.[index] ?? schema.items;
-      if (typeof own === 'object') found.push(...breaches(own, item, `${path}/${index}`));
+      if (typeof own === 'object') found.push(...contractViolations(own, item, `${path}/${index}`));
     }
   } else if (typeof value === 'object' && value !== null) {
     for (const key of schema.required ?? []) if (!(key in value)) found.push(`${path}: lacks ${key}`);
     for (const [key, inner] of Object.entries(value)) {
       const own = schema.properties?.[key] ?? schema.additionalProperties ?? true;
       if (own === false) found.push(`${path}: knows no ${key}`);
-      if (typeof own === 'object') found.push(...breaches(own, inner, `${path}/${key}`));
+      if (typeof own === 'object') found.push(...contractViolations(own, inner, `${path}/${key}`));
     }
   }
   return found;

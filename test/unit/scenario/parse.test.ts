@@ -276,8 +276,8 @@ describe('a fault of its own kind', () => {
   it.each([
     ['slow: q1', { verb: 'slow', costUs: { min: 1_000, max: 5_000 }, durationUs: { min: 200_000, max: 2_000_000 } }],
     ['wipe: q1', { verb: 'wipe', durationUs: atOnce }],
-    ['crash: q1, restart: never', { verb: 'crash', durationUs: atOnce, forGood: true }],
-    ['power-loss: q1, restart: never', { verb: 'power-loss', durationUs: atOnce, forGood: true }],
+    ['crash: q1, restart: never', { verb: 'crash', durationUs: atOnce, isPermanent: true }],
+    ['power-loss: q1, restart: never', { verb: 'power-loss', durationUs: atOnce, isPermanent: true }],
     [
       'storm: q1, share: 30%, for: 1ms, jitter: 2ms',
       {

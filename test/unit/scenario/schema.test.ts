@@ -6,14 +6,14 @@ import { diskLatencies, linkLatencies } from '../../../src/scenario/environment.
 import { parseScenario, scenarioSchema } from '../../../src/scenario/index.ts';
 import { latencyPresetNames } from '../../../src/simulator/engine/latency.ts';
 import { shippedFiles } from '../../support/shipped.ts';
-import { breaches, understood, within, writtenOut } from './json-schema.ts';
+import { contractViolations, understood, within, writtenOut } from './json-schema.ts';
 import { head, names } from './known-names.ts';
 
 const schema = writtenOut(scenarioSchema());
 const shippedTexts = [...shippedFiles.values()].map((file) => [file, readFileSync(file, 'utf8')] as const);
 
 function isValid(text: string): boolean {
-  return breaches(schema, parse(text)).length === 0;
+  return contractViolations(schema, parse(text)).length === 0;
 }
 
 it('a scenario can name every latency that the simulator knows, and no other', () => {
@@ -52,12 +52,12 @@ describe('the JSON Schema of scenarios', () => {
   it('has defaults that are valid themselves', () => {
     const parts = within(schema).filter((part) => 'default' in part);
     expect(parts.length).toBeGreaterThan(20);
-    expect(parts.flatMap((part) => breaches(part, part.default))).toEqual([]);
+    expect(parts.flatMap((part) => contractViolations(part, part.default))).toEqual([]);
   });
 
   it('takes every scenario that ships', () => {
     expect(shippedTexts.length).toBeGreaterThan(10);
-    for (const [file, text] of shippedTexts) expect(breaches(schema, parse(text)), file).toEqual([]);
+    for (const [file, text] of shippedTexts) expect(contractViolations(schema, parse(text)), file).toEqual([]);
   });
 
   it.each([

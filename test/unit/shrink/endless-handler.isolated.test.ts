@@ -29,7 +29,7 @@ topology: { clients: 3 }
 workload: { broadcasts: 10 }
 limits: { handler: 1500ms }
 `;
-  const chosen = { protocolSpecifier: './loops.ts', protocol, reload, breaches: [], fingerprint: '0' };
+  const chosen = { protocolSpecifier: './loops.ts', protocol, reload, contractViolations: [], fingerprint: '0' };
   const prepared = prepare({ file: 'endless.yaml', text }, chosen);
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const failure = failureOf(prepared, scheduleOfSeed('1'), 'tutti 0');

@@ -17,7 +17,7 @@ function whimsical(share: number, schedule: Schedule): { start: FailingCandidate
     workload: { broadcasts: 60, every: 5ms..15ms } }`;
   const prepared = prepare(
     { file: 'x.yaml', text },
-    { protocolSpecifier: 'whimsical', protocol, breaches: [], fingerprint: '' },
+    { protocolSpecifier: 'whimsical', protocol, contractViolations: [], fingerprint: '' },
   );
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const failure = failureOf(prepared, schedule, 'tutti 0');

@@ -18,7 +18,7 @@ const answering =
 it('packets that lead to more and more packets end the run, and are named', () => {
   const { simulator, notes } = testSimulator([answering(2), answering(2)], { limits });
   expect(simulator.run()).toBe('violation');
-  expect(notes.breaches).toEqual([
+  expect(notes.contractViolations).toEqual([
     {
       clause: 'flood',
       description: expect.stringMatching(
@@ -40,11 +40,13 @@ it('timers that each set two more end the run', () => {
   };
   const { simulator, notes } = testSimulator([doubling], { limits });
   expect(simulator.run()).toBe('violation');
-  expect(notes.breaches).toMatchObject([{ clause: 'flood', description: expect.stringContaining('timer timer-') }]);
+  expect(notes.contractViolations).toMatchObject([
+    { clause: 'flood', description: expect.stringContaining('timer timer-') },
+  ]);
 });
 
 it('one packet that goes to and fro for long is no flood', () => {
   const { simulator, notes } = testSimulator([answering(1), answering(1)], { limits: { ...limits, events: 300_000 } });
   expect(simulator.run()).toBe('events');
-  expect(notes.breaches).toEqual([]);
+  expect(notes.contractViolations).toEqual([]);
 });

@@ -24,7 +24,7 @@ installGuard();
 
 afterEach(() => {
   guard.isGuarding = false;
-  guard.breaches.length = 0;
+  guard.contractViolations.length = 0;
 });
 
 /** Taken at once, because Vitest puts the original back while it reports. */
@@ -167,7 +167,7 @@ const all = [...banned, ...newer.filter(([owner]) => owner !== undefined).map(([
 describe('a watching guard', () => {
   it.each(all)('%s', (description, call) => {
     expect(() => runGuarded(call)).toThrow(BannedCall);
-    expect(guard.breaches).toEqual([
+    expect(guard.contractViolations).toEqual([
       {
         clause: 'banned',
         description,
@@ -187,8 +187,8 @@ describe('a watching guard', () => {
       expect(() => runGuarded(() => Reflect.construct(Reflect.get(owner, name), args))).toThrow(BannedCall);
     }
     const description = expect.stringMatching(new RegExp(`^calls new (?:\\w+\\.)?${name}\\(\\)$`));
-    expect(guard.breaches.length).toBeGreaterThan(0);
-    for (const breach of guard.breaches) expect(breach).toMatchObject({ description });
+    expect(guard.contractViolations.length).toBeGreaterThan(0);
+    for (const violation of guard.contractViolations) expect(violation).toMatchObject({ description });
   });
 });
 
@@ -202,6 +202,6 @@ describe('a guard that does not watch', () => {
       expect(error).not.toBeInstanceOf(BannedCall);
     }
     if (answer instanceof Promise) answer.catch(() => undefined);
-    expect(guard.breaches).toEqual([]);
+    expect(guard.contractViolations).toEqual([]);
   });
 });

@@ -242,12 +242,12 @@ describe('disks', () => {
   });
 });
 
-describe('breaches', () => {
-  const breachesOf = (boot: Boot) => {
+describe('contractViolations', () => {
+  const violationsOf = (boot: Boot) => {
     const { simulator, notes } = testSimulator([boot, () => ({ receive: () => undefined })]);
     simulator.schedule(100, () => void simulator.perform(1, { kind: 'connect' }));
     simulator.run();
-    return notes.breaches.map(({ clause, description }) => `${clause}: ${description}`);
+    return notes.contractViolations.map(({ clause, description }) => `${clause}: ${description}`);
   };
   const onPerform = (act: (host: Host<AnyPacket>) => unknown): Boot => {
     return (host) => ({ receive: () => undefined, perform: () => act(host) as undefined });
@@ -257,7 +257,7 @@ describe('breaches', () => {
     const boot = onPerform(() => {
       throw new Error('no such luck');
     });
-    expect(breachesOf(boot)).toEqual([expect.stringMatching(/^threw: n1 throws .*no such luck/)]);
+    expect(violationsOf(boot)).toEqual([expect.stringMatching(/^threw: n1 throws .*no such luck/)]);
   });
 
   it('of a handler that throws what has no stack, at no place', () => {
@@ -270,7 +270,7 @@ describe('breaches', () => {
     const { simulator, notes } = testSimulator(boots);
     for (const id of [1, 2, 3]) simulator.schedule(100 * id, () => void simulator.perform(id, { kind: 'connect' }));
     simulator.run();
-    expect(notes.breaches).toEqual([
+    expect(notes.contractViolations).toEqual([
       { clause: 'threw', description: 'n1 throws undefined', error: 'undefined' },
       { clause: 'threw', description: 'n2 throws null', error: 'null' },
       { clause: 'threw', description: 'n3 throws "no luck"', error: '"no luck"' },
@@ -279,16 +279,16 @@ describe('breaches', () => {
 
   it('of a timer without a function, where it is set and not where it fires', () => {
     const boot = onPerform((host) => host.setTimer('tick', 10, undefined as never));
-    expect(breachesOf(boot)).toEqual(['threw: n1 throws TypeError: setTimer takes a callback, not undefined']);
+    expect(violationsOf(boot)).toEqual(['threw: n1 throws TypeError: setTimer takes a callback, not undefined']);
   });
 
   it('of a timer without a name', () => {
     const boot = onPerform((host) => host.setTimer(undefined as never, 10, () => undefined));
-    expect(breachesOf(boot)).toEqual(['threw: n1 throws TypeError: setTimer takes a name, not undefined']);
+    expect(violationsOf(boot)).toEqual(['threw: n1 throws TypeError: setTimer takes a name, not undefined']);
   });
 
   it('of one that answers with a promise', () => {
-    expect(breachesOf(onPerform(() => Promise.resolve()))).toEqual([
+    expect(violationsOf(onPerform(() => Promise.resolve()))).toEqual([
       'asynchronous: n1 answers operation connect with a promise; handlers are synchronous',
     ]);
   });
@@ -299,16 +299,16 @@ describe('breaches', () => {
         host.send(7, { kind: 'ping' });
       } catch {}
     });
-    expect(breachesOf(boot)).toEqual(['misused: n1 sends to node 7; there are nodes 1 to 2']);
+    expect(violationsOf(boot)).toEqual(['misused: n1 sends to node 7; there are nodes 1 to 2']);
   });
 
   it('of one that sends what is no plain data', () => {
     const boot = onPerform((host) => host.send(2, { kind: 'ping', when: new Map() } as AnyPacket));
-    expect(breachesOf(boot)).toEqual([expect.stringMatching(/^impure: n1 .*ping\.when: Map/)]);
+    expect(violationsOf(boot)).toEqual([expect.stringMatching(/^impure: n1 .*ping\.when: Map/)]);
   });
 
   it('of a boot that returns no process', () => {
-    expect(breachesOf(() => undefined as never)).toEqual([
+    expect(violationsOf(() => undefined as never)).toEqual([
       'misused: n1 boots without a process: what boot returns has no receive',
     ]);
   });
@@ -322,7 +322,7 @@ describe('breaches', () => {
     const { simulator, notes } = testSimulator([lender, onPerform(() => first?.send(1, { kind: 'ping' }))]);
     simulator.schedule(100, () => void simulator.perform(2, { kind: 'connect' }));
     simulator.run();
-    expect(notes.breaches).toEqual([
+    expect(notes.contractViolations).toEqual([
       expect.objectContaining({ clause: 'misused', description: 'n2 calls host.send outside its own handlers' }),
     ]);
   });
@@ -343,7 +343,7 @@ describe('breaches', () => {
       return { end: simulator.run(), notes };
     });
     expect(end).toBe('violation');
-    expect(notes.breaches).toEqual([
+    expect(notes.contractViolations).toEqual([
       { clause: 'endless', description: 'n2 does not return from handling packet ping; it was ended after 50 ms' },
     ]);
   });
@@ -363,7 +363,7 @@ describe('breaches', () => {
     const limits = { events: 1000, virtualUs: 1_000_000_000, handlerMs: 1_000 };
     const { simulator, notes } = testSimulator([starter, spoiler], { limits });
     simulator.run();
-    expect(notes.breaches[0]?.clause).toBe('impure');
+    expect(notes.contractViolations[0]?.clause).toBe('impure');
   });
 });
 

@@ -53,15 +53,15 @@ describe('broadcasts', () => {
       expect(atUs - lastUs).toBeGreaterThanOrEqual(1000);
       expect(atUs - lastUs).toBeLessThanOrEqual(3000);
       lastUs = atUs;
-      sizes.add(operation.message.bytes.length - operation.message.token.length - 1);
+      sizes.add(operation.message.bytes.length - operation.message.id.length - 1);
     }
     expect(Math.min(...sizes)).toBe(5);
     expect(Math.max(...sizes)).toBe(40);
   });
 
-  it('have a token with the name of their sender and their number', () => {
+  it('have an id with the name of their sender and their number', () => {
     for (const [index, { node, operation }] of planned({ broadcasts: 20 }).entries()) {
-      expect(operation).toMatchObject({ kind: 'broadcast', message: { token: `c${node - 10}-${index + 1}` } });
+      expect(operation).toMatchObject({ kind: 'broadcast', message: { id: `c${node - 10}-${index + 1}` } });
     }
   });
 
@@ -182,8 +182,8 @@ describe('listed operations', () => {
       },
     );
     const told = operations.map(({ atUs, node, operation }) => {
-      const token = operation.kind === 'broadcast' ? operation.message.token : '';
-      return [atUs, node, operation.kind, token].join(' ').trim();
+      const messageId = operation.kind === 'broadcast' ? operation.message.id : '';
+      return [atUs, node, operation.kind, messageId].join(' ').trim();
     });
     expect(told).toEqual([
       '2000 12 join',

@@ -22,8 +22,8 @@ describe('probes', () => {
   it('come from each member of a small room, from one of a large room, and from none of an empty one', () => {
     const all = probes(options([crowd, general, empty]));
     expect(all.map(({ room }) => room)).toEqual(['crowd', 'general', 'general']);
-    expect(all[1]).toMatchObject({ node: 100, operation: { message: { token: 'probe-general-c1' } } });
-    expect(all[2]).toMatchObject({ node: 102, operation: { message: { token: 'probe-general-c3' } } });
+    expect(all[1]).toMatchObject({ node: 100, operation: { message: { id: 'probe-general-c1' } } });
+    expect(all[2]).toMatchObject({ node: 102, operation: { message: { id: 'probe-general-c3' } } });
     const fifty = { name: 'fifty', members: crowd.members.slice(0, 50) };
     expect(probes(options([fifty]))).toHaveLength(50);
   });
@@ -49,7 +49,7 @@ describe('probes', () => {
     ];
     const isNextMessageDue = (room: string) => room !== 'general';
     const later = { ...options([general, crowd], asked), isNextMessageDue };
-    expect(probes(later).map(({ operation }) => operation.message.token)[1]).toBe('probe-general~2-c2');
+    expect(probes(later).map(({ operation }) => operation.message.id)[1]).toBe('probe-general~2-c2');
     expect(readBacks({ ...later, firstRead: 1, limit: 1 }).map(({ room }) => room)).toEqual(['crowd', 'general~2']);
   });
 
@@ -59,7 +59,7 @@ describe('probes', () => {
     expect(all.map(({ room, node }) => [room, node])).toEqual([['crowd', 107]]);
   });
 
-  it('can be recognized by their tokens', () => {
+  it('can be recognized by their ids', () => {
     expect(isProbe('probe-general-c3')).toBe(true);
     expect(isProbe('c3-12')).toBe(false);
   });

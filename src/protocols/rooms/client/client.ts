@@ -105,12 +105,12 @@ export class Client implements Process<Packet>, ConnectionOwner {
         const { room, message } = operation;
         const outbox = this.#outboxOf(room);
         const { outbox: outboxLimit } = this.#options.settings;
-        observe.broadcast(room, message.token);
+        observe.broadcast(room, message.id);
         if (outbox === undefined || outbox.isRoomDeleted)
-          observe.outcome(room, message.token, 'refused', 'there is no such room');
+          observe.outcome(room, message.id, 'refused', 'there is no such room');
         else if (outbox.length >= (outbox.isBusy ? outboxLimit / busyDivisor : outboxLimit)) {
           // The message was never sent, so it cannot be committed.
-          observe.outcome(room, message.token, 'refused', `${outbox.length} others wait`);
+          observe.outcome(room, message.id, 'refused', `${outbox.length} others wait`);
         } else this.#addRequest({ kind: 'message', room, bytes: message.bytes });
         break;
       }
@@ -236,7 +236,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     if (request.kind === 'leave') this.#rooms.markLeft(request.room);
     if (request.kind === 'join' && outcome === 'accepted') this.#rooms.markJoined(request.room);
     if (request.kind !== 'message') return;
-    this.#host.observe.outcome(request.room, messageOf(request.bytes).token, outcome, reason);
+    this.#host.observe.outcome(request.room, messageOf(request.bytes).id, outcome, reason);
   }
 
   #sendAll(): void {

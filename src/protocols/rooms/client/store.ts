@@ -4,7 +4,7 @@
  * appended to one file. A restarted client rewrites the file, and a file that grows too large is compacted to its
  * cursors. After a disk error nothing more is delivered until a restart.
  */
-import { ByteReader, ByteWriter, digest, FileImage, readFrame, tokenOf, writeFrame } from '../../../bytes/index.ts';
+import { ByteReader, ByteWriter, digest, FileImage, messageIdOf, readFrame, writeFrame } from '../../../bytes/index.ts';
 import type {
   Disk,
   DiskError,
@@ -185,7 +185,7 @@ export class ClientStoreReader implements DiskReader {
     for (const { room, bytes } of records) {
       if (bytes === undefined) continue;
       const slot = { log: 'store', epoch: 0, index: this.#messages.length + 1 };
-      this.#messages.push({ room, messageId: tokenOf(bytes), slot, digest: digest(bytes) });
+      this.#messages.push({ room, messageId: messageIdOf(bytes), slot, digest: digest(bytes) });
     }
   }
 

@@ -163,7 +163,10 @@ export class Sessions {
     return this.#sessions.get(sessionKey({ client, nonce }));
   }
 
-  /** Returns the process's session if it is newer than `previousSession`; otherwise opens one. `floor` is the room's head. */
+  /**
+   * Returns the process's session if it is newer than `previousSession`; otherwise opens one. `floor` is the room's
+   * head.
+   */
   open({ client, nonce }: Pick<Session, 'client' | 'nonce'>, previousSession: number, floor: number): Session {
     const known = this.find(client, nonce);
     const isKnown = known !== undefined && known.number > previousSession;

@@ -22,7 +22,7 @@ describeProperty(
     rejects('contract/misread', 'a codec that takes garbage for a packet', 's2 breaks misread'),
     rejects(
       ['contract/threw', 'contract/banned'],
-      'contract breaches of two kinds',
+      'contractViolations of two kinds',
       's1 breaks banned\n s1 breaks threw',
     ),
     rejects('contract/banned', 'a module that breaks the contract while it is loaded', 'world breaks banned'),

@@ -393,7 +393,7 @@ describeProperty(
        c1 c2 c3 c4 deliver a at 1`,
     ),
     accepts(
-      'the same texts under different tokens',
+      'the same texts under different ids',
       `c1 broadcasts a1 a2
        s1 applies a1 a2 at 1
        c1 c2 c3 deliver a1 a2 at 1`,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../../src/contract/index.ts';
 import { Nemesis } from '../../../../src/faults/index.ts';
-import type { DiskAct, RotExemption, Target } from '../../../../src/scenario/types.ts';
+import type { DiskAction, RotExemption, Target } from '../../../../src/scenario/types.ts';
 import { byHand, FakeSimulator } from '../fake-simulator.ts';
 
 const s2: Target = { kind: 'named', names: ['s2'] };
@@ -10,7 +10,11 @@ const replicas: Target = { kind: 'all', role: 'replica' };
 const lasts = (us: number) => ({ durationUs: { min: us, max: us } });
 
 /** A world of three replicas, two of them with files, and a client; the act is planned for 500 µs, and what is decided otherwise is plain. */
-function strike(act: DiskAct, decided: readonly (readonly [string, number])[] = [], allowed: readonly NodeId[] = []) {
+function strike(
+  act: DiskAction,
+  decided: readonly (readonly [string, number])[] = [],
+  allowed: readonly NodeId[] = [],
+) {
   const label = `fault ${act.verb}-${act.target.kind === 'named' ? act.target.names[0] : 'replicas'} #1`;
   const simulator = new FakeSimulator(
     's1 s2 s3 c1',
@@ -48,7 +52,7 @@ describe('disk faults', () => {
     expect(strike({ verb: 'disk-full', target: s3, ...lasts(300) }).acts).toBe(1);
   });
 
-  const rot = (spares: RotExemption, target: Target = s2): DiskAct => ({ verb: 'rot', target, spares, ...lasts(0) });
+  const rot = (spares: RotExemption, target: Target = s2): DiskAction => ({ verb: 'rot', target, spares, ...lasts(0) });
 
   it('flip bits of a random byte of a random file', () => {
     const drawn = [
@@ -70,7 +74,7 @@ describe('disk faults', () => {
   });
 
   it('roll a file back to an older state, with a power loss', () => {
-    const act: DiskAct = { verb: 'roll-back', target: s2, ageUs: { min: 100, max: 100 }, ...lasts(50) };
+    const act: DiskAction = { verb: 'roll-back', target: s2, ageUs: { min: 100, max: 100 }, ...lasts(50) };
     expect(strike(act, [['s2 file', 2 ** 31]]).log).toEqual([
       '600 power-loss s2',
       '600 roll vote back to 5 on s2',
@@ -79,7 +83,7 @@ describe('disk faults', () => {
   });
 
   it('do not hit nodes without files', () => {
-    const act: DiskAct = {
+    const act: DiskAction = {
       verb: 'roll-back',
       target: { kind: 'named', names: ['s3'] },
       ageUs: { min: 1, max: 1 },

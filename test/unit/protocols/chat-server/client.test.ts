@@ -4,15 +4,15 @@ import { Client } from '../../../../src/protocols/chat-server/client.ts';
 import type { Packet } from '../../../../src/protocols/chat-server/packets.ts';
 import { FakeHost } from '../fake-host.ts';
 
-const broadcast = (token: string): Operation => ({
+const broadcast = (messageId: string): Operation => ({
   kind: 'broadcast',
   room: 'general',
-  message: makeMessage(token, ''),
+  message: makeMessage(messageId, ''),
 });
 const alive = (boot: number): Packet => ({ kind: 'alive', boot });
 
-function messages(since: number, from: number, tokens: string, head: number): Packet {
-  const items = tokens.split(' ').map((token) => makeMessage(token, '').bytes);
+function messages(since: number, from: number, messageIds: string, head: number): Packet {
+  const items = messageIds.split(' ').map((messageId) => makeMessage(messageId, '').bytes);
   return { kind: 'messages', room: 'general', since, from, items, head };
 }
 
@@ -36,7 +36,7 @@ function answer(host: FakeHost<Packet>, client: Client): void {
 describe('requests', () => {
   it('go one at a time, each again and again under the same id until it is answered', () => {
     const { host, client } = started();
-    for (const token of ['a', 'b', 'c']) client.perform(broadcast(token));
+    for (const messageId of ['a', 'b', 'c']) client.perform(broadcast(messageId));
     host.fire('retry');
     const ids = requests(host).map(({ id }) => id);
     expect(ids).toHaveLength(2);
@@ -79,7 +79,7 @@ describe('requests', () => {
     const { host, client } = started();
     client.perform({ kind: 'read', read: 5, room: 'general', from: 2, limit: 9 });
     const request = host.sent.at(-1)?.packet as Extract<Packet, { kind: 'fetch' }>;
-    const items = ['b', 'c'].map((token) => makeMessage(token, '').bytes);
+    const items = ['b', 'c'].map((messageId) => makeMessage(messageId, '').bytes);
     client.receive(1, { kind: 'page', id: request.id, from: 2, head: 3, items });
     expect(host.news()).toEqual([
       'observe readStarted 5 general',

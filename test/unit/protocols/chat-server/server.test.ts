@@ -5,10 +5,10 @@ import type { Change, Packet } from '../../../../src/protocols/chat-server/packe
 import { Server, type ServerOptions } from '../../../../src/protocols/chat-server/server.ts';
 import { FakeHost } from '../fake-host.ts';
 
-const message = (token: string): Change => ({
+const message = (messageId: string): Change => ({
   kind: 'message',
   room: 'general',
-  bytes: makeMessage(token, 'so').bytes,
+  bytes: makeMessage(messageId, 'so').bytes,
 });
 const join = (request: string): Change => ({ kind: 'join', room: 'general', request });
 const leave = (request: string): Change => ({ kind: 'leave', room: 'general', request });

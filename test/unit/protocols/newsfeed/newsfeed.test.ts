@@ -66,7 +66,11 @@ describe('a gateway', () => {
 });
 
 describe('a client', () => {
-  const show = (token: string): Packet => ({ kind: 'show', room: 'general', bytes: makeMessage(token, '').bytes });
+  const show = (messageId: string): Packet => ({
+    kind: 'show',
+    room: 'general',
+    bytes: makeMessage(messageId, '').bytes,
+  });
 
   it('posts once and calls that accepted', () => {
     const { host, process } = boot(3);
@@ -81,7 +85,7 @@ describe('a client', () => {
 
   it('shows each post once, in the order in which they come, under its own count', () => {
     const { host, process } = boot(3);
-    for (const token of ['c2-2', 'c2-1', 'c2-2', 'c3-1']) process.receive(1, show(token));
+    for (const messageId of ['c2-2', 'c2-1', 'c2-2', 'c3-1']) process.receive(1, show(messageId));
     expect(host.news()).toEqual([
       'observe delivered general 1 c2-2',
       'observe delivered general 2 c2-1',

@@ -121,9 +121,11 @@ describe('a follower', () => {
   });
 });
 
-function submit(...tokens: readonly string[]) {
+function submit(...messageIds: readonly string[]) {
   const encoder = new TextEncoder();
-  const requests = tokens.map((token) => ({ kind: 'message', room: 'general', bytes: encoder.encode(token) }) as const);
+  const requests = messageIds.map(
+    (messageId) => ({ kind: 'message', room: 'general', bytes: encoder.encode(messageId) }) as const,
+  );
   const asker = { client: 7, nonce: 5, room: 'general', session: 1 };
   return { kind: 'submit', ...asker, first: 1, digest: 0, requests } as const;
 }

@@ -108,8 +108,8 @@ function deliveries(workload: string): readonly string[] {
         summary: 'Lists deliveries.',
         clauses: {},
         create: (context) => ({
-          delivered: (node, room, position, { token }) => {
-            delivered.push(`${context.nowUs()} ${node} ${room}#${position} ${token}`);
+          delivered: (node, room, position, { id: messageId }) => {
+            delivered.push(`${context.nowUs()} ${node} ${room}#${position} ${messageId}`);
           },
         }),
       },

@@ -8,14 +8,14 @@ import {
 } from '../../../../src/contract/index.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
-type Act = (host: Host<AnyPacket>) => void;
+type Action = (host: Host<AnyPacket>) => void;
 type Disks = readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
 
 const hello = makeMessage('t1', 'hello');
 
 /** The digest of a run in which one node does this when it boots, and the number of its events. */
 function runOf(
-  act: Act,
+  act: Action,
   initialFiles: Disks = [],
   roles: readonly NodeSpec['role'][] = ['replica'],
 ): { digest: string; events: number } {
@@ -30,7 +30,7 @@ function runOf(
 }
 
 /** Two clients and two servers; the first node reports. */
-function reportOf(name: string, act: Act): { digest: string; events: number } {
+function reportOf(name: string, act: Action): { digest: string; events: number } {
   const isServers = [
     'applied',
     'restored',
@@ -50,7 +50,7 @@ function reportOf(name: string, act: Act): { digest: string; events: number } {
 }
 
 /** Every report there is, each followed by variants that differ from it in one argument. */
-const reports: Readonly<Record<ObservationName, readonly Act[]>> = {
+const reports: Readonly<Record<ObservationName, readonly Action[]>> = {
   broadcast: [
     ({ observe }) => observe.broadcast('a', 't1'),
     ({ observe }) => observe.broadcast('b', 't1'),
@@ -69,7 +69,7 @@ const reports: Readonly<Record<ObservationName, readonly Act[]>> = {
     ({ observe }) => observe.delivered('b', 1, hello),
     ({ observe }) => observe.delivered('a', 2, hello),
     ({ observe }) => observe.delivered('a', 1, makeMessage('t1', 'hellu')),
-    ({ observe }) => observe.delivered('a', 1, { ...hello, token: 't2' }),
+    ({ observe }) => observe.delivered('a', 1, { ...hello, id: 't2' }),
   ],
   resumed: [
     ({ observe }) => observe.resumed('a', 1),
@@ -156,10 +156,10 @@ describe('the digest', () => {
   });
 
   it('depends on the node, number and order of observations', () => {
-    const once: Act = ({ observe }) => observe.becameLeader(1, 1);
-    const twice: Act = (host) => [once(host), once(host)];
-    const other: Act = ({ observe }) => observe.sometimes('x');
-    const acts: Act[] = [once, twice, (host) => [once(host), other(host)], (host) => [other(host), once(host)]];
+    const once: Action = ({ observe }) => observe.becameLeader(1, 1);
+    const twice: Action = (host) => [once(host), once(host)];
+    const other: Action = ({ observe }) => observe.sometimes('x');
+    const acts: Action[] = [once, twice, (host) => [once(host), other(host)], (host) => [other(host), once(host)]];
     expect(new Set(acts.map((act) => runOf(act).digest)).size).toBe(acts.length);
   });
 
@@ -184,7 +184,7 @@ describe('the digest', () => {
 
   it('depends on disk operations', () => {
     const done = () => undefined;
-    const acts: readonly Act[] = [
+    const acts: readonly Action[] = [
       ({ disk }) => disk.write('log-1', 0, new Uint8Array([1]), done),
       ({ disk }) => disk.write('log-2', 0, new Uint8Array([1]), done),
       ({ disk }) => disk.write('log-1', 1, new Uint8Array([1]), done),
@@ -207,7 +207,7 @@ describe('the digest', () => {
   it('depends on the results of disk operations', () => {
     const holding = (name: string, ...bytes: number[]): Disks => [new Map([[name, new Uint8Array(bytes)]])];
     const disks = [holding('f', 1, 2, 3), holding('f', 1, 2, 4), holding('f', 1), holding('g', 1, 2, 3), []];
-    const seenBy = (act: Act) => new Set(disks.map((formatted) => runOf(act, formatted).digest)).size;
+    const seenBy = (act: Action) => new Set(disks.map((formatted) => runOf(act, formatted).digest)).size;
     const done = () => undefined;
     expect(seenBy(() => undefined)).toBe(1);
     // [1, 2, 3], [1, 2, 4], no such range, no such file.
@@ -219,7 +219,7 @@ describe('the digest', () => {
     expect(seenBy(({ disk }) => disk.sync('f', done))).toBe(2);
   });
 
-  it('depends on contract breaches, but not on their source position, which differs between machines', () => {
+  it('depends on contract violations, but not on their source position, which differs between machines', () => {
     const runs = [
       runOf(() => undefined),
       runOf(() => Math.random()),

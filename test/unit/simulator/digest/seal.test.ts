@@ -52,10 +52,10 @@ describe('seal', () => {
   });
 
   it('adds no visible properties', () => {
-    const packet = { kind: 'append', message: { token: 'a', bytes: Uint8Array.of(1, 2) }, list: [1] };
+    const packet = { kind: 'append', message: { id: 'a', bytes: Uint8Array.of(1, 2) }, list: [1] };
     seal(packet);
-    expect(packet).toStrictEqual({ kind: 'append', message: { token: 'a', bytes: Uint8Array.of(1, 2) }, list: [1] });
-    expect(Reflect.ownKeys(packet.message)).toEqual(['token', 'bytes']);
+    expect(packet).toStrictEqual({ kind: 'append', message: { id: 'a', bytes: Uint8Array.of(1, 2) }, list: [1] });
+    expect(Reflect.ownKeys(packet.message)).toEqual(['id', 'bytes']);
     expect(Reflect.ownKeys(packet.message.bytes)).toEqual(['0', '1']);
   });
 
@@ -74,14 +74,14 @@ describe('seal', () => {
   });
 
   it('does not copy sealed packets, alone or inside another packet', () => {
-    const first = { kind: 'append', message: { token: 'a', bytes: Uint8Array.of(1, 2) } };
+    const first = { kind: 'append', message: { id: 'a', bytes: Uint8Array.of(1, 2) } };
     const digest = seal(first);
     const { message } = first;
     const { bytes } = message;
     expect(seal(first)).toBe(digest);
     const second = { kind: 'append', message };
     expect(seal(second)).toBe(digest);
-    const third = { kind: 'append', message: { token: 'a', bytes } };
+    const third = { kind: 'append', message: { id: 'a', bytes } };
     expect(seal(third)).toBe(digest);
     expect([second.message, second.message.bytes, third.message.bytes]).toEqual([message, bytes, bytes]);
     expect(second.message).toBe(message);

@@ -100,7 +100,7 @@ describe('the order of events with equal times', () => {
     const fails = (order: 'entry' | 'drawn') =>
       seeds.filter((schedule) => {
         const decisions = new Decisions(schedule, { nameOf });
-        return happenings(door, { order, decisions }).notes.breaches.length > 0;
+        return happenings(door, { order, decisions }).notes.contractViolations.length > 0;
       }).length;
     expect(fails('entry')).toBe(0);
     expect(fails('drawn')).toBeGreaterThan(5);
@@ -112,7 +112,7 @@ describe('the order of events with equal times', () => {
     expect(under(plain)).toMatchObject({ happened: ['open at 10', 'shut at 10'], recorded: [] });
     const yielding = under({ ...plain, overrides: [{ decision: 'send n1>n3 open #1 order', value: 1 }] });
     expect(yielding.happened).toEqual([]);
-    expect(yielding.notes.breaches).toHaveLength(1);
+    expect(yielding.notes.contractViolations).toHaveLength(1);
     expect(yielding.recorded).toMatchObject([{ decisionId: 'send n1>n3 open #1 order', value: 1, defaultValue: 0 }]);
     const last = under({ ...plain, overrides: [{ decision: 'timer n1/1 a #1 order', value: 2 }] }, timers);
     expect(last.happened).toEqual(['b at 50', 'c at 50']);

@@ -40,7 +40,7 @@ describe('an encoded wire', () => {
       { kind: 'say', n: 2 },
     ]);
     expect(Object.isFrozen(heard[0])).toBe(true);
-    expect(notes.breaches).toEqual([]);
+    expect(notes.contractViolations).toEqual([]);
   });
 
   it('loses corrupt packets that the codec rejects, and delivers no wrong content', () => {
@@ -50,7 +50,7 @@ describe('an encoded wire', () => {
     expect(heard.map((packet) => (packet as Say).n)).toEqual(
       [...heard.map((packet) => (packet as Say).n)].sort((a, b) => a - b),
     );
-    expect(notes.breaches).toEqual([]);
+    expect(notes.contractViolations).toEqual([]);
   });
 
   it('reports a codec without a checksum', () => {
@@ -58,29 +58,34 @@ describe('an encoded wire', () => {
       encode: (packet) => Uint8Array.of((packet as Say).n),
       decode: ([n = 0]) => ({ kind: 'say', n }) as Say,
     };
-    expect(run(naked, 0).notes.breaches).toEqual([]);
+    expect(run(naked, 0).notes.contractViolations).toEqual([]);
     const { notes } = run(naked, 300_000);
-    expect(notes.breaches[0]).toEqual({ clause: 'misread', description: 'n2 accepts a corrupted say as valid' });
+    expect(notes.contractViolations[0]).toEqual({
+      clause: 'misread',
+      description: 'n2 accepts a corrupted say as valid',
+    });
   });
 
   it('reports a codec that cannot decode its own bytes', () => {
     const { notes, heard } = run({ ...framed, decode: () => undefined }, 0, 1);
-    expect(notes.breaches).toEqual([{ clause: 'misread', description: 'n2 cannot read the say that its codec wrote' }]);
+    expect(notes.contractViolations).toEqual([
+      { clause: 'misread', description: 'n2 cannot read the say that its codec wrote' },
+    ]);
     expect(heard).toEqual([]);
     const forgetful = { ...framed, decode: () => ({ kind: 'say' }) };
-    expect(run(forgetful, 0, 1).notes.breaches).toHaveLength(1);
+    expect(run(forgetful, 0, 1).notes.contractViolations).toHaveLength(1);
   });
 
   it('reports a codec that throws, at the node where it throws', () => {
     const fails = (what: string) => () => {
       throw new Error(what);
     };
-    const reader = run({ ...framed, decode: fails('torn') }, 0, 1).notes.breaches;
+    const reader = run({ ...framed, decode: fails('torn') }, 0, 1).notes.contractViolations;
     expect(reader).toMatchObject([{ clause: 'threw', description: 'n2 throws Error: torn' }]);
-    const writer = run({ ...framed, encode: fails('full') }, 0, 1).notes.breaches;
+    const writer = run({ ...framed, encode: fails('full') }, 0, 1).notes.contractViolations;
     expect(writer).toMatchObject([{ clause: 'threw', description: 'n1 throws Error: full encoding say' }]);
     const mute = run({ ...framed, encode: (() => 'text') as unknown as Codec<AnyPacket>['encode'] }, 0, 1).notes
-      .breaches;
+      .contractViolations;
     expect(mute).toMatchObject([
       { clause: 'misread', description: 'n1 encodes say as something other than a Uint8Array' },
     ]);

@@ -5,7 +5,7 @@ import { testSimulator } from '../../../support/test-simulator.ts';
 
 const hello = makeMessage('a', 'hello');
 
-/** The contract breaches of a process `n1` with this role, and what the observer receives. Node 2 has the same role. */
+/** The contract violations of a process `n1` with this role, and what the observer receives. Node 2 has the same role. */
 function reporting(
   role: NodeSpec['role'],
   report: (observe: Observer) => void,
@@ -17,8 +17,8 @@ function reporting(
   };
   const { simulator, notes } = testSimulator([boot, boot], { role, ...declared });
   simulator.run();
-  const breaches = notes.breaches.map(({ clause, description }) => `${clause}: ${description}`);
-  return { breaches, reported: notes.lines.filter((line) => !/^(booted|breach)/.test(line)), notes };
+  const contractViolations = notes.contractViolations.map(({ clause, description }) => `${clause}: ${description}`);
+  return { contractViolations, reported: notes.lines.filter((line) => !/^(booted|violation)/.test(line)), notes };
 }
 
 /** Arguments that no type allows. */
@@ -30,7 +30,7 @@ type Report = readonly [role: NodeSpec['role'], name: keyof Observer, values: re
 
 const position = 'expected a position (an integer from 1 on)';
 const prefix = 'expected a position or 0';
-const message = 'expected a message ({ token, bytes })';
+const message = 'expected a message ({ id, bytes })';
 
 const unfit: readonly Report[] = [
   ['client', 'broadcast', [7, 'a'], 'room 7, expected a string'],
@@ -45,7 +45,7 @@ const unfit: readonly Report[] = [
   ['client', 'delivered', ['general', '1', hello], `position "1", ${position}`],
   ['client', 'delivered', ['general', 1, {}], `message {}, ${message}`],
   ['client', 'delivered', ['general', 1, undefined], `message undefined, ${message}`],
-  ['client', 'delivered', ['general', 1, { token: 'a', bytes: [1] }], `message {"token":"a","bytes":[1]}, ${message}`],
+  ['client', 'delivered', ['general', 1, { id: 'a', bytes: [1] }], `message {"id":"a","bytes":[1]}, ${message}`],
   ['client', 'resumed', ['general', -1], `cursor -1, ${prefix}`],
   ['client', 'truncated', ['general', 0, 3], `from 0, ${position}`],
   ['client', 'truncated', ['general', 1, Number.POSITIVE_INFINITY], `to Infinity, ${position}`],
@@ -77,20 +77,20 @@ const strangers: readonly Report[] = [
 
 describe('an observation', () => {
   it.each(unfit)('is rejected from a %s: %s%j', (role, name, values, fault) => {
-    const { breaches, reported } = reporting(role, (observe) => untyped(observe)[name](...values));
-    expect(breaches).toEqual([`misused: n1 reports ${name} with ${fault}`]);
+    const { contractViolations, reported } = reporting(role, (observe) => untyped(observe)[name](...values));
+    expect(contractViolations).toEqual([`misused: n1 reports ${name} with ${fault}`]);
     expect(reported).toEqual([]);
   });
 
   it.each(strangers)('is rejected from a %s: %s', (role, name, values, fault) => {
-    const { breaches, reported } = reporting(role, (observe) => untyped(observe)[name](...values));
-    expect(breaches).toEqual([`misused: n1 reports ${name}, ${fault}`]);
+    const { contractViolations, reported } = reporting(role, (observe) => untyped(observe)[name](...values));
+    expect(contractViolations).toEqual([`misused: n1 reports ${name}, ${fault}`]);
     expect(reported).toEqual([]);
   });
 
   it('is rejected if the protocol does not declare it', () => {
     const observes = new Set(['broadcast', 'outcome', 'delivered'] as const);
-    const { breaches, reported } = reporting(
+    const { contractViolations, reported } = reporting(
       'client',
       (observe) => {
         observe.broadcast('general', 'a');
@@ -98,7 +98,9 @@ describe('an observation', () => {
       },
       { observes },
     );
-    expect(breaches).toEqual(['misused: n1 reports disconnected, which its protocol does not declare in `observes`']);
+    expect(contractViolations).toEqual([
+      'misused: n1 reports disconnected, which its protocol does not declare in `observes`',
+    ]);
     expect(reported).toEqual(['broadcast 1 general a']);
   });
 
@@ -108,20 +110,20 @@ describe('an observation', () => {
       observe.sometimes('rare');
       observe.sometimes('rarer');
     };
-    const { breaches, reported } = reporting('gateway', act, declared);
-    expect(breaches).toEqual([
+    const { contractViolations, reported } = reporting('gateway', act, declared);
+    expect(contractViolations).toEqual([
       'misused: n1 reports sometimes with name "rarer", expected one of the `sometimes` that the protocol declares',
     ]);
     expect(reported).toEqual(['sometimes 1 rare']);
   });
 
-  it('that is rejected does not end the handler, and the contract breach has its source position', () => {
+  it('that is rejected does not end the handler, and the contract violation has its source position', () => {
     const { reported, notes } = reporting('client', (observe) => {
       observe.delivered('general', Number.NaN, hello);
       observe.broadcast('general', 'a');
     });
     expect(reported).toEqual(['broadcast 1 general a']);
-    expect(notes.breaches[0]?.where).toMatch(/observations\.test\.ts:\d+:\d+$/);
+    expect(notes.contractViolations[0]?.where).toMatch(/observations\.test\.ts:\d+:\d+$/);
   });
 
   it.each([
@@ -132,8 +134,8 @@ describe('an observation', () => {
     ['replica', 'restored', ['general', 0]],
     ['replica', 'becameLeader', [1, 0]],
   ] as const)('of a %s, %s%j, is reported', (role, name, values) => {
-    const { breaches, reported } = reporting(role, (observe) => untyped(observe)[name](...values));
-    expect(breaches).toEqual([]);
+    const { contractViolations, reported } = reporting(role, (observe) => untyped(observe)[name](...values));
+    expect(contractViolations).toEqual([]);
     expect(reported).toHaveLength(1);
   });
 });

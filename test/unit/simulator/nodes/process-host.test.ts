@@ -16,7 +16,7 @@ it('lets protocols take methods off the host and its disk', () => {
     },
   ]);
   simulator.run();
-  expect(notes.breaches).toEqual([]);
+  expect(notes.contractViolations).toEqual([]);
   expect(done.sort()).toEqual(['number', 'synced']);
 });
 
@@ -25,7 +25,7 @@ it('lets protocols take methods off `observe`', () => {
     const { delivered, connected, sometimes } = observe;
     setTimer('soon', 5, () => {
       connected(2);
-      delivered('lobby', 1, { token: 'a', bytes: new Uint8Array(1) });
+      delivered('lobby', 1, { id: 'a', bytes: new Uint8Array(1) });
       sometimes('rare');
     });
     return { receive: () => undefined };
@@ -33,7 +33,7 @@ it('lets protocols take methods off `observe`', () => {
   const gateway: Boot = () => ({ receive: () => undefined });
   const { simulator, notes } = testSimulator([person, gateway], { roles: ['client', 'gateway'] });
   simulator.run();
-  expect(notes.breaches).toEqual([]);
+  expect(notes.contractViolations).toEqual([]);
   const observed = notes.lines.filter((line) => /^(connected|delivered|sometimes) /.test(line));
   expect(observed).toEqual(['connected 1 2', 'delivered 1 lobby 1 [object Object]', 'sometimes 1 rare']);
 });

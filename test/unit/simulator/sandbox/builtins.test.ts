@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { runUserCode } from '../../../../src/simulator/index.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
-/** The contract breaches of a process that does this on a `connect` operation, and what ended the run. */
+/** The contract violations of a process that does this on a `connect` operation, and what ended the run. */
 function outcomeOf(act: () => void) {
   const boot: Boot = () => ({ receive: () => undefined, perform: act });
   const { simulator, notes } = testSimulator([boot]);
   simulator.schedule(100, () => void simulator.perform(1, { kind: 'connect' }));
-  return { end: simulator.run(), breaches: notes.breaches.map(({ description }) => description) };
+  return { end: simulator.run(), contractViolations: notes.contractViolations.map(({ description }) => description) };
 }
 
 const shared = Object.prototype as { tap?: unknown };
@@ -56,19 +56,19 @@ const changes: readonly (readonly [name: string, change: () => void, isUndone: (
 ];
 
 it.each(changes)('a handler that changes %s breaks the contract', (name, change, isUndone) => {
-  const { end, breaches } = outcomeOf(change);
+  const { end, contractViolations } = outcomeOf(change);
   const undone = isUndone();
   delete shared.tap;
   expect({ end, undone }).toEqual({ end: 'violation', undone: true });
-  expect(breaches).toContainEqual(expect.stringContaining(`protocol code changes ${name}, which`));
-  expect(outcomeOf(() => undefined).breaches).toEqual([]);
+  expect(contractViolations).toContainEqual(expect.stringContaining(`protocol code changes ${name}, which`));
+  expect(outcomeOf(() => undefined).contractViolations).toEqual([]);
 });
 
 it.each(changes)('a module that changes %s does not change it for others', (_, change, isUndone) => {
-  const { ended, breaches } = runUserCode(change, 1_000);
+  const { ended, contractViolations } = runUserCode(change, 1_000);
   const undone = isUndone();
   delete shared.tap;
-  expect({ ended, breaches, undone }).toEqual({ ended: 'returned', breaches: [], undone: true });
+  expect({ ended, contractViolations, undone }).toEqual({ ended: 'returned', contractViolations: [], undone: true });
 });
 
 it('new functions stay, as polyfills add them', () => {
@@ -78,7 +78,7 @@ it('new functions stay, as polyfills add them', () => {
   };
   runUserCode(add, 1_000);
   const isThere = 'newest' in extended;
-  const { breaches } = outcomeOf(add);
+  const { contractViolations } = outcomeOf(add);
   delete extended.newest;
-  expect({ isThere, breaches }).toEqual({ isThere: true, breaches: [] });
+  expect({ isThere, contractViolations }).toEqual({ isThere: true, contractViolations: [] });
 });

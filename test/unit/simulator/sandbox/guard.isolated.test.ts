@@ -10,7 +10,7 @@ installGuard();
 
 afterEach(() => {
   guard.isGuarding = false;
-  guard.breaches.length = 0;
+  guard.contractViolations.length = 0;
 });
 
 const noon = new Date(1_700_000_000_000);
@@ -45,20 +45,20 @@ describe('a watching guard', () => {
       7,
       'x',
     ]);
-    expect(guard.breaches).toEqual([]);
+    expect(guard.contractViolations).toEqual([]);
   });
 
   it('allows Node itself to make banned calls for a permitted one', () => {
     // The stream of the console ticks when it is written to.
     runGuarded(() => process.stdout.write(''));
-    expect(guard.breaches).toEqual([]);
+    expect(guard.contractViolations).toEqual([]);
   });
 
   it('names an alternative', () => {
     expect(() => runGuarded(() => Math.random())).toThrow('protocol code calls Math.random(); ask host.random(name)');
   });
 
-  it('records a contract breach before it throws, so that catching the error does not hide it', () => {
+  it('records a contract violation before it throws, so that catching the error does not hide it', () => {
     runGuarded(() => {
       try {
         Math.random();
@@ -66,7 +66,7 @@ describe('a watching guard', () => {
         // Nobody will know.
       }
     });
-    expect(guard.breaches.map(({ description }) => description)).toEqual(['calls Math.random()']);
+    expect(guard.contractViolations.map(({ description }) => description)).toEqual(['calls Math.random()']);
   });
 
   it('points at the line and column of the call', () => {
@@ -74,7 +74,9 @@ describe('a watching guard', () => {
     const lines = readFileSync('test/unit/simulator/sandbox/guard.isolated.test.ts', 'utf8').split('\n');
     const line = lines.findIndex((text) => text.includes('// the marked') && !text.includes('includes'));
     const column = (lines[line] as string).indexOf('random') + 1;
-    expect(guard.breaches[0]?.where).toBe(`test/unit/simulator/sandbox/guard.isolated.test.ts:${line + 1}:${column}`);
+    expect(guard.contractViolations[0]?.where).toBe(
+      `test/unit/simulator/sandbox/guard.isolated.test.ts:${line + 1}:${column}`,
+    );
   });
 
   it('points there however short stacks are', () => {
@@ -84,7 +86,7 @@ describe('a watching guard', () => {
     expect(swallow).toThrow(BannedCall);
     expect(Error.stackTraceLimit).toBe(0);
     Error.stackTraceLimit = before;
-    expect(guard.breaches[0]?.where).toMatch(/^test\/unit\/simulator\/sandbox\/guard\.isolated\.test\.ts:/);
+    expect(guard.contractViolations[0]?.where).toMatch(/^test\/unit\/simulator\/sandbox\/guard\.isolated\.test\.ts:/);
   });
 
   it('traps functions from lazy properties, each time', () => {
@@ -93,7 +95,7 @@ describe('a watching guard', () => {
     expect(() => runGuarded(() => lazy.prng(2))).toThrow(BannedCall);
   });
 
-  it('keeps one contract breach per source position, and at most a hundred', () => {
+  it('keeps one contract violation per source position, and at most a hundred', () => {
     const swallow = (act: () => void) => {
       try {
         act();
@@ -104,13 +106,13 @@ describe('a watching guard', () => {
     runGuarded(() => {
       for (let i = 0; i < 10; i++) swallow(() => Math.random());
     });
-    expect(guard.breaches).toHaveLength(1);
+    expect(guard.contractViolations).toHaveLength(1);
     runGuarded(() => {
       for (const owner of [fs, os, dns] as never as Record<string, () => void>[]) {
         for (const name of Object.keys(owner)) swallow(() => owner[name]?.());
       }
     });
-    expect(guard.breaches).toHaveLength(100);
+    expect(guard.contractViolations).toHaveLength(100);
   });
 });
 

@@ -3,17 +3,17 @@ import type { AnyPacket, Host } from '../../../../src/contract/index.ts';
 import { runUserCode } from '../../../../src/simulator/index.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
-/** The contract breaches of a process that does this on a `connect` operation. */
-function breachesOf(act: (host: Host<AnyPacket>) => void) {
+/** The contract violations of a process that does this on a `connect` operation. */
+function violationsOf(act: (host: Host<AnyPacket>) => void) {
   const boot: Boot = (host) => ({ receive: () => undefined, perform: () => act(host) });
   const { simulator, notes } = testSimulator([boot]);
   simulator.schedule(100, () => void simulator.perform(1, { kind: 'connect' }));
   simulator.run();
-  return notes.breaches;
+  return notes.contractViolations;
 }
 
 const here = expect.stringMatching(/promises\.test\.ts:\d+:\d+$/);
-const breach = { clause: 'asynchronous', description: 'n1 begins a promise; handlers are synchronous', where: here };
+const violation = { clause: 'asynchronous', description: 'n1 begins a promise; handlers are synchronous', where: here };
 
 /** Everything that was left for later has happened. */
 const later = () => new Promise((resolve) => setTimeout(resolve, 0));
@@ -24,8 +24,8 @@ describe('a promise that a handler leaves behind', () => {
     ['new Promise', () => new Promise(() => undefined)],
     ['Promise.resolve', () => Promise.resolve()],
     ['Promise.reject', () => Promise.reject(new Error('not handled'))],
-  ])('is a contract breach of that handler: %s', (_, begin) => {
-    expect(breachesOf(() => void begin())).toEqual([breach]);
+  ])('is a contract violation of that handler: %s', (_, begin) => {
+    expect(violationsOf(() => void begin())).toEqual([violation]);
   });
 
   it('does not affect the next run, and its rejection does not end the program', async () => {
@@ -36,23 +36,23 @@ describe('a promise that a handler leaves behind', () => {
       host.setTimer('late', 1, () => undefined);
       wentOn++;
     };
-    const [first, ...rest] = breachesOf((host) => void onTheSide(host));
-    expect(first).toEqual(breach);
+    const [first, ...rest] = violationsOf((host) => void onTheSide(host));
+    expect(first).toEqual(violation);
     expect(rest.every(({ clause }) => clause === 'asynchronous')).toBe(true);
     await later();
     expect(wentOn).toBe(1);
-    expect(breachesOf(() => undefined)).toEqual([]);
+    expect(violationsOf(() => undefined)).toEqual([]);
   });
 
-  it('is also a contract breach in a module and in a layout', () => {
-    const { breaches } = runUserCode(() => void Promise.resolve(), 1_000);
-    expect(breaches).toEqual([{ ...breach, description: 'begins a promise; handlers are synchronous' }]);
+  it('is also a contract violation in a module and in a layout', () => {
+    const { contractViolations } = runUserCode(() => void Promise.resolve(), 1_000);
+    expect(contractViolations).toEqual([{ ...violation, description: 'begins a promise; handlers are synchronous' }]);
   });
 
   it('is none of anybody’s where no protocol code runs', () => {
     const { simulator, notes } = testSimulator([() => ({ receive: () => undefined })]);
     simulator.schedule(1, () => void Promise.resolve());
     simulator.run();
-    expect(notes.breaches).toEqual([]);
+    expect(notes.contractViolations).toEqual([]);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { judgeLogs } from '../../support/history-shorthand.ts';
+import { checkLogs } from '../../support/history-shorthand.ts';
 
 function found(...texts: string[]): string[] {
-  return judgeLogs(texts).violations.map(({ kind, description }) => `${kind}: ${description}`);
+  return checkLogs(texts).violations.map(({ kind, description }) => `${kind}: ${description}`);
 }
 
 const sent = `
@@ -15,7 +15,7 @@ const sent = `
 
 describe('a recorded history', () => {
   it('holds if all are shown the same', () => {
-    const { verdict, violations, nodes, messages, deliveries } = judgeLogs([
+    const { verdict, violations, nodes, messages, deliveries } = checkLogs([
       `${sent}
        b delivered 1
        b delivered 2=two
@@ -129,11 +129,11 @@ describe('a recorded history', () => {
       shown('b', 1, 2, 3),
       's broadcast 1\ns broadcast 2\ns broadcast 3',
     ];
-    expect(judgeLogs(logs).violations.map(({ nodes }) => nodes)).toEqual([['x']]);
+    expect(checkLogs(logs).violations.map(({ nodes }) => nodes)).toEqual([['x']]);
   });
 
   it('names the lines that show a violation: of the node, and of another one', () => {
-    const [violation] = judgeLogs([`${sent}\nb delivered 1`, 'b delivered 3\nb delivered 2\nc joined']).violations;
+    const [violation] = checkLogs([`${sent}\nb delivered 1`, 'b delivered 3\nb delivered 2\nc joined']).violations;
     expect(violation?.at).toEqual({ file: '2.jsonl', line: 2, description: 'b gets 2' });
     expect(violation?.lines.map(({ file, line, description }) => `${file}:${line} ${description}`)).toEqual([
       '1.jsonl:2 a sends 2',
@@ -146,7 +146,7 @@ describe('a recorded history', () => {
   });
 
   it('says what it could not check', () => {
-    expect(judgeLogs(['a delivered 1', 'a delivered 2\nb joined'], { isUnfinished: true }).notChecked).toEqual([
+    expect(checkLogs(['a delivered 1', 'a delivered 2\nb joined'], { isUnfinished: true }).notChecked).toEqual([
       'whether anyone sent delivered messages: no line has their event `broadcast`',
       'whether confirmed messages are kept: no line has the event `accepted`',
       'whether messages are altered: no line has a `body`',
@@ -155,12 +155,12 @@ describe('a recorded history', () => {
       'whether b missed anything after joining: several files have no common order',
       'whether the first and last messages reach everyone: the recording is unfinished',
     ]);
-    expect(judgeLogs(['a broadcast 1']).verdict).toBe('vacuous');
+    expect(checkLogs(['a broadcast 1']).verdict).toBe('vacuous');
   });
 
   it('names messages that may be missing or invented', () => {
     const lines = ['a broadcast 1=one', 'a delivered 1', 'a left', '1 accepted', 'b joined', 'b delivered 2'];
-    const { violations, notChecked } = judgeLogs([lines.join('\n')]);
+    const { violations, notChecked } = checkLogs([lines.join('\n')]);
     expect(violations).toEqual([]);
     expect(notChecked).toEqual([
       'whether anyone sent 2: no line has their event `broadcast`',
@@ -184,27 +184,27 @@ describe('a recorded history', () => {
     ['has an own message altered', `${sent}\na broadcast 4=four\na delivered 4=for\nb joined`, null],
     ['misses a message', `${sent}\nb delivered 1\nb delivered 3`, null],
   ])('says what the log may lack if a client %s', (_, text, remedy) => {
-    expect(judgeLogs([text]).violations[0]?.remedy).toBe(remedy);
+    expect(checkLogs([text]).violations[0]?.remedy).toBe(remedy);
   });
 
   it('counts very many violations in one finding', () => {
     const lines = Array.from({ length: 1_200 }, (_, number) => `a delivered ${number}\na delivered ${number}`);
-    const { violations, counts } = judgeLogs([lines.join('\n')]);
+    const { violations, counts } = checkLogs([lines.join('\n')]);
     expect([violations.length, counts.violated]).toEqual([1, { duplicated: 1_200 }]);
   });
 
   it('excuses a loss under at-most-once, unless the log has all faults', () => {
     const log = ['b joined\na broadcast 1\na broadcast 2\nb delivered 2'];
     const guarantees = { delivery: 'at-most-once' } as const;
-    const { verdict, counts, notChecked } = judgeLogs(log, { guarantees });
+    const { verdict, counts, notChecked } = checkLogs(log, { guarantees });
     expect([verdict, counts.tolerated]).toEqual(['held', { lost: 1 }]);
     expect(notChecked).toContain('whether messages are lost without a fault: log all faults, and use --complete');
-    expect(judgeLogs(log, { guarantees, isComplete: true }).counts.violated).toEqual({ lost: 1 });
+    expect(checkLogs(log, { guarantees, isComplete: true }).counts.violated).toEqual({ lost: 1 });
   });
 
   it('owes a subscriber only the messages of its subscriptions', () => {
     const verdictOf = (...lines: string[]) =>
-      judgeLogs([lines.join('\n')], { guarantees: { to: 'connected' } }).verdict;
+      checkLogs([lines.join('\n')], { guarantees: { to: 'connected' } }).verdict;
     const [missed, next] = ['a broadcast 1\n1 accepted', 'a broadcast 2\nb delivered 2'];
     expect(verdictOf('b subscribed', 'b unsubscribed', missed, 'b subscribed', next)).toBe('held');
     expect(verdictOf('b subscribed', missed, next, 'b unsubscribed')).toBe('violated');
@@ -212,6 +212,6 @@ describe('a recorded history', () => {
 });
 
 it('finds a loss whose confirmation is in an earlier file than its broadcast', () => {
-  const { violations } = judgeLogs(['2 accepted', 'a broadcast 1\na broadcast 2\nb delivered 1']);
+  const { violations } = checkLogs(['2 accepted', 'a broadcast 1\na broadcast 2\nb delivered 1']);
   expect(violations).toMatchObject([{ kind: 'lost', messageId: '2' }]);
 });
