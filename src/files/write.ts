@@ -50,13 +50,13 @@ export function requireWritableFolder(path: string): void {
 }
 
 /** Writes the complete file or nothing. @throws FileError */
-export function writeWhole(path: string, chunks: Iterable<string>): void {
+export function writeWhole(path: string, chunks: Iterable<string>, mode?: number): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);
     if (target === undefined) return writeChunks(path, chunks);
     const temp = tempPathOf(target);
     try {
-      writeChunks(temp, chunks);
+      writeChunks(temp, chunks, mode);
       renameSync(temp, target);
     } catch (error) {
       removeIfPossible(temp);
@@ -76,8 +76,8 @@ export function requireWritable(path: string): void {
 }
 
 /** @throws FileError */
-export function appendText(path: string, text: string): void {
-  withFileErrors(path, 'written', () => appendFileSync(path, text));
+export function appendText(path: string, text: string, mode?: number): void {
+  withFileErrors(path, 'written', () => appendFileSync(path, text, { mode }));
 }
 
 export function removeIfPossible(path: string): void {
@@ -117,8 +117,8 @@ function tempPathOf(target: string): string {
 }
 
 /** `writeFileSync` continues after a short write, which is the first sign of a full disk. `writeSync` does not. */
-function writeChunks(path: string, chunks: Iterable<string>): void {
-  const file = openSync(path, 'w');
+function writeChunks(path: string, chunks: Iterable<string>, mode?: number): void {
+  const file = openSync(path, 'w', mode);
   try {
     for (const chunk of chunks) writeFileSync(file, chunk);
   } catch (error) {

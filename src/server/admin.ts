@@ -1,6 +1,7 @@
 /** The HTTP port for operators: `GET /health`, `GET /metrics`, and `POST /commands/NAME?ARGUMENT=VALUE` with the secret. */
 import http from 'node:http';
 import https from 'node:https';
+import { isIP } from 'node:net';
 import { type CommandArgument, type CommandSpec, commandName, type Operation } from '../contract/index.ts';
 import type { Cluster, Server } from './config.ts';
 import { isSameSecret, Listener } from './listener.ts';
@@ -32,6 +33,8 @@ export function adminListener(parts: AdminParts): Listener {
 
 async function answer({ method, url = '', headers }: http.IncomingMessage, parts: AdminParts): Promise<Answer> {
   const { cluster, self, monitor } = parts;
+  if (!isOwnHost(headers.host, self))
+    return [403, 'The Host header must be an IP address, localhost, or a host of this node in its configuration.'];
   const [path = '', query] = url.split('?');
   if (path === '/metrics') return [200, await monitor.registry.metrics(), monitor.registry.contentType];
   if (path === '/health') {
@@ -48,6 +51,17 @@ async function answer({ method, url = '', headers }: http.IncomingMessage, parts
   if (!isSameSecret(headers.authorization ?? '', `Bearer ${cluster.secret}`))
     return [401, 'Send the header Authorization: Bearer SECRET.'];
   return command(path.slice('/commands/'.length), new URLSearchParams(query), parts);
+}
+
+/**
+ * Prevents DNS rebinding: a web page can point its own name at this port, but the browser still sends that name.
+ * Browsers always send `Host`; some health checkers do not.
+ */
+function isOwnHost(header: string | undefined, { admin, address }: Server): boolean {
+  if (header === undefined) return true;
+  const [, ipv6, name] = /^(?:\[(.+)\]|([^:]+))(?::\d+)?$/.exec(header.toLowerCase()) ?? [];
+  const host = ipv6 ?? name ?? '';
+  return isIP(host) !== 0 || ['localhost', admin?.host, address.host].some((own) => own?.toLowerCase() === host);
 }
 
 /** A replica needs its own shard, a gateway all. Spares count like voters, because only the protocol knows who votes. */

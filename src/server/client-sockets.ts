@@ -66,6 +66,7 @@ export class ClientSockets {
       clientTracking: false,
       autoPong: false,
       maxPayload: limits.frame,
+      verifyClient: ({ origin }, done) => done(this.#allowsOrigin(origin), 403),
     });
     server.on('request', (_, response) =>
       response.writeHead(426, { connection: 'close' }).end('This port is for tutti/client.\n'),
@@ -95,6 +96,14 @@ export class ClientSockets {
   close(): void {
     for (const timer of this.#timers) clearInterval(timer);
     this.listener.close();
+  }
+
+  /** Only browsers send an `Origin`. Without `origins` in the configuration, every web page may connect. */
+  #allowsOrigin(origin: string | undefined): boolean {
+    const { origins } = this.#cluster;
+    if (origin === undefined || origins === undefined || origins.includes(origin)) return true;
+    this.#monitor.reject('origin', `refused a connection: ${JSON.stringify(origin.slice(0, 100))} is not in origins`);
+    return false;
   }
 
   #accept(socket: WebSocket, raw: Socket): void {

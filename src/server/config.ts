@@ -82,6 +82,13 @@ const configSchema = mapping({
     }),
   ),
   users: mapOf('users', mapping({ place: count(1, 1_000_000), token: secret })).prefault({}),
+  origins: list(
+    'origins',
+    text().refine(
+      (value) => URL.canParse(value) && new URL(value).origin === value,
+      'expected an origin such as https://chat.example.org: lower case, without a path or a default port',
+    ),
+  ).optional(),
   tls: mapping({ cert: text(), key: text(), ca: text().optional() }).optional(),
   limits: mapping({
     message: quantity(size)
@@ -113,7 +120,7 @@ export interface User {
 }
 
 /** A configuration that fits its protocol. */
-export interface Cluster extends Pick<Config, 'file' | 'secret' | 'limits' | 'errorAt'> {
+export interface Cluster extends Pick<Config, 'file' | 'secret' | 'origins' | 'limits' | 'errorAt'> {
   readonly protocol: Protocol;
   readonly codec: Codec<AnyPacket>;
   readonly shape: ClusterShape;
@@ -151,7 +158,7 @@ export function urlOf(
 
 /** @throws InputError if configuration and protocol do not fit each other. */
 export function clusterOf(config: Config, protocol: Protocol): Cluster {
-  const { file, secret, limits, errorAt, topology } = config;
+  const { file, secret, origins, limits, errorAt, topology } = config;
   const { codec } = protocol;
   if (codec === undefined) throw errorAt(['protocol'], `${protocol.name} has no codec`, 'a real network carries bytes');
   // A frame holds a message, or a position for each room.
@@ -174,7 +181,8 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
     topology,
     servers: servers.map(({ spec }) => spec.name),
   };
-  return { file, secret, limits, errorAt, protocol, codec, shape, identity, servers, users, tls: tlsOf(config) };
+  const tls = tlsOf(config);
+  return { file, secret, origins, limits, errorAt, protocol, codec, shape, identity, servers, users, tls };
 }
 
 function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Protocol): ClusterShape['settings'] {

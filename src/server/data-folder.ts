@@ -6,7 +6,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { dirname, join, resolve } from 'node:path';
 import { InputError } from '../scenario/errors.ts';
 import type { Cluster, Server } from './config.ts';
-import { sync } from './disk.ts';
+import { privateFileMode, privateFolderMode, sync } from './disk.ts';
 import { isLockFile, lockFolder } from './lock.ts';
 
 /** Raised when files of an earlier version can no longer be read. */
@@ -18,7 +18,7 @@ const partialMarker = 'node.json.partial';
 /** @throws InputError if the folder is not empty, or cannot be written. */
 export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<void> {
   return withFolderErrors(folder, async () => {
-    const firstCreated = await mkdir(folder, { recursive: true, mode: 0o700 });
+    const firstCreated = await mkdir(folder, { recursive: true, mode: privateFolderMode });
     const release = await lock(folder);
     try {
       const names = (await readdir(folder)).filter((name) => !isLockFile(name) && name !== 'lost+found');
@@ -36,7 +36,7 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
       await sync(folder);
       const files = join(folder, 'files');
       await rm(files, { recursive: true, force: true });
-      await mkdir(files);
+      await mkdir(files, privateFolderMode);
       for (const [name, bytes] of spec.initialFiles?.() ?? []) await writeSynced(join(files, name), bytes);
       for (const path of [files, folder]) await sync(path);
       await rename(join(folder, partialMarker), join(folder, marker));
@@ -100,7 +100,7 @@ async function lock(folder: string): Promise<() => Promise<void>> {
 }
 
 export async function writeSynced(path: string, content: string | Uint8Array): Promise<void> {
-  await writeFile(path, content, { mode: 0o600 });
+  await writeFile(path, content, { mode: privateFileMode });
   await sync(path);
 }
 

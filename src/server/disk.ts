@@ -1,11 +1,24 @@
-/** The contract's `Disk` on the files of one folder. Each operation opens its file, so a rename leaves no stale handle. */
-import { constants } from 'node:fs';
-import { type FileHandle, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+/**
+ * The contract's `Disk` on the files of one folder. Each operation opens its file, so a rename leaves no stale
+ * descriptor. Open, write and close normally touch only the kernel's caches, so they are synchronous: a commit then
+ * waits for the thread pool once (fsync) instead of six times.
+ */
+import fs, { constants } from 'node:fs';
+import { readdir, rename, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Disk, DiskCallback, DiskError } from '../contract/index.ts';
 
 /** Further operations wait, so that a burst cannot use up the file descriptors. Reads count apart from the others. */
 const maxOpenFiles = 16;
+
+/** Data files hold the messages of users, so only their owner may read them. */
+export const privateFileMode = 0o600;
+export const privateFolderMode = 0o700;
+
+const read = promisify(fs.read);
+const fsync = promisify(fs.fsync);
+const ftruncate = promisify(fs.ftruncate);
 
 const errorCodes = new Map<unknown, DiskError['code']>([
   ['ENOENT', 'missing'],
@@ -59,7 +72,7 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
       run('write', done, [file], (path) => writeAt(path, offset, copy));
     },
     truncate: (file, size, done) =>
-      run('truncate', done, [file], (path) => withFile(path, 'r+', (handle) => handle.truncate(size))),
+      run('truncate', done, [file], (path) => withFile(path, 'r+', (fd) => ftruncate(fd, size))),
     sync: (file, done) => run('sync', done, [file], sync),
     rename: (from, to, done) => run('rename', done, [from, to], (path, other) => rename(path, other)),
     remove: (file, done) => run('remove', done, [file], (path) => unlink(path)),
@@ -69,7 +82,7 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
 
 /** Of a file or a folder. */
 export function sync(path: string): Promise<void> {
-  return withFile(path, 'r', (handle) => handle.sync());
+  return withFile(path, 'r', fsync);
 }
 
 function checkedName(file: string): string {
@@ -78,10 +91,10 @@ function checkedName(file: string): string {
 }
 
 function readAt(path: string, offset: number, length: number): Promise<Uint8Array> {
-  return withFile(path, 'r', async (handle) => {
+  return withFile(path, 'r', async (fd) => {
     const bytes = new Uint8Array(length);
     for (let at = 0; at < length; ) {
-      const { bytesRead } = await handle.read(bytes, at, length - at, offset + at);
+      const { bytesRead } = await read(fd, bytes, at, length - at, offset + at);
       if (bytesRead === 0)
         throw Object.assign(new Error(`the file ends before byte ${offset + length}`), { code: 'ERANGE' });
       at += bytesRead;
@@ -92,21 +105,20 @@ function readAt(path: string, offset: number, length: number): Promise<Uint8Arra
 
 /** A disk that gets full writes a part first, and fails only then. */
 function writeAt(path: string, offset: number, bytes: Uint8Array): Promise<void> {
-  return withFile(path, constants.O_WRONLY | constants.O_CREAT, async (handle) => {
-    for (let at = 0; at < bytes.length; )
-      at += (await handle.write(bytes, at, bytes.length - at, offset + at)).bytesWritten;
+  return withFile(path, constants.O_WRONLY | constants.O_CREAT, async (fd) => {
+    for (let at = 0; at < bytes.length; ) at += fs.writeSync(fd, bytes, at, bytes.length - at, offset + at);
   });
 }
 
 async function withFile<Value>(
   path: string,
   flags: string | number,
-  action: (handle: FileHandle) => Promise<Value>,
+  action: (fd: number) => Promise<Value>,
 ): Promise<Value> {
-  const handle = await open(path, flags);
+  const fd = fs.openSync(path, flags, privateFileMode);
   try {
-    return await action(handle);
+    return await action(fd);
   } finally {
-    await handle.close();
+    fs.closeSync(fd);
   }
 }

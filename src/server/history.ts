@@ -6,6 +6,7 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { digest } from '../bytes/index.ts';
 import type { Message, Observer, RoomId } from '../contract/index.ts';
 import { withFileErrors } from '../files/file-error.ts';
+import { privateFileMode } from './disk.ts';
 
 export class HistoryFile {
   readonly #path: string;
@@ -16,7 +17,7 @@ export class HistoryFile {
   /** Appends. A failed write must not throw into the protocol: it calls `onError`, and `close` throws. */
   constructor(path: string, onError: () => void) {
     this.#path = path;
-    this.#handle = withFileErrors(path, 'written', () => openSync(path, 'a'));
+    this.#handle = withFileErrors(path, 'written', () => openSync(path, 'a', privateFileMode));
     this.#onError = onError;
   }
 

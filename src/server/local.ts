@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { rooms } from '../protocols/rooms/index.ts';
 import { clusterOf, readConfig } from './config.ts';
 import { initFolder, withFolderErrors, writeSynced } from './data-folder.ts';
-import { sync } from './disk.ts';
+import { privateFolderMode, sync } from './disk.ts';
 
 export const localFolder = 'tutti-data';
 export const configName = 'cluster.yaml';
@@ -31,7 +31,7 @@ export function ensureLocalCluster(folder: string, options: LocalOptions): Promi
     if (existsSync(file)) return file;
     // The configuration gets its name last, so an interrupted first start can go on.
     const partial = `${file}.partial`;
-    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await mkdir(folder, { recursive: true, mode: privateFolderMode });
     if (!existsSync(partial)) await writeSynced(partial, configText(options));
     const cluster = clusterOf(readConfig(partial), rooms);
     for (const server of cluster.servers)

@@ -9,6 +9,7 @@ import { readText } from '../../files/read.ts';
 import { writeWhole } from '../../files/write.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { Config } from '../config.ts';
+import { privateFileMode } from '../disk.ts';
 import { localPortCount, type ServerProcess, spawnServer } from '../local.ts';
 import { Link } from './link.ts';
 
@@ -52,7 +53,7 @@ export class SoakCluster {
       let own = shared;
       for (const [to, { address }] of nodes)
         if (to !== from) own = own.replace(address.text, await this.#addLink(from, to, address.port));
-      writeWhole(this.#pathOf(`${from}.yaml`), [own]);
+      writeWhole(this.#pathOf(`${from}.yaml`), [own], privateFileMode);
     }
   }
 

@@ -11,6 +11,7 @@ import { exists, readCompleteLines } from '../../files/read.ts';
 import { appendText, writeWhole } from '../../files/write.ts';
 import { rooms } from '../../protocols/rooms/index.ts';
 import { type Config, readConfig } from '../config.ts';
+import { privateFileMode } from '../disk.ts';
 import { HistoryFile } from '../history.ts';
 import { ensureLocalCluster } from '../local.ts';
 import { SoakClients } from './clients.ts';
@@ -103,7 +104,7 @@ class Soak {
       this.#clientHistory.close();
     }
     const history = join(this.#options.folder, 'history.jsonl');
-    writeWhole(history, this.#allLines());
+    writeWhole(history, this.#allLines(), privateFileMode);
     const problems = [...this.#cluster.crashes, ...this.#problems];
     return { ...this.#figures, history, log: this.#log, isFinished, problems };
   }
@@ -206,7 +207,7 @@ class Soak {
 
   #write(line: string): void {
     try {
-      appendText(this.#log, `${line}\n`);
+      appendText(this.#log, `${line}\n`, privateFileMode);
     } catch (error) {
       this.#problems.add((error as Error).message);
     }

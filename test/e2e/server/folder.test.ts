@@ -1,9 +1,10 @@
 /** Data folders that are wrong, taken, damaged or full. */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { initFolder } from '../../../src/server/data-folder.ts';
 import { realDisk } from '../../../src/server/disk.ts';
+import { HistoryFile } from '../../../src/server/history.ts';
 import { lockFolder } from '../../../src/server/lock.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { newCluster, numbered, type TestCluster, until } from './cluster.ts';
@@ -44,6 +45,22 @@ it.each([1, 200])('a paused process keeps its folder, a dead one does not (name 
   await expect(cluster.start('s1r1')).rejects.toThrow(`is in use by process ${child.pid}`);
   await kill();
   await cluster.start('s1r1');
+});
+
+it('only the owner can read data files, new segments and snapshots included', async () => {
+  const cluster = await newCluster({ settings: { segmentBytes: 1, snapshotBytes: 1 } });
+  const { folder } = cluster.node('s1r1');
+  const stops = await cluster.startAll();
+  await (await cluster.join('ann')).say('private');
+  await until(() => expect(readdirSync(join(folder, 'files')).join()).toMatch(/snapshot-\d+(,|$)/));
+  for (const stop of stops) await stop();
+  new HistoryFile(join(folder, 'history.jsonl'), () => {}).close();
+  for (const name of ['.', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })]) {
+    // The last disk operations of the stopped node may still remove a file.
+    const stats = statSync(join(folder, name), { throwIfNoEntry: false });
+    if (stats === undefined || stats.isSocket()) continue;
+    expect((stats.mode & 0o777).toString(8), name).toBe(stats.isDirectory() ? '700' : '600');
+  }
 });
 
 it('at most one of many simultaneous attempts gets the lock', async () => {

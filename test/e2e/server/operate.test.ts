@@ -2,14 +2,17 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import http from 'node:http';
 import https from 'node:https';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
 import tls from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
+import { WebSocket } from 'ws';
 import type { Protocol } from '../../../src/contract/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { subprotocol } from '../../../src/server/client/login.ts';
 import { opensslPath } from '../../support/executables.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { messageIdOf, newCluster, secret, spawnTutti, until } from './cluster.ts';
@@ -32,6 +35,36 @@ it('a node with another secret stays outside, and is not healthy', async () => {
   await cluster.logs('s1r3 closed a connection with 127.0.0.1: it has another secret');
   await until(async () => expect((await cluster.admin('s1r1', '/health')).status).toBe(200));
   expect((await cluster.admin('s1r3', '/health')).status).toBe(503);
+});
+
+it('the admin port refuses a Host that DNS rebinding would send', async () => {
+  const cluster = await newCluster();
+  const node = cluster.node('s1r1');
+  Object.assign(node, { address: { ...node.address, host: 'A.example.org' } });
+  await cluster.start('s1r1', { bind: '127.0.0.1', isInsecure: true });
+  const statusFor = async (host: string) => {
+    const [response] = await once(http.get({ ...node.admin, path: '/metrics', headers: { host } }), 'response');
+    return response.resume().statusCode;
+  };
+  for (const host of ['127.0.0.1:80', '10.0.0.1', '[::1]:80', 'LocalHost:80', 'a.example.org:80'])
+    expect(await statusFor(host), host).toBe(200);
+  for (const host of ['evil.example.org:80', '127.0.0.1.example.org', 'localhost.example.org', 'localhost:80@evil'])
+    expect(await statusFor(host), host).toBe(403);
+});
+
+it.each([
+  { origins: undefined, origin: 'https://evil.example.org', answer: 'open' },
+  { origins: ['https://example.org'], origin: 'https://example.org', answer: 'open' },
+  { origins: ['https://example.org'], origin: 'https://example.org:8443', answer: '403' },
+  { origins: [], origin: 'null', answer: '403' },
+  { origins: [], origin: undefined, answer: 'open' },
+])('with origins $origins, a WebSocket from $origin is $answer', async ({ origins, origin, answer }) => {
+  const cluster = await newCluster({ origins });
+  await cluster.start('gw1');
+  const socket = new WebSocket(cluster.url, subprotocol, { origin });
+  onTestFinished(() => socket.terminate());
+  const result = await once(socket, 'open').then(() => 'open', String);
+  expect(result).toContain(answer);
 });
 
 it('an operator replaces a replica by a spare', async () => {

@@ -9,6 +9,7 @@ import { InputError } from '../../../scenario/errors.ts';
 import { type ChatClient, type ChatMessage, connect } from '../../../server/client/index.ts';
 import { readConfig, urlOf } from '../../../server/config.ts';
 import { withFolderErrors } from '../../../server/data-folder.ts';
+import { privateFileMode, privateFolderMode } from '../../../server/disk.ts';
 import { configName, localFolder } from '../../../server/local.ts';
 import { lockFolder } from '../../../server/lock.ts';
 import { pickOne } from '../../errors.ts';
@@ -56,7 +57,7 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     onMessage(message) {
       try {
         // Begins with a line end, because a kill may have torn the line before.
-        appendText(file, `\n${JSON.stringify(message)}`);
+        appendText(file, `\n${JSON.stringify(message)}`, privateFileMode);
         screen.show(lineOf(message));
       } catch (error) {
         stop.abort(error);
@@ -129,7 +130,7 @@ class UnsentLines {
   }
 
   #save(): void {
-    writeWhole(this.#file, [this.#lines.join('\n')]);
+    writeWhole(this.#file, [this.#lines.join('\n')], privateFileMode);
   }
 }
 
@@ -240,7 +241,7 @@ async function claimUser(request: ChatRequest) {
   for (const [name, token] of users) {
     const folder = join(request.data ?? localFolder, 'chats', name);
     const lock = await withFolderErrors(folder, () =>
-      mkdir(folder, { recursive: true, mode: 0o700 }).then(() => lockFolder(folder)),
+      mkdir(folder, { recursive: true, mode: privateFolderMode }).then(() => lockFolder(folder)),
     );
     if ('release' in lock) return { url, token, file: join(folder, 'seen.jsonl'), release: lock.release };
     if (users.length === 1)
