@@ -1,4 +1,6 @@
-/** The HTTP port for operators: `GET /health`, `GET /metrics`, and `POST /commands/NAME?ARGUMENT=VALUE` with the secret. */
+/**
+ * The HTTP port for operators: `GET /health`, `GET /metrics`, and `POST /commands/NAME?ARGUMENT=VALUE` with the secret.
+ */
 import http from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';
@@ -7,7 +9,7 @@ import type { Cluster, Server } from './config.ts';
 import { isSameSecret, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
 
-export interface AdminParts {
+export interface AdminOptions {
   readonly cluster: Cluster;
   readonly self: Server;
   readonly monitor: Monitor;
@@ -15,30 +17,33 @@ export interface AdminParts {
   readonly perform: (operation: Operation) => void;
 }
 
-type Answer = readonly [status: number, text: string, contentType?: string];
+type HttpResponse = readonly [status: number, text: string, contentType?: string];
 
 const maxConnections = 64;
 
-export function adminListener(parts: AdminParts): Listener {
-  const { tls } = parts.cluster;
+export function adminListener(options: AdminOptions): Listener {
+  const { tls } = options.cluster;
   const server = tls === undefined ? http.createServer() : https.createServer(tls);
   server.on('request', async (request, response) => {
-    const [status, text, type = 'text/plain'] = await answer(request, parts);
+    const [status, text, type = 'text/plain'] = await respond(request, options);
     response.writeHead(status, { 'content-type': type, connection: 'close' }).end(`${text.trimEnd()}\n`);
   });
   return new Listener(server, maxConnections, () =>
-    parts.monitor.reject('connections', 'too many connections on the admin port'),
+    options.monitor.reject('connections', 'too many connections on the admin port'),
   );
 }
 
-async function answer({ method, url = '', headers }: http.IncomingMessage, parts: AdminParts): Promise<Answer> {
-  const { cluster, self, monitor } = parts;
+async function respond(
+  { method, url = '', headers }: http.IncomingMessage,
+  options: AdminOptions,
+): Promise<HttpResponse> {
+  const { cluster, self, monitor } = options;
   if (!isOwnHost(headers.host, self))
     return [403, 'The Host header must be an IP address, localhost, or a host of this node in its configuration.'];
   const [path = '', query] = url.split('?');
   if (path === '/metrics') return [200, await monitor.registry.metrics(), monitor.registry.contentType];
   if (path === '/health') {
-    const unreachable = parts.unreachable();
+    const unreachable = options.unreachable();
     const isHealthy = reachesMajorities(cluster, self, unreachable);
     return [
       isHealthy ? 200 : 503,
@@ -50,7 +55,7 @@ async function answer({ method, url = '', headers }: http.IncomingMessage, parts
     return [404, 'There are GET /health, GET /metrics and POST /commands/NAME.'];
   if (!isSameSecret(headers.authorization ?? '', `Bearer ${cluster.secret}`))
     return [401, 'Send the header Authorization: Bearer SECRET.'];
-  return command(path.slice('/commands/'.length), new URLSearchParams(query), parts);
+  return performCommand(path.slice('/commands/'.length), new URLSearchParams(query), options);
 }
 
 /**
@@ -64,7 +69,10 @@ function isOwnHost(header: string | undefined, { admin, address }: Server): bool
   return isIP(host) !== 0 || ['localhost', admin?.host, address.host].some((own) => own?.toLowerCase() === host);
 }
 
-/** A replica needs its own shard, a gateway all. Spares count like voters, because only the protocol knows who votes. */
+/**
+ * A replica must reach a majority of its own shard, and a gateway a majority of every shard. Spares count as voters,
+ * because only the protocol knows the current voters.
+ */
 function reachesMajorities({ servers, shape }: Cluster, self: Server, unreachable: readonly string[]): boolean {
   const replicas = servers.map(({ spec }) => spec).filter(({ role }) => role === 'replica');
   return (self.spec.role === 'replica' ? [self.spec] : replicas).every(({ shard }) => {
@@ -73,16 +81,16 @@ function reachesMajorities({ servers, shape }: Cluster, self: Server, unreachabl
   });
 }
 
-function command(name: string, query: URLSearchParams, { cluster, self, perform }: AdminParts): Answer {
+function performCommand(name: string, query: URLSearchParams, { cluster, self, perform }: AdminOptions): HttpResponse {
   const known = cluster.protocol.commands?.[self.spec.role] ?? [];
   const spec = known.find((one) => commandName(one) === name);
   if (spec === undefined) return [404, `The commands of ${self.spec.name} are: ${known.map(commandName).join(', ')}.`];
   for (const [key, kind] of Object.entries((spec as CommandSpec).arguments ?? {})) {
     const value = query.get(key);
     if (!value) return [400, `The argument "${key}" is missing.`];
-    const given = kind === 'replicas' ? value.split(/[ ,]/) : [value];
-    const choices = choicesOf(kind, cluster, self) ?? given;
-    if (choices.filter((choice) => given.includes(choice)).length < given.length)
+    const chosen = kind === 'replicas' ? value.split(/[ ,]/) : [value];
+    const choices = choicesOf(kind, cluster, self) ?? chosen;
+    if (choices.filter((choice) => chosen.includes(choice)).length < chosen.length)
       return [
         400,
         `The argument "${key}" is ${kind === 'replicas' ? `some of ${choices.join('+')}` : `one of ${choices.join(', ')}`}.`,
@@ -90,7 +98,10 @@ function command(name: string, query: URLSearchParams, { cluster, self, perform 
   }
   const values = [...query].map(([key, value]) => [key, /^\d+$/.test(value) ? Number(value) : value]);
   perform({ kind: 'command', name, arguments: Object.fromEntries(values) });
-  return [202, `${self.spec.name} has the command, and works on it while it runs.`];
+  return [
+    202,
+    `${self.spec.name} has accepted the command. If the node restarts before the command is done, send it again.`,
+  ];
 }
 
 /** Undefined if any value is allowed. */

@@ -1,6 +1,6 @@
 /**
- * The WebSockets of clients, at a server. Nothing that a client sends is trusted: it needs a token, its packets must
- * decode, the protocol must admit them, and size and rate are limited. `client/login.ts` describes the greeting.
+ * The server side of the clients' WebSockets. Clients are untrusted: a client needs a token, its packets must decode
+ * and pass the protocol's `admits`, and their size and rate are limited. `client/login.ts` describes the handshake.
  */
 import http from 'node:http';
 import https from 'node:https';
@@ -14,12 +14,12 @@ import { hashOf, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
 import type { OnPacket } from './peers.ts';
 
-/** For one client. Further packets are dropped, and the protocol sends them again. */
+/** The send buffer of one client. Further packets are dropped, and the protocol retransmits them. */
 const maxBufferedBytes = 1 << 20;
 const maxSilentTicks = 3;
-/** A token and a closing frame are shorter. */
+/** The limit before authentication. It is enough for a token and a close frame. */
 const maxLoginBytes = 1_024;
-/** So many bytes, in either direction, count as one more packet. A small packet can ask for a large answer. */
+/** The rate limit counts this many bytes, sent or received, as one packet: a small request can get a large response. */
 const bytesPerPacket = 8 << 10;
 
 interface Connection {
@@ -35,10 +35,13 @@ export class ClientSockets {
   readonly #onPacket: OnPacket;
   readonly #welcome: Omit<Welcome, 'id' | 'user'>;
   readonly #rooms: ReadonlySet<string>;
-  /** By the hash of the token. */
+  /** Keyed by the hash of the token. */
   readonly #users: ReadonlyMap<string, User>;
   readonly #connections = new Map<NodeId, Connection>();
-  /** In packets; each second takes `limits.rate` away. By user, so that a new connection gets no more. */
+  /**
+   * A leaky bucket of packets that drains by `limits.rate` each second. Keyed by user, so a reconnect does not reset
+   * it.
+   */
   readonly #usage = new Map<NodeId, number>();
   readonly #timers: readonly NodeJS.Timeout[];
 
@@ -77,7 +80,7 @@ export class ClientSockets {
     this.listener = new Listener(server, limits.connections, () =>
       monitor.reject('connections', `closed a connection: limits.connections is ${limits.connections}`),
     );
-    this.#timers = [setInterval(() => this.#keepAlive(), keepAliveMs), setInterval(() => this.#nextSecond(), 1_000)];
+    this.#timers = [setInterval(() => this.#keepAlive(), keepAliveMs), setInterval(() => this.#drainBuckets(), 1_000)];
   }
 
   get count(): number {
@@ -113,7 +116,7 @@ export class ClientSockets {
     );
     let connection: Connection | undefined;
     let loginBytes = 0;
-    // Counts below the WebSocket, which shows nothing of a message that never ends.
+    // Counts TCP bytes, because the WebSocket emits no event for a message that never ends.
     raw.on('data', ({ length }: Buffer) => {
       if (connection !== undefined) return this.#charge(connection, length / bytesPerPacket);
       loginBytes += length;
@@ -131,7 +134,7 @@ export class ClientSockets {
       if (user === undefined) return this.#reject(socket, address, 'token', 'the token is unknown');
       if (this.#connections.has(user.id))
         return this.#reject(socket, user.name, 'taken', 'another connection uses this token');
-      this.listener.admit(raw);
+      this.listener.markAuthenticated(raw);
       connection = { socket, user, silentTicks: 0 };
       this.#serve(connection);
     });
@@ -153,15 +156,17 @@ export class ClientSockets {
     });
     socket.on('message', (bytes: Buffer) => {
       if (!this.#isWithinRate(connection) || socket.readyState !== socket.OPEN) return;
-      const packet = this.#admitted(new Uint8Array(bytes), rights);
+      const packet = this.#decodeAndAuthorize(new Uint8Array(bytes), rights);
       if (typeof packet === 'string') this.#reject(socket, name, 'packet', packet);
       else this.#onPacket(id, packet);
     });
     socket.send(JSON.stringify({ ...this.#welcome, id, user: name } satisfies Welcome));
   }
 
-  /** The packet, or why it is rejected. Neither step changes the node, so the node can go on after an exception. */
-  #admitted(bytes: Uint8Array, rights: ClientRights): AnyPacket | string {
+  /**
+   * Returns the packet, or the reason to reject it. `decode` and `admits` change no state, so an exception is harmless.
+   */
+  #decodeAndAuthorize(bytes: Uint8Array, rights: ClientRights): AnyPacket | string {
     const { codec, protocol } = this.#cluster;
     try {
       const packet = codec.decode(bytes);
@@ -188,14 +193,14 @@ export class ClientSockets {
     };
   }
 
-  /** Counts a frame, unless it has to be dropped. */
+  /** Charges a frame to the rate limit. False if the frame must be dropped. */
   #isWithinRate(connection: Connection): boolean {
     if ((this.#usage.get(connection.user.id) ?? 0) >= this.#cluster.limits.rate) return false;
     this.#charge(connection, 1);
     return true;
   }
 
-  /** At the limit, the socket is not read until the usage is below it again. */
+  /** Applies backpressure: the socket is paused while the user is at the rate limit. */
   #charge({ socket, user: { id, name } }: Connection, packets: number): void {
     const { rate } = this.#cluster.limits;
     const usage = (this.#usage.get(id) ?? 0) + packets;
@@ -205,7 +210,7 @@ export class ClientSockets {
     this.#monitor.reject('rate', `${name} is above limits.rate, ${rate} packets a second, and has to wait`);
   }
 
-  #nextSecond(): void {
+  #drainBuckets(): void {
     const { rate } = this.#cluster.limits;
     for (const [id, usage] of this.#usage) {
       const left = usage - rate;

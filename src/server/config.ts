@@ -1,4 +1,4 @@
-/** The YAML file of a real cluster. All its servers read the same one. */
+/** Reads and validates the YAML file of a real cluster. All servers of a cluster use the same file. */
 import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import type { z } from 'zod';
@@ -33,7 +33,7 @@ import { type ClusterShape, topologyOf } from './client/login.ts';
 export interface Address {
   readonly host: string;
   readonly port: number;
-  /** As written. */
+  /** `HOST:PORT`, as in the file. */
   readonly text: string;
 }
 
@@ -47,10 +47,10 @@ const address = scalar<Address>(
   { type: 'string' },
 );
 
-/** Errors do not quote it. */
+/** Error messages never quote a secret. */
 const secret = text().refine(
   (value) => /^[!-~]{16,200}$/.test(value),
-  'expected 16 to 200 random characters; openssl rand -hex 16 makes them',
+  'expected 16 to 200 random characters; generate them with openssl rand -hex 16',
 );
 
 const configSchema = mapping({
@@ -62,7 +62,7 @@ const configSchema = mapping({
     shards: count(1, 64).prefault(1),
     replicas: count(1, 7).prefault(3),
     gateways: count(0, 1_000).prefault(2),
-    places: count(1, 1_000_000).prefault(100),
+    slots: count(1, 1_000_000).prefault(100),
     rooms: list('room names', roomName())
       .refine(
         (names) => names.length > 0 && names.length <= 1_000 && new Set(names).size === names.length,
@@ -81,7 +81,7 @@ const configSchema = mapping({
       admin: address.optional(),
     }),
   ),
-  users: mapOf('users', mapping({ place: count(1, 1_000_000), token: secret })).prefault({}),
+  users: mapOf('users', mapping({ slot: count(1, 1_000_000), token: secret })).prefault({}),
   origins: list(
     'origins',
     text().refine(
@@ -102,7 +102,7 @@ const configSchema = mapping({
 
 export type Config = z.output<typeof configSchema> & {
   readonly file: string;
-  /** A path of the file, seen from the current folder. */
+  /** Resolves a path that is relative to the configuration file. */
   pathOf(path: string): string;
   errorAt(path: Path, message: string, remedy?: string): InputError;
 };
@@ -119,16 +119,16 @@ export interface User {
   readonly token: string;
 }
 
-/** A configuration that fits its protocol. */
+/** A configuration that is validated against its protocol. */
 export interface Cluster extends Pick<Config, 'file' | 'secret' | 'origins' | 'limits' | 'errorAt'> {
   readonly protocol: Protocol;
   readonly codec: Codec<AnyPacket>;
   readonly shape: ClusterShape;
-  /** Data and packets mean something else if one of these values changes. */
+  /** The values that are fixed at the first start. Stored data and packets depend on them. */
   readonly identity: Readonly<Record<string, unknown>>;
   readonly servers: readonly Server[];
   readonly users: readonly User[];
-  /** The contents of the files. */
+  /** The contents of the PEM files. */
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string | undefined } | undefined;
 }
 
@@ -148,7 +148,7 @@ export function readConfig(file: string): Config {
   };
 }
 
-/** Undefined for a node that takes no clients. */
+/** The WebSocket URL of a node. Undefined if the node accepts no clients. */
 export function urlOf(
   { url, websocket }: Config['nodes'][string],
   { tls }: { readonly tls?: unknown },
@@ -156,12 +156,12 @@ export function urlOf(
   return url ?? (websocket && `${tls === undefined ? 'ws' : 'wss'}://${websocket.text}`);
 }
 
-/** @throws InputError if configuration and protocol do not fit each other. */
+/** @throws InputError if the configuration is invalid for this protocol. */
 export function clusterOf(config: Config, protocol: Protocol): Cluster {
   const { file, secret, origins, limits, errorAt, topology } = config;
   const { codec } = protocol;
   if (codec === undefined) throw errorAt(['protocol'], `${protocol.name} has no codec`, 'a real network carries bytes');
-  // A frame holds a message, or a position for each room.
+  // A frame must hold the largest message, or a hello with a cursor for each room.
   const minFrame = Math.max(limits.message, 100 * topology.rooms.length) + 1_024;
   if (limits.frame < minFrame)
     throw errorAt(['limits', 'frame'], `expected limits.frame of at least ${minFrame}B, found ${limits.frame}B`);
@@ -209,23 +209,23 @@ function layOut({ errorAt }: Config, protocol: Protocol, shape: ClusterShape): r
   }
 }
 
-type LaidOut = readonly Pick<Server, 'id' | 'spec'>[];
+type Layout = readonly Pick<Server, 'id' | 'spec'>[];
 
-function serversOf({ nodes, data, pathOf, errorAt }: Config, laidOut: LaidOut): readonly Server[] {
-  const names = laidOut.map(({ spec }) => spec.name);
+function serversOf({ nodes, data, pathOf, errorAt }: Config, layout: Layout): readonly Server[] {
+  const names = layout.map(({ spec }) => spec.name);
   const remedy = `this topology has ${joinShortened(names)}`;
   const unknown = Object.keys(nodes).find((name) => !names.includes(name));
   if (unknown !== undefined)
     throw errorAt(['nodes', unknown], `unknown node "${unknown}"${didYouMean(unknown, names)}`, remedy);
-  const entryRole = laidOut.some(({ spec }) => spec.role === 'gateway') ? 'gateway' : 'replica';
+  const clientFacingRole = layout.some(({ spec }) => spec.role === 'gateway') ? 'gateway' : 'replica';
   const owners = new Map<string, string>();
-  return laidOut.map(({ id, spec }) => {
+  return layout.map(({ id, spec }) => {
     const { name, role } = spec;
     const node = nodes[name];
     if (node === undefined) throw errorAt(['nodes'], `the node "${name}" is missing`, remedy);
-    if (role === entryRole && node.websocket === undefined)
+    if (role === clientFacingRole && node.websocket === undefined)
       throw errorAt(['nodes', name], '"websocket" is missing', `clients connect to ${name} there`);
-    if (role !== entryRole && node.websocket !== undefined)
+    if (role !== clientFacingRole && node.websocket !== undefined)
       throw errorAt(['nodes', name, 'websocket'], 'clients connect to gateways only');
     const owner = owners.get(node.address.text);
     if (owner !== undefined) throw errorAt(['nodes', name, 'address'], `${owner} has the same address`);
@@ -234,18 +234,18 @@ function serversOf({ nodes, data, pathOf, errorAt }: Config, laidOut: LaidOut): 
   });
 }
 
-function usersOf({ users, errorAt }: Config, places: LaidOut): readonly User[] {
+function usersOf({ users, errorAt }: Config, slots: Layout): readonly User[] {
   const owners = new Map<string | number, string>();
   return Object.entries(users).map(([name, user]) => {
     if (!/^[\w@-][\w@.-]{0,63}$/.test(name))
       throw errorAt(['users', name], `expected a name of letters, digits and @.-_, found ${quoteValue(name)}`);
-    for (const key of ['place', 'token'] as const) {
+    for (const key of ['slot', 'token'] as const) {
       if (owners.has(user[key])) throw errorAt(['users', name, key], `${owners.get(user[key])} has the same ${key}`);
       owners.set(user[key], name);
     }
-    const id = places[user.place - 1]?.id;
+    const id = slots[user.slot - 1]?.id;
     if (id === undefined)
-      throw errorAt(['users', name, 'place'], `there is no place ${user.place}`, `topology.places is ${places.length}`);
+      throw errorAt(['users', name, 'slot'], `there is no slot ${user.slot}`, `topology.slots is ${slots.length}`);
     return { id, name, token: user.token };
   });
 }
@@ -258,7 +258,7 @@ function tlsOf({ tls, pathOf, errorAt }: Config): Cluster['tls'] {
     } catch (error) {
       throw errorAt(['tls', key], `cannot be read: ${(error as Error).message}`);
     }
-    // Node would take it as not given.
+    // Node would silently ignore an empty file.
     throw errorAt(['tls', key], `${path} is empty`);
   };
   return tls && { cert: read('cert', tls.cert), key: read('key', tls.key), ca: tls.ca && read('ca', tls.ca) };

@@ -1,6 +1,6 @@
 /**
- * The folder of one node: `node.json` says whose it is, and `files/` is its disk. A folder is made only on request. A
- * replica that starts empty by accident has forgotten its votes, and could undo committed messages.
+ * The data folder of one node: `node.json` identifies node and cluster, and `files/` is the node's disk. Only `--init`
+ * creates a folder: a replica that starts empty by accident has forgotten its votes, and could undo committed messages.
  */
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -9,10 +9,10 @@ import type { Cluster, Server } from './config.ts';
 import { privateFileMode, privateFolderMode, sync } from './disk.ts';
 import { isLockFile, lockFolder } from './lock.ts';
 
-/** Raised when files of an earlier version can no longer be read. */
+/** Increment this version when older files can no longer be read. */
 const format = 1;
 const marker = 'node.json';
-/** Shows that the other files are those of an interrupted `initFolder`. */
+/** Marks a folder whose `initFolder` was interrupted. A second attempt may overwrite its files. */
 const partialMarker = 'node.json.partial';
 
 /** @throws InputError if the folder is not empty, or cannot be written. */
@@ -52,7 +52,7 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
 /**
  * Locks the folder until this process ends, and returns the path of the node's disk.
  *
- * @throws InputError if the folder is missing, in use, or not that of this node. Nothing is changed then.
+ * @throws InputError if the folder is missing, in use, or belongs to another node. The folder stays unchanged.
  */
 export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<string> {
   return withFolderErrors(folder, async () => {
@@ -68,11 +68,11 @@ export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<
       );
     }
     for (const [key, value] of Object.entries({ node: spec.name, ...cluster.identity })) {
-      const [was, is] = [JSON.stringify(found[key]), JSON.stringify(value)];
-      if (was !== is)
+      const [stored, configured] = [JSON.stringify(found[key]), JSON.stringify(value)];
+      if (stored !== configured)
         throw InputError.of(
           file,
-          `this folder belongs to ${key} ${was}, not to ${is}`,
+          `this folder belongs to ${key} ${stored}, not to ${configured}`,
           `check \`data\` in ${cluster.file}; these values are fixed at the first start`,
         );
     }
@@ -104,7 +104,7 @@ export async function writeSynced(path: string, content: string | Uint8Array): P
   await sync(path);
 }
 
-/** Turns errors of the operating system into errors for users. */
+/** Converts errors of system calls into `InputError`s. */
 export async function withFolderErrors<Value>(folder: string, action: () => Promise<Value>): Promise<Value> {
   try {
     return await action();

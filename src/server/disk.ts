@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Disk, DiskCallback, DiskError } from '../contract/index.ts';
 
-/** Further operations wait, so that a burst cannot use up the file descriptors. Reads count apart from the others. */
+/** Further operations wait, so that a burst cannot use up the file descriptors. Reads have a limit of their own. */
 const maxOpenFiles = 16;
 
 /** Data files hold the messages of users, so only their owner may read them. */
@@ -28,14 +28,14 @@ const errorCodes = new Map<unknown, DiskError['code']>([
   ['ERANGE', 'range'],
 ]);
 
-/** An operation has ended. `complete` tells the protocol. */
+/** Called when an operation ends. `complete` runs the protocol's callback. */
 export type OnDiskResult = (
   result: { readonly operation: keyof Disk; readonly tookMs: number; readonly error: DiskError | undefined },
   complete: () => void,
 ) => void;
 
 export function realDisk(folder: string, onResult: OnDiskResult): Disk {
-  // Users can ask for any number of reads. A commit must not wait behind them.
+  // Clients can cause any number of reads. A commit must not wait behind them.
   const newQueue = () => ({ running: 0, waiting: [] as (() => void)[] });
   const [reads, others] = [newQueue(), newQueue()];
   function run<Value>(
@@ -80,7 +80,7 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
   };
 }
 
-/** Of a file or a folder. */
+/** Calls fsync on a file or a directory. */
 export function sync(path: string): Promise<void> {
   return withFile(path, 'r', fsync);
 }
@@ -103,7 +103,7 @@ function readAt(path: string, offset: number, length: number): Promise<Uint8Arra
   });
 }
 
-/** A disk that gets full writes a part first, and fails only then. */
+/** Continues after a short write: a disk that fills up reports ENOSPC only for the next call. */
 function writeAt(path: string, offset: number, bytes: Uint8Array): Promise<void> {
   return withFile(path, constants.O_WRONLY | constants.O_CREAT, async (fd) => {
     for (let at = 0; at < bytes.length; ) at += fs.writeSync(fd, bytes, at, bytes.length - at, offset + at);

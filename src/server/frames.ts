@@ -1,4 +1,4 @@
-/** Cuts a stream of bytes into the frames of `bytes/frame.ts`. */
+/** Splits a byte stream into the frames of `bytes/frame.ts`. */
 import { frameOverheadBytes, readFrame } from '../bytes/index.ts';
 
 export class FrameReader {
@@ -6,14 +6,14 @@ export class FrameReader {
   maxBytes: number;
   #chunks: Buffer[] = [];
   #length = 0;
-  /** Chunks are joined only when so many bytes are there, so a long frame is copied once. */
+  /** Chunks are concatenated only when this many bytes have arrived, so a long frame is copied once. */
   #needed = frameOverheadBytes;
 
   constructor(maxBytes: number) {
     this.maxBytes = maxBytes;
   }
 
-  /** Calls `onFrame` for each complete payload. Returns a problem, after which the stream is useless. Never throws. */
+  /** Calls `onFrame` for each complete payload. Returns an error message if the stream is corrupt. Never throws. */
   push(chunk: Buffer, onFrame: (payload: Uint8Array) => void): string | undefined {
     this.#chunks.push(chunk);
     this.#length += chunk.length;
@@ -27,7 +27,7 @@ export class FrameReader {
       const frame = readFrame(bytes, 0);
       if (frame === undefined) return 'a frame has a wrong checksum';
       bytes = bytes.subarray(frame.next);
-      // A copy, because protocols keep parts of it, and `slice` of a Buffer does not copy.
+      // A copy, because protocols keep slices of the payload, and `slice` of a Buffer does not copy.
       onFrame(new Uint8Array(frame.payload));
     }
     this.#chunks = [bytes];

@@ -1,6 +1,6 @@
 /**
- * Writes observations as the JSON lines that `tutti check` reads. A replica counts as a reader: it is shown each message
- * that it applies. Lines are written at once, so a killed process loses at most its last one.
+ * Writes observations as the JSON lines that `tutti check` reads. Each message that a replica applies is recorded as
+ * a delivery to that replica. Lines are unbuffered, so a killed process loses at most its last one.
  */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { digest } from '../bytes/index.ts';
@@ -14,7 +14,7 @@ export class HistoryFile {
   readonly #onError: () => void;
   #error: unknown;
 
-  /** Appends. A failed write must not throw into the protocol: it calls `onError`, and `close` throws. */
+  /** Appends to the file. A failed write must not throw into the protocol: it calls `onError`, and `close` throws. */
   constructor(path: string, onError: () => void) {
     this.#path = path;
     this.#handle = withFileErrors(path, 'written', () => openSync(path, 'a', privateFileMode));
@@ -32,9 +32,9 @@ export class HistoryFile {
     }
   }
 
-  /** For one process. A report of a broadcast has no bytes, so a client passes `sent` to have them compared. */
+  /** The observer of one process. A `broadcast` has only the message's id; `sent` supplies the body for comparison. */
   observer(node: string, sent?: (messageId: string) => Message): Partial<Observer> {
-    const followed = new Set<RoomId>();
+    const joinedRooms = new Set<RoomId>();
     const delivered: Observer['delivered'] = (room, position, message) =>
       this.write({ event: 'delivered', node, room, position, message: message.id, body: bodyOf(message) });
     return {
@@ -44,11 +44,11 @@ export class HistoryFile {
       outcome: (_room, message, event, reason) => {
         if (event !== 'unknown') this.write({ event, message, reason });
       },
-      // After a start or a snapshot, a replica goes on at another position.
-      restored: (room) => followed.delete(room),
+      // After a restart or a snapshot, a replica continues at another position. The history records that as a new join.
+      restored: (room) => joinedRooms.delete(room),
       applied: (room, position, message) => {
-        if (!followed.has(room)) this.write({ event: 'joined', node, room });
-        followed.add(room);
+        if (!joinedRooms.has(room)) this.write({ event: 'joined', node, room });
+        joinedRooms.add(room);
         delivered(room, position, message);
       },
     };

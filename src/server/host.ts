@@ -1,6 +1,6 @@
 /**
- * The contract's `Host` on real clocks and timers, for Node and browsers. Network and disk are plugged in. Handlers run
- * one at a time, because JavaScript has one thread and nothing here calls back at once.
+ * The contract's `Host` on real clocks and timers, for Node and browsers. The caller supplies network and disk.
+ * Handlers never overlap, because JavaScript has one thread and no callback here is synchronous.
  */
 import {
   type AnyPacket,
@@ -11,7 +11,7 @@ import {
   observationNames,
 } from '../contract/index.ts';
 
-export interface HostParts<Packet extends AnyPacket> {
+export interface HostOptions<Packet extends AnyPacket> {
   readonly id: NodeId;
   readonly send: (to: NodeId, packet: Packet) => void;
   readonly disk: Disk;
@@ -27,7 +27,7 @@ export function realHost<Packet extends AnyPacket>({
   send,
   disk,
   observers,
-}: HostParts<Packet>): Host<Packet> & { stop(): void } {
+}: HostOptions<Packet>): Host<Packet> & { stop(): void } {
   const timers = new Map<string, ReturnType<typeof setTimeout>>();
   let isStopped = false;
   const monotonicUs = () => Math.floor(performance.now() * 1_000);
@@ -56,7 +56,7 @@ export function realHost<Packet extends AnyPacket>({
     clearTimer,
     wallClockUs: () => Date.now() * 1_000,
     random: () => Math.random(),
-    observe: joinObservers(observers),
+    observe: combineObservers(observers),
     stop() {
       isStopped = true;
       for (const name of timers.keys()) clearTimer(name);
@@ -64,7 +64,7 @@ export function realHost<Packet extends AnyPacket>({
   };
 }
 
-function joinObservers(observers: readonly Partial<Observer>[]): Observer {
+function combineObservers(observers: readonly Partial<Observer>[]): Observer {
   const entries = observationNames.map((name) => [
     name,
     (...values: unknown[]) => {

@@ -16,7 +16,7 @@ export const configName = 'cluster.yaml';
 export const localPortCount = 12;
 
 export interface LocalOptions {
-  /** `localPortCount` of them. */
+  /** Exactly `localPortCount` ports. */
   readonly ports: readonly number[];
   readonly users?: readonly string[];
   readonly settings?: Readonly<Record<string, number>>;
@@ -29,7 +29,7 @@ export function ensureLocalCluster(folder: string, options: LocalOptions): Promi
   return withFolderErrors(folder, async () => {
     const file = join(folder, configName);
     if (existsSync(file)) return file;
-    // The configuration gets its name last, so an interrupted first start can go on.
+    // The configuration file is renamed last, so an interrupted first start can resume.
     const partial = `${file}.partial`;
     await mkdir(folder, { recursive: true, mode: privateFolderMode });
     if (!existsSync(partial)) await writeSynced(partial, configText(options));
@@ -51,27 +51,27 @@ function configText({ ports, users = defaultUsers, settings = {} }: LocalOptions
 cluster: local-${randomBytes(4).toString('hex')}
 secret: ${secret()}
 data: .
-topology: { replicas: 3, gateways: 2, places: ${Math.max(100, users.length)}, rooms: [general, random] }
+topology: { replicas: 3, gateways: 2, slots: ${Math.max(100, users.length)}, rooms: [general, random] }
 settings: { ${allSettings.join(', ')} }
 nodes:
 ${['gw1', 'gw2'].map((name) => `  ${name}: { websocket: ${address()}, address: ${address()}, admin: ${address()} }`).join('\n')}
 ${['s1r1', 's1r2', 's1r3'].map((name) => `  ${name}: { address: ${address()}, admin: ${address()} }`).join('\n')}
 users:
-${users.map((name, nth) => `  ${name}: { place: ${nth + 1}, token: ${secret()} }`).join('\n')}
+${users.map((name, nth) => `  ${name}: { slot: ${nth + 1}, token: ${secret()} }`).join('\n')}
 `;
 }
 
 export interface ServerProcess {
   readonly child: ChildProcess;
-  /** False if it ended before it listened. */
+  /** False if the process exits before it listens. */
   readonly isListening: Promise<boolean>;
   /** The exit code, or the signal. */
   readonly ended: Promise<number | string>;
 }
 
-/** Runs `tutti cluster serve` with these words. The child ends when this process does. */
-export function spawnServer(words: readonly string[], onLine: (line: string) => void): ServerProcess {
-  const child = fork(new URL('../../dist/cli/main.js', import.meta.url), ['cluster', 'serve', ...words], {
+/** Runs `tutti cluster serve` with these arguments. The child exits when this process does. */
+export function spawnServer(args: readonly string[], onLine: (line: string) => void): ServerProcess {
+  const child = fork(new URL('../../dist/cli/main.js', import.meta.url), ['cluster', 'serve', ...args], {
     execArgv: [],
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   });

@@ -1,7 +1,7 @@
 /**
- * One process for each folder. The holder listens on a Unix socket in the folder. The kernel closes it when the process
- * dies, so a dead process never holds the lock, and a paused one keeps it. Each process first listens under a name of
- * its own, and then looks for others: of two that start together, at least one sees the other.
+ * An exclusive lock on a folder. The holder listens on a Unix socket in the folder. The kernel closes it when the
+ * process dies, so a dead process never holds the lock, and a paused one keeps it. Each process first creates its own
+ * socket, and then looks for other sockets. So if two processes start together, at least one sees the other.
  */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -12,14 +12,14 @@ import { join } from 'node:path';
 
 export const isLockFile = (name: string): boolean => /^lock-\d+-[\da-f]+$/.test(name);
 
-/** The path of a socket has at most 104 bytes, with its name. */
+/** The whole path of a Unix socket has at most 104 bytes. */
 const maxFolderBytes = 80;
 
 export type Lock = { readonly release: () => Promise<void> } | { readonly holderPid: number };
 
 export async function lockFolder(folder: string): Promise<Lock> {
   const handle = Buffer.byteLength(folder) > maxFolderBytes ? openSync(folder, 'r') : undefined;
-  // Only Linux has this short way to a folder. Elsewhere listening fails.
+  // Only Linux has /proc/self/fd. On other systems, `listen` fails for a long path.
   const shortPath = handle === undefined ? folder : `/proc/self/fd/${handle}`;
   const own = `lock-${process.pid}-${randomBytes(4).toString('hex')}`;
   const server = createServer((socket) => socket.destroy());

@@ -2,11 +2,11 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Observer } from '../contract/index.ts';
 
-/** A flood of bad input must not fill the log. The metrics count all of it. */
-const quietMs = 10_000;
+/** At most one warning per topic in this time, so that bad input cannot flood the log. The metrics count every case. */
+const warningIntervalMs = 10_000;
 
 /** Rare events that an operator should see in the log, if a protocol reports them. */
-const eventSentences = new Map([
+const eventDescriptions = new Map([
   ['damage-found', 'found damage in its log, and repairs it from other replicas; check the disk'],
   ['torn-tail-cut', 'removed an incomplete write from the end of its log'],
   ['voters-changed', 'has changed the voters'],
@@ -25,7 +25,7 @@ export class Monitor {
   readonly observer: Partial<Observer>;
   readonly #rejected = this.#counter('rejected', 'Connections and frames that were rejected.', 'reason');
   readonly #log: (line: string) => void;
-  /** By topic. */
+  /** Keyed by topic. */
   readonly #warnedAtMs = new Map<string, number>();
 
   constructor(log: (line: string) => void) {
@@ -36,7 +36,7 @@ export class Monitor {
       applied: (room) => applied.inc({ room }),
       sometimes: (name) => {
         events.inc({ name });
-        const description = eventSentences.get(name);
+        const description = eventDescriptions.get(name);
         if (description !== undefined) log(description);
       },
       becameLeader(shard, epoch) {
@@ -62,7 +62,7 @@ export class Monitor {
   }
 
   warn(topic: string, description: string): void {
-    if (performance.now() - (this.#warnedAtMs.get(topic) ?? -quietMs) < quietMs) return;
+    if (performance.now() - (this.#warnedAtMs.get(topic) ?? -warningIntervalMs) < warningIntervalMs) return;
     this.#warnedAtMs.set(topic, performance.now());
     this.#log(description);
   }

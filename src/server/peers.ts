@@ -1,12 +1,12 @@
 /**
  * Packets between servers, over TCP. Each server dials every other one, and sends only on the connections that it
- * dialled. Above TCP they are datagrams: without a connection, or with a full buffer, a packet is dropped.
+ * dialled. Packets behave like datagrams: without a connection, or with a full buffer, a packet is dropped.
  *
  *     dialler                               listener
  *        ◀──── challenge ────────────────────
  *        ───── id, challenge, proof ────────▶     proof: HMAC of the other's challenge, both ids and the cluster
  *        ◀──── proof ────────────────────────
- *        ───── packets ─────────────────────▶     empty frames, both ways, show that the connection lives
+ *        ───── packets ─────────────────────▶     empty frames, both ways, are keep-alives
  */
 import { createHmac, randomBytes } from 'node:crypto';
 import net, { type Socket } from 'node:net';
@@ -18,13 +18,13 @@ import { FrameReader } from './frames.ts';
 import { isSameSecret, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
 
-const maxGreetingBytes = 128;
+const maxHandshakeBytes = 128;
 const maxFrameBytes = 64 << 20;
 const maxBufferedBytes = 8 << 20;
 const keepAliveMs = 1_000;
 const maxSilentTicks = 4;
 const backoffMs = { min: 25, max: 1_000 };
-const maxStrangers = 256;
+const maxUnauthenticated = 256;
 const mismatch = 'another secret, cluster or topology';
 
 export type OnPacket = (from: NodeId, packet: AnyPacket) => void;
@@ -35,9 +35,9 @@ export class Peers {
   readonly #self: Server;
   readonly #monitor: Monitor;
   readonly #onPacket: OnPacket;
-  /** Dialled and greeted. */
+  /** Outgoing connections that have completed the handshake. */
   readonly #ready = new Map<NodeId, Socket>();
-  /** By peer: ends the connection, or the wait for the next one. */
+  /** For each peer, a function that closes the connection or cancels the reconnect timer. */
   readonly #cancel = new Map<NodeId, () => void>();
   #isClosed = false;
 
@@ -48,8 +48,8 @@ export class Peers {
     this.#onPacket = onPacket;
     const accept = (socket: Socket) => this.#accept(socket);
     const server = cluster.tls === undefined ? net.createServer(accept) : tls.createServer(cluster.tls, accept);
-    this.listener = new Listener(server, cluster.servers.length + maxStrangers, () =>
-      monitor.reject('connections', 'too many strangers on the port for servers'),
+    this.listener = new Listener(server, cluster.servers.length + maxUnauthenticated, () =>
+      monitor.reject('connections', 'too many unauthenticated connections on the port for servers'),
     );
   }
 
@@ -100,7 +100,7 @@ export class Peers {
       } else this.#reject(socket, `${peer.spec.name} has ${mismatch}`);
     });
     socket.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-      // These only say that the peer is down, which the health check shows.
+      // These errors only mean that the peer is down, which the health check shows.
       if (!['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(code ?? ''))
         this.#monitor.warn(peer.spec.name, `cannot reach ${peer.spec.name}: ${message}`);
     });
@@ -122,19 +122,22 @@ export class Peers {
         return packet === undefined ? this.#reject(socket, 'a frame holds no packet') : this.#onPacket(from, packet);
       }
       const reader = new ByteReader(payload);
-      const [id, theirs, proof] = [reader.u32(), reader.bytes(), reader.bytes()];
+      const [id, peerChallenge, proof] = [reader.u32(), reader.bytes(), reader.bytes()];
       if (!isSameSecret(proof, this.#proof('dial', challenge, id, this.#self.id)))
         return this.#reject(socket, `it has ${mismatch}`);
       from = id;
       frames.maxBytes = maxFrameBytes;
-      this.listener.admit(socket);
-      socket.write(writeFrame(this.#proof('accept', theirs, id, this.#self.id)));
+      this.listener.markAuthenticated(socket);
+      socket.write(writeFrame(this.#proof('accept', peerChallenge, id, this.#self.id)));
     });
   }
 
-  /** Also ends a connection that is silent. It counts ticks, so that a pause of this process blames nobody. */
+  /**
+   * Also closes a silent connection. The timeout counts ticks, not time, so a pause of this process does not trigger
+   * it.
+   */
   #readFrames(socket: Socket, onFrame: (payload: Uint8Array) => void): FrameReader {
-    const frames = new FrameReader(maxGreetingBytes);
+    const frames = new FrameReader(maxHandshakeBytes);
     let silentTicks = 0;
     const tick = setInterval(() => {
       if (++silentTicks > maxSilentTicks) socket.destroy();

@@ -15,7 +15,7 @@ import { type OnPacket, Peers } from './peers.ts';
 export interface ServeOptions {
   /** Allows addresses beyond loopback without TLS. */
   readonly isInsecure?: boolean | undefined;
-  /** Listens on this host in place of those of the configuration, as in a container. */
+  /** Listens on this host instead of the configured ones, for example in a container. */
   readonly bind?: string | undefined;
   readonly observer?: Partial<Observer> | undefined;
   readonly log: (line: string) => void;
@@ -27,16 +27,16 @@ export interface ServeOptions {
 const portKeys = ['address', 'websocket', 'admin'] as const;
 
 /**
- * Serves until the signal comes. The caller then ends the process: disk operations may still be under way, so only the
- * end of the process frees the folder.
+ * Serves until `signal` aborts. The caller must then exit: disk operations may still be in flight, so the folder stays
+ * locked until the process ends.
  *
  * @throws InputError if folder or ports cannot be used, or the disk fails. A restart recovers what is durable.
  */
 export async function serve(cluster: Cluster, self: Server, options: ServeOptions): Promise<void> {
-  checkExposure(cluster, self, options);
+  checkEncryption(cluster, self, options);
   const files = await openFolder(cluster, self);
   const monitor = new Monitor(options.log);
-  /** Undefined before the boot and after the end. */
+  /** Undefined before the boot and after the shutdown. */
   let running: Process<AnyPacket> | undefined;
   const receive: OnPacket = (from, packet) => {
     monitor.packets.inc({ fate: 'received' });
@@ -55,7 +55,7 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
   });
   monitor.gauge('unreachable_peers', 'Servers to which there is no connection.', () => peers.unreachable.length);
   monitor.gauge('clients', 'Clients that are logged in.', () => clients?.count ?? 0);
-  const send = sender(cluster, (to, bytes) => {
+  const send = encodingSender(cluster, (to, bytes) => {
     if (to === self.id) setImmediate(() => receive(to, cluster.codec.decode(bytes) as AnyPacket));
     const isSent = to === self.id || peers.send(to, bytes) || clients?.send(to, bytes);
     monitor.packets.inc({ fate: isSent ? 'sent' : 'dropped' });
@@ -109,7 +109,7 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
 }
 
 /** A gateway sends one packet to many clients, so it is encoded once. Sent packets never change. */
-function sender({ codec }: Cluster, sendBytes: (to: NodeId, bytes: Uint8Array) => void) {
+function encodingSender({ codec }: Cluster, sendBytes: (to: NodeId, bytes: Uint8Array) => void) {
   let latest: { readonly packet: AnyPacket; readonly bytes: Uint8Array } | undefined;
   return (to: NodeId, packet: AnyPacket): void => {
     if (latest?.packet !== packet) latest = { packet, bytes: codec.encode(packet) };
@@ -117,8 +117,8 @@ function sender({ codec }: Cluster, sendBytes: (to: NodeId, bytes: Uint8Array) =
   };
 }
 
-/** @throws InputError if messages would leave the machine unencrypted, and the user has not asked for that. */
-function checkExposure({ tls, servers, errorAt }: Cluster, self: Server, { isInsecure, bind }: ServeOptions): void {
+/** @throws InputError if messages would leave the machine unencrypted, without `--insecure`. */
+function checkEncryption({ tls, servers, errorAt }: Cluster, self: Server, { isInsecure, bind }: ServeOptions): void {
   try {
     if (tls !== undefined) createSecureContext(tls);
   } catch (error) {

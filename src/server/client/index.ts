@@ -17,17 +17,17 @@ import { correctRules } from '../../protocols/rooms/state/rules.ts';
 import type { Settings } from '../../protocols/rooms/state/settings.ts';
 import { codec as roomsCodec } from '../../protocols/rooms/wire/codec.ts';
 import { realHost } from '../host.ts';
-import { Links, loadSocketClass } from './links.ts';
+import { Connections, loadSocketClass } from './connections.ts';
 import { maxIdBytes, topologyOf, type Welcome } from './login.ts';
 
 export type { Outcome };
 
 export interface ChatMessage {
   readonly room: string;
-  /** 1, 2, 3 … in its room, the same for everybody. */
+  /** The sequence number in the room, from 1. All clients see the same numbers. */
   readonly position: number;
   readonly id: string;
-  /** The gateway has checked it. */
+  /** Authenticated by the gateway. */
   readonly sender: string;
   readonly text: string;
 }
@@ -40,29 +40,31 @@ export interface SendResult {
 }
 
 export interface ConnectOptions {
-  /** Of one gateway or several. The client learns the others. */
+  /** The URL of one or more gateways. The client discovers the others. */
   readonly url: string | readonly string[];
   readonly token: string;
-  /** By room, the last position that the application has. Default: 0, for all messages that are kept. */
+  /** For each room, the last position that the application has. Default: 0, which delivers all retained messages. */
   readonly after?: Readonly<Record<string, number>>;
-  /** Once for each message, in order, also for the user's own. */
+  /** Called once for each message, in order, including the user's own messages. */
   readonly onMessage?: (message: ChatMessage) => void;
-  /** The room no longer keeps these positions, both inclusive. */
+  /** Called if the room no longer retains the positions `from` to `to`, inclusive. */
   readonly onGap?: (room: string, from: number, to: number) => void;
-  /** While `offline`, messages wait. `closed`: the server has rejected the client for good. */
+  /** While `offline`, sent messages are queued. `closed`: the server has rejected the client permanently. */
   readonly onStatus?: (status: 'online' | 'offline' | 'closed', reason?: string) => void;
-  /** How long `connect` tries. Default: 10,000. Later the client tries for ever. */
+  /** The timeout of `connect`. Default: 10,000. Reconnects have no timeout. */
   readonly timeoutMs?: number;
-  /** If the cluster runs another protocol than `rooms`. Its clients have no disk. */
+  /** The cluster's protocol, if it is not `rooms`. Its clients get no disk. */
   readonly protocol?: Protocol;
-  /** Hears all reports of the protocol, for example to write them down for `tutti check`. */
+  /** Receives all observations of the protocol, for example to record them for `tutti check`. */
   readonly observer?: Partial<Observer>;
 }
 
 export interface ChatClient {
   readonly user: string;
   readonly rooms: readonly string[];
-  /** Retries until the outcome is known, or `timeoutMs` has passed. Never rejects. Messages to a room keep their order. */
+  /**
+   * Retries until the outcome is known, or `timeoutMs` has passed. Never rejects. Messages to a room keep their order.
+   */
   send(room: string, text: string, options?: { readonly timeoutMs?: number }): Promise<SendResult>;
   /** Messages without an outcome become `unknown`. */
   close(): void;
@@ -89,24 +91,24 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
     const fail = (description: string) => {
       clearTimeout(timeout);
       if (session !== undefined) return session.fail(description);
-      links.close();
+      connections.close();
       reject(new Error(description));
     };
     const timeout = setTimeout(() => fail(problem), Math.min(timeoutMs, 2 ** 31 - 1));
-    const links: Links = new Links(socketClass, urls, token, {
+    const connections: Connections = new Connections(socketClass, urls, token, {
       onBytes: (from, bytes) => session?.receive(from, bytes),
       onProblem(description, isFinal) {
         problem = description;
         if (isFinal) fail(description);
       },
-      onHelloResponse(welcome) {
+      onWelcome(welcome) {
         if (welcome.protocol !== (protocol?.name ?? 'rooms'))
           return fail(`the cluster runs ${welcome.protocol}: pass it as the option protocol`);
         const unknown = Object.keys(options.after ?? {}).find((room) => !welcome.shape.rooms.includes(room));
         if (unknown !== undefined)
           return fail(`after: there is no room "${unknown}"; rooms are ${welcome.shape.rooms.join(', ')}`);
         clearTimeout(timeout);
-        session = new Session(welcome, links, options);
+        session = new Session(welcome, connections, options);
         resolve(session);
       },
     });
@@ -125,31 +127,31 @@ class Session implements ChatClient {
   readonly user: string;
   readonly rooms: readonly string[];
   readonly #maxTextBytes: number;
-  readonly #links: Links;
+  readonly #connections: Connections;
   readonly #codec: NonNullable<Protocol['codec']>;
   readonly #host: ReturnType<typeof realHost>;
   readonly #process: Process<AnyPacket>;
-  /** By the id of the message. */
+  /** Keyed by message id. */
   readonly #pending = new Map<string, (outcome: Outcome, reason?: string) => void>();
   readonly #onStatus: ConnectOptions['onStatus'];
   #isClosed = false;
   #closeReason = 'the client is closed';
 
-  constructor(welcome: Welcome, links: Links, options: ConnectOptions) {
+  constructor(welcome: Welcome, connections: Connections, options: ConnectOptions) {
     this.user = welcome.user;
     this.rooms = welcome.shape.rooms;
     this.#maxTextBytes = welcome.maxTextBytes;
-    this.#links = links;
+    this.#connections = connections;
     this.#onStatus = options.onStatus;
     this.#codec = options.protocol?.codec ?? roomsCodec;
     this.#host = realHost({
       id: welcome.id,
-      send: (to, packet) => links.send(to, this.#codec.encode(packet)),
+      send: (to, packet) => connections.send(to, this.#codec.encode(packet)),
       disk: noDisk,
       observers: [options.observer ?? {}, this.#observer(options)],
     });
     this.#process = boot(this.#host, welcome, options);
-    // A position from another cluster would hide messages without a word. A read shows where the room ends.
+    // A position from another cluster would silently skip messages. A read returns the room's last position.
     for (const [read, [room, from]] of Object.entries(options.after ?? {}).entries()) {
       if (from > 0) this.#process.perform?.({ kind: 'read', read, room, from, limit: 1 });
     }
@@ -164,7 +166,9 @@ class Session implements ChatClient {
     const id = `${this.user}:${Array.from(crypto.getRandomValues(new Uint32Array(3)), (word) => word.toString(36)).join('')}`;
     const message = makeMessage(id, text);
     const reason =
-      typeof text !== 'string' ? 'the text is no string' : this.#whyRefused(room, message.bytes.length - id.length - 1);
+      typeof text !== 'string'
+        ? 'the text is no string'
+        : this.#refusalReason(room, message.bytes.length - id.length - 1);
     if (reason !== undefined) return { id, outcome: 'refused', reason };
     return new Promise((resolve) => {
       const settle = (outcome: Outcome, why?: string) => {
@@ -184,7 +188,7 @@ class Session implements ChatClient {
     this.#isClosed = true;
     this.#process.perform?.({ kind: 'disconnect' });
     this.#host.stop();
-    this.#links.close();
+    this.#connections.close();
     for (const settle of this.#pending.values()) settle('unknown', this.#closeReason);
   }
 
@@ -194,7 +198,7 @@ class Session implements ChatClient {
     this.#onStatus?.('closed', reason);
   }
 
-  #whyRefused(room: string, sizeBytes: number): string | undefined {
+  #refusalReason(room: string, sizeBytes: number): string | undefined {
     if (this.#isClosed) return this.#closeReason;
     if (!this.rooms.includes(room)) return `there is no room ${JSON.stringify(room)}`;
     return sizeBytes > this.#maxTextBytes
@@ -204,7 +208,7 @@ class Session implements ChatClient {
 
   #observer({ onMessage, onGap, onStatus, after = {} }: ConnectOptions): Partial<Observer> {
     const known = new Map(Object.entries(after));
-    // The application runs after the handler: it may call `send`, or throw.
+    // Application callbacks run after the protocol's handler, because they may call `send` or throw.
     const later = (action: () => void) => queueMicrotask(() => this.#isClosed || action());
     return {
       outcome: (_room, id, outcome, reason) => this.#pending.get(id)?.(outcome, reason),
@@ -225,7 +229,7 @@ class Session implements ChatClient {
   }
 }
 
-/** Room for the id, the room's name and the other fields, with each message of a packet. */
+/** An upper bound for the bytes that a message needs besides its text: id, room name and other fields. */
 const overheadBytes = maxIdBytes + 256;
 
 function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }: ConnectOptions): Process<AnyPacket> {

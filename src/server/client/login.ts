@@ -1,10 +1,10 @@
 /**
- * The greeting on a WebSocket. The client sends its token as text, and the server answers with a `Welcome` as JSON. Then
- * each binary frame is one packet. An empty one only shows that the connection lives.
+ * The handshake on a WebSocket. The client sends its token as text, and the server answers with a `Welcome` as JSON.
+ * Then each binary frame is one packet. An empty frame is a keep-alive.
  */
 import type { NodeId, Topology } from '../../contract/index.ts';
 
-/** Raised when greeting or packets change. */
+/** Increment this version when the handshake or the packets change. */
 export const subprotocol = 'tutti.1';
 
 export const keepAliveMs = 3_000;
@@ -12,22 +12,22 @@ export const keepAliveMs = 3_000;
 /** The id of a message is `USER:RANDOM`. */
 export const maxIdBytes = 100;
 
-/** Why a server closes a connection. Only after `taken` can another try succeed. */
+/** Why a server closes a connection. A retry can succeed only after `taken`. */
 export const closeCodes = { token: 4001, version: 4002, packet: 4003, taken: 4004 } as const;
 
-/** A topology in which every place for a client is a member of every room. */
+/** A topology with a fixed number of client nodes, called slots. Every slot is a member of every room. */
 export interface ClusterShape extends Omit<Topology, 'clients' | 'rooms'> {
-  readonly places: number;
+  readonly slots: number;
   readonly rooms: readonly string[];
 }
 
 export interface Welcome {
-  /** The place of the client, as a node. */
+  /** The node id of the client's slot. */
   readonly id: NodeId;
   readonly user: string;
-  /** The node that answers. */
+  /** The node that sends this welcome. */
   readonly server: NodeId;
-  /** All nodes that take clients. */
+  /** All nodes that accept clients. */
   readonly urls: readonly (readonly [NodeId, string])[];
   readonly protocol: string;
   readonly shape: ClusterShape;
@@ -35,7 +35,7 @@ export interface Welcome {
   readonly maxFrameBytes: number;
 }
 
-export function topologyOf({ places, rooms, ...rest }: ClusterShape): Topology {
-  const members = Array.from({ length: places }, (_, nth) => nth + 1);
-  return { ...rest, clients: places, rooms: rooms.map((name) => ({ name, members })) };
+export function topologyOf({ slots, rooms, ...rest }: ClusterShape): Topology {
+  const members = Array.from({ length: slots }, (_, nth) => nth + 1);
+  return { ...rest, clients: slots, rooms: rooms.map((name) => ({ name, members })) };
 }

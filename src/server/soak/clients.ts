@@ -1,4 +1,4 @@
-/** The clients of a soak. They share a process and a history, so the order of their lines is the order in time. */
+/** The clients of a soak test. They share a process and a history file, so their lines are in real-time order. */
 import { randomInt } from 'node:crypto';
 import { makeMessage, type Protocol } from '../../contract/index.ts';
 import { type ChatClient, connect } from '../client/index.ts';
@@ -12,10 +12,10 @@ export class SoakClients {
   /** Messages are numbered from 1. */
   sent = 0;
   newestAccepted = 0;
-  /** By user, the ids of the messages that it was shown. */
-  readonly #shown = new Map<string, Set<string>>();
-  /** The ids of all messages that were accepted or shown. */
-  readonly #due = new Set<string>();
+  /** For each user, the ids of the delivered messages. */
+  readonly #delivered = new Map<string, Set<string>>();
+  /** The ids of all messages that were accepted or delivered. Every user must get them. */
+  readonly #expected = new Set<string>();
   readonly #clients: ChatClient[] = [];
   readonly #config: Config;
   readonly #history: HistoryFile;
@@ -25,7 +25,7 @@ export class SoakClients {
     this.#config = config;
     this.#history = history;
     this.#protocol = protocol;
-    // Every user is a member from the start. So the judge expects all messages, also of a user who connects late.
+    // Every user is a member from the start. So the checker expects even a late user to get all messages.
     for (const node of Object.keys(config.users))
       for (const room of config.topology.rooms) history.write({ event: 'joined', node, room });
   }
@@ -35,21 +35,21 @@ export class SoakClients {
   }
 
   get undelivered(): number {
-    return [...this.#shown.values()].reduce((sum, { size }) => sum + this.#due.size - size, 0);
+    return [...this.#delivered.values()].reduce((sum, { size }) => sum + this.#expected.size - size, 0);
   }
 
   /** @throws Error if no gateway answers. */
   async connect(user: string, url: readonly string[]): Promise<void> {
-    const shown = new Set<string>();
-    this.#shown.set(user, shown);
+    const delivered = new Set<string>();
+    this.#delivered.set(user, delivered);
     const client = await connect({
       url,
       token: this.#config.users[user]!.token,
       ...(this.#protocol && { protocol: this.#protocol }),
       observer: this.#history.observer(user, (id) => makeMessage(id, textOf(user))),
       onMessage: ({ id }) => {
-        shown.add(id);
-        this.#due.add(id);
+        delivered.add(id);
+        this.#expected.add(id);
       },
     });
     this.#clients.push(client);
@@ -74,7 +74,7 @@ export class SoakClients {
     const { id, outcome } = await client.send(room, textOf(client.user));
     this.outcomes[outcome]++;
     if (outcome !== 'accepted') return;
-    this.#due.add(id);
+    this.#expected.add(id);
     this.newestAccepted = Math.max(this.newestAccepted, number);
   }
 }

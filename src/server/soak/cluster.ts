@@ -1,6 +1,6 @@
 /**
- * The servers of a soak, one process each. Each reads its own copy of the configuration, in which proxies stand in for
- * all other servers. Clients reach the gateways through proxies too.
+ * The servers of a soak test, one process each. Each reads its own copy of the configuration, in which proxies replace
+ * the addresses of all other servers. Clients reach the gateways through proxies too.
  */
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
@@ -11,15 +11,15 @@ import { InputError } from '../../scenario/errors.ts';
 import type { Config } from '../config.ts';
 import { privateFileMode } from '../disk.ts';
 import { localPortCount, type ServerProcess, spawnServer } from '../local.ts';
-import { Link } from './link.ts';
+import { TcpProxy } from './proxy.ts';
 
 export class SoakCluster {
   readonly names: readonly string[];
-  readonly links: Link[] = [];
+  readonly proxies: TcpProxy[] = [];
   readonly urls: string[] = [];
-  /** One file for each process, oldest first. */
+  /** The history file of each process, oldest first. */
   readonly histories: string[] = [];
-  /** Servers that ended by themselves, one sentence each. */
+  /** A description of each unexpected exit of a server. */
   readonly crashes: string[] = [];
   /** The winner of each election. */
   readonly leaders: string[] = [];
@@ -27,14 +27,14 @@ export class SoakCluster {
   readonly running = new Map<string, ServerProcess>();
   readonly #processes = new Set<ServerProcess>();
   readonly #config: Config;
-  readonly #words: readonly string[];
+  readonly #args: readonly string[];
   readonly #log: (line: string) => void;
 
-  /** `words` are further options of `tutti cluster serve`. */
-  constructor(config: Config, words: readonly string[], log: (line: string) => void) {
+  /** `args` are further options of `tutti cluster serve`. */
+  constructor(config: Config, args: readonly string[], log: (line: string) => void) {
     this.names = Object.keys(config.nodes);
     this.#config = config;
-    this.#words = words;
+    this.#args = args;
     this.#log = log;
   }
 
@@ -45,14 +45,14 @@ export class SoakCluster {
     let shared = readText(this.#config.file);
     for (const [name, { websocket }] of nodes) {
       if (websocket === undefined) continue;
-      const url = `ws://${await this.#addLink('clients', name, websocket.port)}`;
+      const url = `ws://${await this.#addProxy('clients', name, websocket.port)}`;
       shared = shared.replace(websocket.text, `${websocket.text}, url: '${url}'`);
       this.urls.push(url);
     }
     for (const from of this.names) {
       let own = shared;
       for (const [to, { address }] of nodes)
-        if (to !== from) own = own.replace(address.text, await this.#addLink(from, to, address.port));
+        if (to !== from) own = own.replace(address.text, await this.#addProxy(from, to, address.port));
       writeWhole(this.#pathOf(`${from}.yaml`), [own], privateFileMode);
     }
   }
@@ -60,21 +60,21 @@ export class SoakCluster {
   start(name: string): void {
     const history = this.#pathOf(`${name}.${this.histories.length + 1}.jsonl`);
     this.histories.push(history);
-    const words = [this.#pathOf(`${name}.yaml`), '--node', name, '--history', history, ...this.#words];
-    const server = spawnServer(words, (line) => {
+    const args = [this.#pathOf(`${name}.yaml`), '--node', name, '--history', history, ...this.#args];
+    const server = spawnServer(args, (line) => {
       if (line.includes(' leads shard ')) this.leaders.push(name);
       this.#log(line);
     });
     this.#processes.add(server);
-    void server.isListening.then((is) => is && this.running.set(name, server));
+    void server.isListening.then((isListening) => isListening && this.running.set(name, server));
     void server.ended.then((end) => {
       this.#processes.delete(server);
       this.running.delete(name);
-      if (!stopped.includes(end)) this.crashes.push(`${name} has ended by itself (${end})`);
+      if (!expectedExits.includes(end)) this.crashes.push(`${name} has ended by itself (${end})`);
     });
   }
 
-  /** Sends all signals before it returns. */
+  /** Sends every SIGKILL synchronously, so it also works in an `exit` handler. */
   readonly killAll = async (): Promise<void> => {
     for (const { child } of this.#processes) child.kill('SIGKILL');
     await Promise.all([...this.#processes].map(({ ended }) => ended));
@@ -83,13 +83,13 @@ export class SoakCluster {
   async close(): Promise<void> {
     await this.killAll();
     process.off('exit', this.killAll);
-    for (const link of this.links) link.close();
+    for (const proxy of this.proxies) proxy.close();
   }
 
-  #addLink(from: string, to: string, port: number): Promise<string> {
-    const link = new Link(from, to);
-    this.links.push(link);
-    return link.listen(port);
+  #addProxy(from: string, to: string, port: number): Promise<string> {
+    const proxy = new TcpProxy(from, to);
+    this.proxies.push(proxy);
+    return proxy.listen(port);
   }
 
   #pathOf(name: string): string {
@@ -97,10 +97,10 @@ export class SoakCluster {
   }
 }
 
-/** Ends that come from outside. A terminal sends its signals to the servers too. */
-const stopped: readonly (number | string)[] = [0, 'SIGKILL', 'SIGINT', 'SIGTERM', 'SIGHUP'];
+/** Exit codes and signals that are no crash. A terminal sends its signals to the servers too. */
+const expectedExits: readonly (number | string)[] = [0, 'SIGKILL', 'SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** Consecutive, and below the ports that the system hands out, so that no other socket gets the port of a killed server. */
+/** Consecutive free ports below the ephemeral range, so that no other socket gets the port of a killed server. */
 export async function freePorts(count = localPortCount): Promise<readonly number[]> {
   const ports: number[] = [];
   for (let port = randomInt(10_000, 30_000); ports.length < count; port++) {

@@ -1,15 +1,15 @@
-/** The faults of a soak. Each hits a server that runs, and the leader more often than others. */
+/** The faults of a soak test. Each hits a running server, and the leader more often than the others. */
 import { randomInt } from 'node:crypto';
 import type { SoakCluster } from './cluster.ts';
 
 interface Fault {
   readonly description: string;
-  readonly lastsMs: number;
+  readonly durationMs: number;
   end(): unknown;
 }
 
 /** Pauses and cuts last from less than an election timeout to several. */
-const drawMs = () => randomInt(100, 1_100);
+const randomDurationMs = () => randomInt(100, 1_100);
 
 const pick = <Item>(items: readonly Item[]): Item => items[randomInt(items.length)]!;
 
@@ -19,30 +19,30 @@ export function pickVictim({ running, leaders }: SoakCluster): string {
   return running.has(leader) && randomInt(4) === 0 ? leader : pick([...running.keys()]);
 }
 
-/** Each injects a fault. Undefined if the fault would hit nothing. */
+/** Each function injects a fault, or returns undefined if the fault would have no effect. */
 export const faults = {
   kill(cluster, name) {
     const { child, ended } = cluster.running.get(name)!;
     cluster.running.delete(name);
     child.kill('SIGKILL');
-    return { description: `kill of ${name}`, lastsMs: 0, end: () => ended.then(() => cluster.start(name)) };
+    return { description: `kill of ${name}`, durationMs: 0, end: () => ended.then(() => cluster.start(name)) };
   },
   pause({ running }, name) {
     const { child } = running.get(name)!;
     child.kill('SIGSTOP');
-    return { description: `pause of ${name}`, lastsMs: drawMs(), end: () => child.kill('SIGCONT') };
+    return { description: `pause of ${name}`, durationMs: randomDurationMs(), end: () => child.kill('SIGCONT') };
   },
-  cut({ links }, name) {
+  cut({ proxies }, name) {
     const ends = pick([['from'], ['to'], ['from', 'to']] as const);
     const state = pick(['silent', 'reset'] as const);
-    const chosen = links.filter((link) => ends.some((end) => link[end] === name));
+    const chosen = proxies.filter((proxy) => ends.some((end) => proxy[end] === name));
     if (!chosen.some(({ isInUse }) => isInUse)) return undefined;
-    for (const link of chosen) link.set(state);
+    for (const proxy of chosen) proxy.set(state);
     return {
       description: `cut ${ends.join(' and ')} ${name} (${state})`,
-      lastsMs: drawMs(),
+      durationMs: randomDurationMs(),
       end() {
-        for (const link of chosen) link.set('open');
+        for (const proxy of chosen) proxy.set('open');
       },
     };
   },

@@ -1,7 +1,7 @@
 /**
- * A soak: clients talk on a real local cluster while servers are killed, paused and cut off. Then all servers are killed
- * at once and started again, and a new client reads everything. The result is a history for the judge. A kill leaves
- * the page cache intact, so only the simulator finds a missing sync.
+ * A soak test: clients send messages to a real local cluster while servers are killed, paused and cut off. Then all
+ * servers are killed at once and started again, and a new client reads everything. The result is a history for the
+ * checker. A kill leaves the page cache intact, so only the simulator finds a missing sync.
  */
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ import { freePorts, SoakCluster } from './cluster.ts';
 import { type FaultKind, faults, pickVictim } from './faults.ts';
 
 export interface SoakOptions {
-  /** A new one. */
+  /** Must be new or empty. */
   readonly folder: string;
   readonly forMs: number;
   readonly mutant: string | undefined;
@@ -40,28 +40,28 @@ export interface SoakResult extends SoakFigures {
   readonly log: string;
   /** Whether the clients had time to read everything after the restart. */
   readonly isFinished: boolean;
-  /** Failures that a history cannot show, one sentence each. */
+  /** Failures that a history cannot show, such as a crashed server. */
   readonly problems: readonly string[];
 }
 
-/** How many faults of each kind a soak needs to pass. */
+/** How many faults of each kind a soak test needs to pass. */
 export const minFaults = (forMs: number): number => Math.ceil(forMs / 3_000);
 
 const sendEveryMs = 10;
-/** Later the rooms would drop their oldest messages. */
+/** In a longer test, the rooms would exceed their retention and drop messages. */
 export const maxSoakMinutes = 30;
 /** A slow machine gets this much more time to reach `minFaults`. */
 const maxOvertimeMs = 30_000;
 /** The longest wait without any progress. */
-const patienceMs = { start: 60_000, clients: 20_000 };
-const talkers = ['ann', 'bob', 'cleo', 'dan'];
+const stallTimeoutMs = { start: 60_000, clients: 20_000 };
+const senders = ['ann', 'bob', 'cleo', 'dan'];
 const newcomer = 'newcomer';
 /** Small files, so that a short soak has snapshots and new segments. */
 const settings = { snapshotBytes: 16_384, segmentBytes: 16_384 };
 
 /** Leaves no process behind. @throws InputError or FileError if the folder cannot be used. */
 export async function soak(options: SoakOptions): Promise<SoakResult> {
-  const local = { ports: await freePorts(), users: [...talkers, newcomer], settings };
+  const local = { ports: await freePorts(), users: [...senders, newcomer], settings };
   return new Soak(readConfig(await ensureLocalCluster(join(options.folder, 'cluster'), local)), options).run();
 }
 
@@ -75,7 +75,7 @@ class Soak {
   readonly #faults = { kill: 0, pause: 0, cut: 0 };
   readonly #problems = new Set<string>();
   #faultsMs = 0;
-  #isDiskBroken = false;
+  #hasHistoryFailed = false;
 
   constructor(config: Config, options: SoakOptions) {
     const { folder, mutant } = options;
@@ -83,7 +83,7 @@ class Soak {
     this.#options = options;
     this.#log = join(folder, 'soak.log');
     this.#clientHistory = new HistoryFile(config.pathOf('clients.jsonl'), () => {
-      this.#isDiskBroken = true;
+      this.#hasHistoryFailed = true;
     });
     this.#cluster = new SoakCluster(config, mutant ? ['--mutant', mutant] : [], (line) => this.#write(line));
     const protocol = mutant ? rooms.mutants?.[mutant]?.apply(rooms) : undefined;
@@ -94,8 +94,8 @@ class Soak {
     let isFinished = false;
     try {
       await this.#cluster.open();
-      if (await this.#start(talkers)) {
-        await this.#talkUnderFaults();
+      if (await this.#start(senders)) {
+        await this.#sendUnderFaults();
         isFinished = !this.#isStopped && (await this.#restartAndRead());
       }
     } finally {
@@ -110,7 +110,7 @@ class Soak {
   }
 
   get #isStopped(): boolean {
-    return this.#options.signal.aborted || this.#isDiskBroken || this.#cluster.crashes.length > 0;
+    return this.#options.signal.aborted || this.#hasHistoryFailed || this.#cluster.crashes.length > 0;
   }
 
   get #figures(): SoakFigures {
@@ -122,7 +122,7 @@ class Soak {
   async #start(users: readonly string[]): Promise<boolean> {
     const { names, running, urls } = this.#cluster;
     for (const name of names) this.#cluster.start(name);
-    if (!(await this.#waitFor('the servers to start', () => names.length - running.size, patienceMs.start)))
+    if (!(await this.#waitFor('the servers to start', () => names.length - running.size, stallTimeoutMs.start)))
       return false;
     const results = await Promise.allSettled(users.map((user) => this.#clients.connect(user, urls)));
     const failure = results.find((result) => result.status === 'rejected');
@@ -130,11 +130,11 @@ class Soak {
     return failure === undefined;
   }
 
-  /** Each kind of fault has its own pace, so faults overlap by chance. */
-  async #talkUnderFaults(): Promise<void> {
+  /** Each kind of fault has its own random schedule, so faults can overlap. */
+  async #sendUnderFaults(): Promise<void> {
     const { forMs, onProgress } = this.#options;
     const startMs = performance.now();
-    const talk = setInterval(() => {
+    const sendTimer = setInterval(() => {
       this.#faultsMs = performance.now() - startMs;
       this.#clients.sendOne();
     }, sendEveryMs);
@@ -150,18 +150,18 @@ class Soak {
         onProgress(this.#figures);
       }
     };
-    await Promise.all((Object.keys(faults) as FaultKind[]).map(repeat)).finally(() => clearInterval(talk));
+    await Promise.all((Object.keys(faults) as FaultKind[]).map(repeat)).finally(() => clearInterval(sendTimer));
   }
 
-  /** Whether the fault happened, and the cluster went on after it. */
+  /** Whether the fault happened, and the cluster accepted a message after it. */
   async #inject(kind: FaultKind): Promise<boolean> {
     const cluster = this.#cluster;
     const fault = cluster.running.size > 0 ? faults[kind](cluster, pickVictim(cluster)) : undefined;
     if (fault === undefined) return false;
     this.#write(
-      `${new Date().toISOString()} ${fault.description}${fault.lastsMs > 0 ? ` for ${fault.lastsMs}ms` : ''}`,
+      `${new Date().toISOString()} ${fault.description}${fault.durationMs > 0 ? ` for ${fault.durationMs}ms` : ''}`,
     );
-    await sleep(fault.lastsMs);
+    await sleep(fault.durationMs);
     await fault.end();
     const { sent } = this.#clients;
     return this.#waitFor('a new message to be accepted', () => Math.max(0, sent + 1 - this.#clients.newestAccepted));
@@ -177,8 +177,8 @@ class Soak {
     return !this.#isStopped;
   }
 
-  /** Waits until nothing is missing. It counts ticks, so that a pause of this process blames nobody. */
-  async #waitFor(goal: string, missing: () => number, maxIdleMs = patienceMs.clients): Promise<boolean> {
+  /** Waits until nothing is missing. The timeout counts ticks, so a pause of this process does not trigger it. */
+  async #waitFor(goal: string, missing: () => number, maxIdleMs = stallTimeoutMs.clients): Promise<boolean> {
     const tickMs = 20;
     for (let idleMs = 0; missing() > 0 && !this.#isStopped; ) {
       if (idleMs >= maxIdleMs) {
@@ -193,13 +193,13 @@ class Soak {
   }
 
   /**
-   * Only in a single file does the judge check the order in time. The lines of servers come last: a late delivery claims
-   * less than an early one.
+   * Merges all histories, because the checker verifies real-time order only within one file. The servers' lines come
+   * last: a delivery that is recorded too late cannot cause a false violation.
    */
   *#allLines(): Generator<string> {
     for (const file of [this.#config.pathOf('clients.jsonl'), ...this.#cluster.histories.filter(exists)])
       for (const line of readCompleteLines(file)) yield `${line}\n`;
-    // A follower may be behind when it is killed for the last time.
+    // A follower may lag at the final kill. The `left` excuses it from the remaining messages.
     for (const [node, { websocket }] of Object.entries(this.#config.nodes))
       for (const room of websocket ? [] : this.#config.topology.rooms)
         yield `${JSON.stringify({ event: 'left', node, room })}\n`;

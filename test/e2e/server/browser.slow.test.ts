@@ -6,12 +6,12 @@ import type { AddressInfo } from 'node:net';
 import { chromium } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { chromiumPath } from '../../support/executables.ts';
-import { messageIdOf, newCluster, until } from './cluster.ts';
+import { newCluster, tokenOf, until } from './cluster.ts';
 
 const script = (url: string) => `import { connect } from '/runtime/client/index.js';
 try { eval('1'); } catch (error) { console.log(error.name); }
 const onMessage = ({ sender, text }) => console.log(sender, text);
-const chat = await connect({ url: '${url}', token: '${messageIdOf('bob')}', onMessage, timeoutMs: 120000 });
+const chat = await connect({ url: '${url}', token: '${tokenOf('bob')}', onMessage, timeoutMs: 120000 });
 document.title = (await chat.send('general', 'Grüße 👋')).outcome;`;
 
 it.skipIf(chromiumPath === undefined)('a page chats across a restart of its gateway', async () => {

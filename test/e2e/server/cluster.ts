@@ -19,7 +19,7 @@ export const until = <Value>(check: () => Value | Promise<Value>) =>
   vi.waitFor(check, { timeout: patienceMs, interval: 10 });
 
 export const secret = 'the-secret-of-the-servers';
-export const messageIdOf = (user: string) => `the-long-token-of-${user}`;
+export const tokenOf = (user: string) => `the-long-token-of-${user}`;
 
 /** The command as a process that ends with the test. */
 export function spawnTutti(folder: string, words: readonly string[], options?: CommandOptions) {
@@ -77,7 +77,7 @@ export async function newCluster(
     spawn: (name: string, options?: CommandOptions) =>
       spawnTutti(folder, ['cluster', 'serve', file, '--node', name], options),
     logs: (text: string) => until(() => expect(lines.join('\n')).toContain(text)),
-    join: (user: string, options?: Partial<ConnectOptions>) => joinAs({ url, token: messageIdOf(user), ...options }),
+    join: (user: string, options?: Partial<ConnectOptions>) => joinAs({ url, token: tokenOf(user), ...options }),
     async metric(name: string, series: string) {
       const text = await (await admin(name, '/metrics')).text();
       return Number.parseFloat(text.split(`\ntutti_${series} `)[1] ?? '0');
@@ -93,11 +93,11 @@ async function configOf(names: readonly string[]) {
     admin: address(),
     ...(name === names.at(-1) && { websocket: address() }),
   });
-  const users = ['ann', 'eve', 'bob'].map((name, nth) => [name, { place: nth + 1, token: messageIdOf(name) }]);
+  const users = ['ann', 'eve', 'bob'].map((name, nth) => [name, { slot: nth + 1, token: tokenOf(name) }]);
   return {
     cluster: 'test',
     secret,
-    topology: { gateways: 1, places: 3 },
+    topology: { gateways: 1, slots: 3 },
     nodes: Object.fromEntries(names.map((name) => [name, ports(name)])),
     users: Object.fromEntries(users),
   };

@@ -8,13 +8,13 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const text = `cluster: test
 secret: the-secret-of-the-servers
-topology: { replicas: 1, gateways: 1, places: 2 }
+topology: { replicas: 1, gateways: 1, slots: 2 }
 nodes:
   s1r1: { address: 127.0.0.1:1 }
   gw1: { address: 127.0.0.1:2, websocket: 127.0.0.1:3, admin: 127.0.0.1:4 }
 users:
-  ann: { place: 1, token: the-long-token-of-ann }
-  bob: { place: 2, token: the-long-token-of-bob }
+  ann: { slot: 1, token: the-long-token-of-ann }
+  bob: { slot: 2, token: the-long-token-of-bob }
 # more
 `;
 
@@ -32,8 +32,8 @@ it.each([
   ['127.0.0.1:1', '127.0.0.1:70000', 5, 'expected HOST:PORT'],
   ['127.0.0.1:2', '127.0.0.1:1', 6, 's1r1 has the same address'],
   ['websocket: 127.0.0.1:3,', '', 6, '"websocket" is missing'],
-  ['place: 2', 'place: 1', 9, 'ann has the same place'],
-  ['place: 2', 'place: 3', 9, 'there is no place 3'],
+  ['slot: 2', 'slot: 1', 9, 'ann has the same slot'],
+  ['slot: 2', 'slot: 3', 9, 'there is no slot 3'],
   ['of-bob', 'of-ann', 9, 'ann has the same token'],
   ['bob:', '"ann:b":', 9, 'expected a name of letters'],
   ['# more', 'origins: [https://example.org/chat]', 10, 'expected an origin such as'],

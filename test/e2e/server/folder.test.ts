@@ -21,7 +21,7 @@ it('a node leaves a foreign folder as it is', async () => {
     [right.replace('"format":1', '"format":0'), 'the data has format 0, and this tutti reads format 1'],
     [right.replace('s1r1', 's1r2'), 'belongs to node "s1r2", not to "s1r1"'],
     [right.replace('test', 'other'), 'belongs to cluster "other", not to "test"'],
-    [right.replace('"places":3', '"places":4'), 'belongs to topology'],
+    [right.replace('"slots":3', '"slots":4'), 'belongs to topology'],
     [right.slice(0, 20), 'is damaged'],
     ['null', 'is damaged'],
   ] as const) {

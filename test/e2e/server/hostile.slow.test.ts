@@ -9,7 +9,7 @@ import { makeMessage } from '../../../src/contract/index.ts';
 import { codec } from '../../../src/protocols/rooms/wire/codec.ts';
 import type { Packet, PacketOf } from '../../../src/protocols/rooms/wire/packets.ts';
 import { closeCodes, subprotocol } from '../../../src/server/client/login.ts';
-import { messageIdOf, newCluster, numbered, type TestCluster, until } from './cluster.ts';
+import { newCluster, numbered, type TestCluster, tokenOf, until } from './cluster.ts';
 
 const room = 'general';
 /** After four servers and ann. */
@@ -46,7 +46,7 @@ async function logInEve(cluster: TestCluster) {
   // The gateway may not yet have seen the end of her last connection.
   const { socket, closed } = await until(async () => {
     const opened = await open(cluster);
-    opened.socket.send(messageIdOf('eve'));
+    opened.socket.send(tokenOf('eve'));
     expect(await Promise.race([once(opened.socket, 'message'), opened.closed])).not.toBe(closeCodes.taken);
     return opened;
   });
@@ -83,8 +83,8 @@ describe('strangers', () => {
     const { cluster } = world;
     await expect(cluster.join('mallory')).rejects.toThrow('the token is unknown');
     for (const [protocol, first, code] of [
-      ['tutti.0', messageIdOf('eve'), closeCodes.version],
-      [subprotocol, messageIdOf('ann'), closeCodes.taken],
+      ['tutti.0', tokenOf('eve'), closeCodes.version],
+      [subprotocol, tokenOf('ann'), closeCodes.taken],
       [subprotocol, codec.encode(hello), closeCodes.token],
     ] as const) {
       const { socket, closed } = await open(cluster, protocol);

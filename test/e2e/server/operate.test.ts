@@ -15,7 +15,7 @@ import { rooms } from '../../../src/protocols/rooms/index.ts';
 import { subprotocol } from '../../../src/server/client/login.ts';
 import { opensslPath } from '../../support/executables.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { messageIdOf, newCluster, secret, spawnTutti, until } from './cluster.ts';
+import { newCluster, secret, spawnTutti, tokenOf, until } from './cluster.ts';
 
 it.each(['address', 'websocket', 'admin'] as const)('a taken port of %s is an error with its line', async (key) => {
   const cluster = await newCluster();
@@ -76,7 +76,7 @@ it('an operator replaces a replica by a spare', async () => {
   const ann = await cluster.join('ann');
   await ann.say('before');
   await stopThird?.();
-  expect(await post('s1r2', 'voters?replicas=1', messageIdOf('ann'))).toBe(401);
+  expect(await post('s1r2', 'voters?replicas=1', tokenOf('ann'))).toBe(401);
   expect(await post('s1r2', 'explode')).toBe(404);
   for (const wrong of ['', 'replicas=', 'replicas=s1r4', 'replicas=1+2+5', 'replicas=1+2+2'])
     expect(await post('s1r2', `voters?${wrong}`), wrong).toBe(400);
@@ -99,7 +99,7 @@ it.skipIf(opensslPath === undefined)('all ports use TLS (skipped without openssl
   await cluster.startAll(['s1r1', 's1r2', 'gw1']);
   await cluster.start('s1r3', {}, { ...config, tls: { ...config.tls!, ca: undefined } });
   await cluster.logs('s1r3 cannot reach s1r1: self-signed certificate');
-  const environment = { TUTTI_TOKEN: messageIdOf('ann'), NODE_EXTRA_CA_CERTS: cert };
+  const environment = { TUTTI_TOKEN: tokenOf('ann'), NODE_EXTRA_CA_CERTS: cert };
   const chat = spawnTutti(cwd, ['cluster', 'chat', '--url', url], { environment });
   chat.child.stdin.end('private\n');
   expect(await chat.ended).toMatchObject({ code: 0, out: 'general#1 ann: private\n' });

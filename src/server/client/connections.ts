@@ -1,6 +1,6 @@
 /**
- * The WebSockets of a client, in Node and in browsers. A link opens when the protocol sends to a server, and closes when
- * it has turned to another one. A packet without a working link is dropped.
+ * The WebSockets of a client, in Node and in browsers. A connection opens when the protocol sends to a server, and
+ * closes after the protocol has switched to another server. Without a connection, a packet is dropped.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { closeCodes, keepAliveMs, subprotocol, type Welcome } from './login.ts';
@@ -20,25 +20,25 @@ interface Socket {
 
 type SocketClass = new (url: string, protocol: string) => Socket;
 
-/** Node uses `ws` even if it has a WebSocket of its own, which cannot drop a dead connection. */
+/** In Node this is always `ws`, because the built-in WebSocket cannot terminate a dead connection. */
 export async function loadSocketClass(): Promise<SocketClass> {
   return globalThis.process?.versions?.node === undefined
     ? (globalThis.WebSocket as never)
     : ((await import('ws')).WebSocket as never);
 }
 
-export interface LinkEvents {
-  onHelloResponse(welcome: Welcome): void;
+export interface ConnectionEvents {
+  onWelcome(welcome: Welcome): void;
   onBytes(from: NodeId, bytes: Uint8Array): void;
-  /** `isFinal`: another try would fail in the same way. */
+  /** `isFinal`: a retry would fail in the same way. */
   onProblem(description: string, isFinal: boolean): void;
 }
 
-interface Link {
+interface Connection {
   readonly socket: Socket;
-  /** Known after the greeting. */
+  /** Known after the handshake. */
   server?: NodeId;
-  /** Packets that wait for the greeting. */
+  /** Packets that wait for the handshake. */
   readonly waiting: Uint8Array[];
   silentTicks: number;
   unusedTicks: number;
@@ -50,23 +50,23 @@ const maxWaiting = 16;
 const maxBufferedBytes = 1 << 20;
 const finalCodes: readonly number[] = [closeCodes.token, closeCodes.version, closeCodes.packet];
 
-export class Links {
+export class Connections {
   readonly #socketClass: SocketClass;
   readonly #firstUrls: readonly string[];
   readonly #token: string;
-  readonly #events: LinkEvents;
-  /** Empty before the first greeting. */
+  readonly #events: ConnectionEvents;
+  /** The URL of each server. Empty before the first handshake. */
   readonly #urls = new Map<NodeId, string>();
-  readonly #links = new Map<string, Link>();
-  /** Each URL is dialled once in a tick at most. */
+  readonly #connections = new Map<string, Connection>();
+  /** The URLs that were dialled in this tick. Limits reconnects to one per tick. */
   readonly #dialled = new Set<string>();
   readonly #timer = setInterval(() => this.#tick(), tickMs);
-  /** Its link stays open. */
+  /** The URL of the last send. Its connection stays open even when idle. */
   #latestUrl = '';
   #tries = 0;
   #isClosed = false;
 
-  constructor(socketClass: SocketClass, urls: readonly string[], token: string, events: LinkEvents) {
+  constructor(socketClass: SocketClass, urls: readonly string[], token: string, events: ConnectionEvents) {
     this.#socketClass = socketClass;
     this.#firstUrls = urls;
     this.#token = token;
@@ -78,36 +78,37 @@ export class Links {
     const url = this.#urls.get(to);
     if (url === undefined) return;
     this.#latestUrl = url;
-    const link = this.#linkTo(url);
-    if (link === undefined) return;
-    link.unusedTicks = 0;
-    if (link.server === undefined && link.waiting.length < maxWaiting) link.waiting.push(bytes);
-    if (link.server !== undefined && link.socket.bufferedAmount < maxBufferedBytes) link.socket.send(bytes);
+    const connection = this.#connectionTo(url);
+    if (connection === undefined) return;
+    connection.unusedTicks = 0;
+    if (connection.server === undefined && connection.waiting.length < maxWaiting) connection.waiting.push(bytes);
+    if (connection.server !== undefined && connection.socket.bufferedAmount < maxBufferedBytes)
+      connection.socket.send(bytes);
   }
 
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#timer);
-    for (const url of this.#links.keys()) this.#drop(url);
+    for (const url of this.#connections.keys()) this.#drop(url);
   }
 
   #tick(): void {
     this.#dialled.clear();
-    for (const [url, link] of this.#links) {
-      const isUnused = ++link.unusedTicks > maxTicks && url !== this.#latestUrl;
-      if (++link.silentTicks > maxTicks || isUnused) this.#drop(url);
+    for (const [url, connection] of this.#connections) {
+      const isUnused = ++connection.unusedTicks > maxTicks && url !== this.#latestUrl;
+      if (++connection.silentTicks > maxTicks || isUnused) this.#drop(url);
     }
     if (this.#urls.size === 0) this.#latestUrl = this.#firstUrls[this.#tries++ % this.#firstUrls.length] ?? '';
-    this.#linkTo(this.#latestUrl);
+    this.#connectionTo(this.#latestUrl);
   }
 
-  #linkTo(url: string): Link | undefined {
-    if (this.#links.has(url) || this.#dialled.has(url) || this.#isClosed) return this.#links.get(url);
+  #connectionTo(url: string): Connection | undefined {
+    if (this.#connections.has(url) || this.#dialled.has(url) || this.#isClosed) return this.#connections.get(url);
     const socket = new this.#socketClass(url, subprotocol);
-    const link: Link = { socket, waiting: [], silentTicks: 0, unusedTicks: 0 };
+    const connection: Connection = { socket, waiting: [], silentTicks: 0, unusedTicks: 0 };
     let problem = 'the connection is closed';
     this.#dialled.add(url);
-    this.#links.set(url, link);
+    this.#connections.set(url, connection);
     socket.binaryType = 'arraybuffer';
     socket.onopen = () => socket.send(this.#token);
     socket.onerror = ({ message }) => {
@@ -118,14 +119,15 @@ export class Links {
       this.#events.onProblem(`${url}: ${reason || problem}`, finalCodes.includes(code));
     };
     socket.onmessage = ({ data }) => {
-      link.silentTicks = 0;
-      if (link.server === undefined) this.#greet(url, link, String(data));
-      else if (typeof data !== 'string' && data.byteLength > 0) this.#events.onBytes(link.server, new Uint8Array(data));
+      connection.silentTicks = 0;
+      if (connection.server === undefined) this.#completeHandshake(url, connection, String(data));
+      else if (typeof data !== 'string' && data.byteLength > 0)
+        this.#events.onBytes(connection.server, new Uint8Array(data));
     };
-    return link;
+    return connection;
   }
 
-  #greet(url: string, link: Link, text: string): void {
+  #completeHandshake(url: string, connection: Connection, text: string): void {
     const isFirst = this.#urls.size === 0;
     let welcome: Welcome;
     try {
@@ -138,15 +140,15 @@ export class Links {
     }
     // A URL that has worked is better than the announced one.
     this.#urls.set(welcome.server, url);
-    link.server = welcome.server;
-    for (const bytes of link.waiting.splice(0)) link.socket.send(bytes);
-    if (isFirst) this.#events.onHelloResponse(welcome);
+    connection.server = welcome.server;
+    for (const bytes of connection.waiting.splice(0)) connection.socket.send(bytes);
+    if (isFirst) this.#events.onWelcome(welcome);
   }
 
   #drop(url: string): void {
-    const socket = this.#links.get(url)?.socket;
+    const socket = this.#connections.get(url)?.socket;
     if (socket === undefined) return;
-    this.#links.delete(url);
+    this.#connections.delete(url);
     socket.onmessage = socket.onclose = () => {};
     if (socket.terminate === undefined) socket.close();
     else socket.terminate();

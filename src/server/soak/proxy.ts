@@ -1,17 +1,19 @@
-/** A TCP proxy on loopback that can be cut. */
+/** A TCP proxy on loopback that can stall or reset its connections. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-/** `silent`: bytes wait, as TCP makes them while packets are lost. `reset`: connections break, and their bytes are lost. */
-type LinkState = 'open' | 'silent' | 'reset';
+/**
+ * `silent`: bytes are held back, as during packet loss. `reset`: connections are closed, and buffered bytes are lost.
+ */
+type ProxyState = 'open' | 'silent' | 'reset';
 
-export class Link {
+export class TcpProxy {
   readonly from: string;
   readonly to: string;
   readonly #server = createServer();
-  /** Each socket with the one that gets its bytes. */
+  /** Maps each socket to the socket that it forwards to. */
   readonly #pipes = new Map<Socket, Socket>();
-  #state: LinkState = 'open';
+  #state: ProxyState = 'open';
 
   constructor(from: string, to: string) {
     this.from = from;
@@ -22,19 +24,19 @@ export class Link {
     return this.#pipes.size > 0;
   }
 
-  /** Returns the address that stands in for the port. */
+  /** Returns the address of the proxy. */
   async listen(targetPort: number): Promise<string> {
-    this.#server.on('connection', (near) => {
-      if (this.#state === 'reset') return void near.destroy();
-      const far = connect(targetPort, '127.0.0.1');
-      this.#forward(near, far);
-      this.#forward(far, near);
+    this.#server.on('connection', (incoming) => {
+      if (this.#state === 'reset') return void incoming.destroy();
+      const outgoing = connect(targetPort, '127.0.0.1');
+      this.#forward(incoming, outgoing);
+      this.#forward(outgoing, incoming);
     });
     await once(this.#server.listen(0, '127.0.0.1'), 'listening');
     return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  set(state: LinkState): void {
+  set(state: ProxyState): void {
     this.#state = state;
     for (const [source, target] of this.#pipes) {
       source.unpipe(target);
