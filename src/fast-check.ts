@@ -82,6 +82,8 @@ export function scenarios(constraints: ScenarioConstraints): fc.Arbitrary<Scenar
       network,
       disk,
       atLeast: withoutMinimums({ ...network, ...disk }),
+      // Slow links and failing disks can make an election outlast the default deadlines.
+      deadlines: { response: '20s', delivery: '20s' },
       ...(order === 'drawn' && { order }),
       topology: { ...topology, clients, rooms },
     }));
