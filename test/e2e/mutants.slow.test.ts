@@ -1,11 +1,22 @@
-/** The controls of `mutants.test.ts`: the pinned run holds without the bug, and without the fault that the bug needs. */
+/** Each mutant is caught in its pinned scenario and seed. As controls, that run holds without the bug or the fault. */
 import { describe, expect, it } from 'vitest';
 import { run, violatedPropertiesOf } from '../../src/run/index.ts';
-import { mutants, pinnedRun } from '../support/mutants.ts';
+import { mutants, pinnedRun, pins } from '../support/mutants.ts';
 
-describe.each(mutants)('$protocol.name with $name', ({ protocol, name }) => {
+it('every mutant has a pin, and every pin a mutant', () => {
+  expect(Object.keys(pins).sort()).toEqual(mutants.map(({ protocol, name }) => `${protocol.name} ${name}`).sort());
+});
+
+describe.each(mutants)('$protocol.name with $name', ({ protocol, name, mutant }) => {
   const { pin, options } = pinnedRun(protocol, name);
   const { without } = pin;
+
+  it('is caught by a property that it breaks', () => {
+    const result = run({ ...options, mutant: name });
+    // A run that only hangs proves nothing about a safety property.
+    expect(result.verdict).toBe(pin.by === 'liveness' ? 'stuck' : 'violated');
+    expect(violatedPropertiesOf(result).filter((property) => mutant.breaks.includes(property))).toContain(pin.by);
+  });
 
   it('holds without the bug', () => {
     expect(violatedPropertiesOf(run(options))).toEqual([]);

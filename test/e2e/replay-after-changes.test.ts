@@ -1,7 +1,6 @@
 /**
- * A story is about the events that it names, and outlives changes to code that do not touch them:
- * a protocol that says, waits for and draws more than before still fails by it. Mended, it does not,
- * and the replay says from which event on it is another run.
+ * A shrunk failure survives changes of code that do not touch its events: a protocol with more packets, timers and
+ * random decisions still fails. A fixed protocol does not, and the replay names the first event that differs.
  */
 import { describe, expect, it } from 'vitest';
 import { type AnyPacket, type Boot, type Failure, type NodeId, type Protocol, replay } from '../../src/index.ts';
@@ -59,42 +58,42 @@ function chattier(protocol: Protocol): Protocol {
   };
 }
 
-interface Story {
+interface ShrunkCase {
   /** What fails, and the same without its mistake. */
   readonly tried: Protocol;
   readonly sound: Protocol;
-  readonly story: Failure;
+  readonly shrunk: Failure;
 }
 
-/** The story of a failure, without the name of its mutant: what runs it is handed over. */
-function storyOf([scenario, seed, tried]: Case): Story {
+/** Shrinks a failure and removes the name of its mutant, because the tests pass the protocol as a value. */
+function shrunkCaseOf([scenario, seed, tried]: Case): ShrunkCase {
   const { prepared, failure } = failing(scenario, seed, tried);
   const small = shrink(prepared, failure);
   if (small === undefined) throw new Error(`${scenario} does not fail twice`);
-  const { mutant, ...story } = small;
-  const { mutant: _, ...data } = story.scenario;
+  const { mutant, ...shrunk } = small;
+  const { mutant: _, ...data } = shrunk.scenario;
   const { protocol } = mutant === undefined ? prepared : mutantAsProtocol(prepared);
-  return { tried: protocol as Protocol, sound: prepared.protocol as Protocol, story: { ...story, scenario: data } };
+  return { tried: protocol as Protocol, sound: prepared.protocol as Protocol, shrunk: { ...shrunk, scenario: data } };
 }
 
-describe.each(cases.map((one) => ({ name: one[0], ...storyOf(one) })))(
-  'a story of $name',
-  ({ tried, sound, story }) => {
+describe.each(cases.map((one) => ({ name: one[0], ...shrunkCaseOf(one) })))(
+  'a shrunk failure of $name',
+  ({ tried, sound, shrunk }) => {
     it('is reproduced if the protocol does unrelated things, too', () => {
-      expect(replay(story, { protocol: tried }).outcome).toBe('reproduced');
-      const { outcome, violation } = replay(story, { protocol: chattier(tried) });
-      expect([outcome, violation?.signature]).toEqual(['diverged', story.violation.signature]);
+      expect(replay(shrunk, { protocol: tried }).outcome).toBe('reproduced');
+      const { outcome, violation } = replay(shrunk, { protocol: chattier(tried) });
+      expect([outcome, violation?.signature]).toEqual(['diverged', shrunk.violation.signature]);
     });
 
     // The contrast has nothing that could be mended.
     if (tried === sound) return;
 
     it('is not reproduced once the bug is fixed', () => {
-      const { outcome, divergence, violation } = replay(story, { protocol: sound });
+      const { outcome, divergence, violation } = replay(shrunk, { protocol: sound });
       expect([outcome, violation]).toEqual(['not-reproduced', undefined]);
       // The first event that differs, and no less.
       expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
-      expect(divergence?.by).toBeLessThanOrEqual(story.violation.event);
+      expect(divergence?.by).toBeLessThanOrEqual(shrunk.violation.event);
     });
   },
 );

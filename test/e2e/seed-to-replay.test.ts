@@ -1,4 +1,4 @@
-/** How a user gets from a failing seed to its file, and from there to its story. */
+/** How a user gets from a failing seed to its file, and from there to its explanation. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

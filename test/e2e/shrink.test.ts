@@ -185,7 +185,7 @@ describe('a shrunk failure is still the one that was found', () => {
     const { found, small } = shrunk(
       withGateways('needs-two', (gateways, messageId) => gateways < 2 || isFifth(messageId)),
     );
-    const read = readFailure(failureText(small), 'story.json') as Failure;
+    const read = readFailure(failureText(small), 'shrunk.json') as Failure;
     const { checkpoints: _, ...facts } = found;
     expect(asFound(read)).toEqual(facts);
   });

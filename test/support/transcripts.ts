@@ -7,8 +7,10 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
+import { describe, it } from 'vitest';
+import { temporaryFolder } from './temporary-folder.ts';
 
 const indent = '    ';
 
@@ -16,6 +18,29 @@ const indent = '    ';
 const commandPattern = /^(?<typed> {4}\$ .*\n(?: {4}> .*\n)*)(?<shown>(?:\n*(?! {4}\$ ) {4}.*\n)*)/;
 const fencePattern = /^```(?<language>.*)\n(?<content>(?:.*\n)*?)```$/;
 const blockPattern = new RegExp(`${fencePattern.source}|${commandPattern.source}`, 'gm');
+
+/** Declares one test for each document. */
+export function describeTranscripts(paths: readonly string[]): void {
+  describe.concurrent('the document', () => {
+    it.for(paths)(
+      '%s shows what its commands print (UPDATE_STORIES=1 records it)',
+      async (path, { expect, onTestFinished }) => {
+        expect(existsSync('dist/cli/main.js'), 'transcripts run the build: npm run build').toBe(true);
+        const recorded = readFileSync(path, 'utf8');
+        const actual = await rendered(recorded, temporaryFolder({}, onTestFinished));
+        if (process.env.UPDATE_STORIES === '1') writeFileSync(path, actual);
+        else expect(actual).toBe(recorded);
+      },
+    );
+  });
+}
+
+export function filesIn(folder: string, ending: string): string[] {
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith(ending))
+    .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
+    .sort();
+}
 
 /** The document with the output that its commands give in this folder, which is empty at first. */
 export async function rendered(document: string, folder: string): Promise<string> {

@@ -180,7 +180,7 @@ describe('an exploration', () => {
       shrinkRuns: 100,
       listener: {
         onFailure: ({ seed, failure }) =>
-          written.push(`${seed}${failure.counterexample === undefined ? '' : ' story'}`),
+          written.push(`${seed}${failure.counterexample === undefined ? '' : ' shrunk'}`),
       },
     });
     const { failures } = summarize(findings);

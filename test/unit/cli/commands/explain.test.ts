@@ -10,7 +10,7 @@ import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const found = failing(powerLoss, '1', ackBeforeSync);
-const story = shrink(found.prepared, found.failure) as Failure;
+const shrunk = shrink(found.prepared, found.failure) as Failure;
 
 async function explained(failure: Failure, options: ExplainRequest = {}) {
   const told: string[] = [];
@@ -22,7 +22,7 @@ async function explained(failure: Failure, options: ExplainRequest = {}) {
 
 describe('tutti explain', () => {
   it('prints the violation and the comparison with a run that holds', async () => {
-    const { code, printed, told } = await explained(story);
+    const { code, printed, told } = await explained(shrunk);
     expect(code).toBe(0);
     expect(printed).toMatch(/^✗ {2}explained {2}power-loss {2}chat-server\+ack-before-sync {2}4 elements\n/);
     expect(printed).toContain('  compare     the run holds without this: ');
@@ -32,42 +32,42 @@ describe('tutti explain', () => {
   });
 
   it('prints one object under --json, whether the run fails or not', async () => {
-    const { code, printed } = await explained(story, { json: true });
+    const { code, printed } = await explained(shrunk, { json: true });
     const told = JSON.parse(printed);
     expect(code).toBe(0);
     expect(told).toMatchObject({
       exitCode: 0,
       reproduced: true,
-      violation: story.violation,
+      violation: shrunk.violation,
       shrunk: false,
       moment: null,
       contrast: { kind: 'fault', omitted: null },
     });
     expect(told.contrast.rows.at(-1).failing.mark).toBe('violation');
-    const { mutant: _, ...mended } = story;
+    const { mutant: _, ...mended } = shrunk;
     const { code: other, printed: lost } = await explained(mended, { json: true });
     expect([other, JSON.parse(lost)]).toMatchObject([4, { exitCode: 4, reproduced: false }]);
   });
 
   it('exits with 4 if the run does not fail any more', async () => {
-    const { mutant: _, ...mended } = story;
+    const { mutant: _, ...mended } = shrunk;
     const { code, printed } = await explained({ ...mended, tool });
     expect(code).toBe(4);
     expect(printed).toBe('F does not violate persisted/overwritten any more; to see what it does: npx tutti replay F');
   });
 
   it('says that the code has changed since, whether it still fails or not', async () => {
-    const before = { ...story, fingerprint: '0123456789abcdef', tool };
+    const before = { ...shrunk, fingerprint: '0123456789abcdef', tool };
     const changed = '  changed     the code under test has changed since the file was written';
     expect((await explained(before)).printed).toContain(`\n${changed}\n`);
     expect(JSON.parse((await explained(before, { json: true })).printed)).toMatchObject({ protocolChanged: true });
-    expect((await explained({ ...story, tool })).printed).not.toContain('changed');
+    expect((await explained({ ...shrunk, tool })).printed).not.toContain('changed');
     const { mutant: _, ...mended } = before;
     expect((await explained(mended)).printed).toMatch(/ any more; .*\n {2}changed {5}the code under test/);
   });
 
   it('runs it with the protocol of --protocol', async () => {
-    const { printed } = await explained({ ...story, protocol: 'gone.ts' }, { protocol: 'chat-server' });
+    const { printed } = await explained({ ...shrunk, protocol: 'gone.ts' }, { protocol: 'chat-server' });
     expect(printed).toMatch(/repeat {6}npx tutti explain F --protocol chat-server$/);
   });
 

@@ -16,7 +16,7 @@ vi.mock('../../../../src/shrink/in-worker.ts', () => ({ shrinkInWorker: vi.fn() 
 
 const found = failing(powerLoss, '1', ackBeforeSync);
 const failure: Failure = { ...found.failure, tool };
-const story = shrink(found.prepared, failure, { runs: 300 }) as Failure;
+const minimal = shrink(found.prepared, failure, { runs: 300 }) as Failure;
 
 function answering(small: Failure): void {
   const text = Promise.resolve(failureText(small));
@@ -25,7 +25,7 @@ function answering(small: Failure): void {
 
 beforeEach(() => {
   vi.mocked(shrinkInWorker).mockReset();
-  answering(story);
+  answering(minimal);
 });
 
 async function shrunk(given: Failure, options: ShrinkRequest = {}) {
@@ -38,7 +38,7 @@ async function shrunk(given: Failure, options: ShrinkRequest = {}) {
 describe('tutti shrink', () => {
   it('checks before the first run that the file can be written', async () => {
     const folder = temporaryFolder({ 'failure.json': failureText(failure) });
-    const out = join(folder, 'nowhere', 'story.json');
+    const out = join(folder, 'nowhere', 'minimal.json');
     await expect(shrinkFailure(join(folder, 'failure.json'), { out }, fakeTerminal().terminal)).rejects.toThrow(
       `${out}: cannot be written: there is no such file or folder`,
     );
@@ -60,7 +60,7 @@ describe('tutti shrink', () => {
     vi.mocked(shrinkInWorker).mockImplementation(() => {
       let stop = () => {};
       const text = new Promise<string>((resolve) => {
-        stop = () => resolve(failureText(story));
+        stop = () => resolve(failureText(minimal));
       });
       setImmediate(() => process.emit(signal));
       return { text, stop: () => stop() };
@@ -68,27 +68,27 @@ describe('tutti shrink', () => {
     const { code, folder, printed } = await shrunk(failure);
     expect(code).toBe(130);
     expect(printed).toContain('interrupted: shrunk');
-    expect(readFileSync(join(folder, 'f-shrunk.json'), 'utf8')).toBe(failureText(story));
+    expect(readFileSync(join(folder, 'f-shrunk.json'), 'utf8')).toBe(failureText(minimal));
   });
 
   it('keeps the given file and other failure files', async () => {
     const { folder, printed } = await shrunk(failure);
     const kept = (name: string) => readFileSync(join(folder, name), 'utf8');
     expect(printed).toMatch(/\n {2}file {8}f-shrunk\.json\n {2}repeat {6}npx tutti replay f-shrunk\.json$/);
-    expect([kept('f.json'), kept('f-shrunk.json')]).toEqual([failureText(failure), failureText(story)]);
+    expect([kept('f.json'), kept('f-shrunk.json')]).toEqual([failureText(failure), failureText(minimal)]);
     const again = async (name: string, options: ShrinkRequest = {}) => {
       const { terminal, printed } = fakeTerminal();
       await shrinkFailure(join(folder, name), { json: true, ...options }, terminal);
       return JSON.parse(printed.join('')).out.replace(`${folder}/`, '');
     };
-    // The same story is told once, whichever of the two it is made from.
+    // Both failures shrink to the same one, which is written once.
     expect(await again('f.json')).toBe('f-shrunk.json');
     expect(await again('f-shrunk.json')).toBe('f-shrunk.json');
-    const other = { ...story, scenario: { ...story.scenario, summary: 'Otherwise.' } };
+    const other = { ...minimal, scenario: { ...minimal.scenario, summary: 'Otherwise.' } };
     answering(other);
     expect(await again('f-shrunk.json')).toBe('f-shrunk-2.json');
     expect(await again('f-shrunk-2.json')).toBe('f-shrunk-2.json');
-    expect(kept('f-shrunk.json')).toBe(failureText(story));
+    expect(kept('f-shrunk.json')).toBe(failureText(minimal));
     expect(readdirSync(folder)).toHaveLength(3);
     await expect(again('f.json', { out: join(folder, 'f.json') })).rejects.toThrow('is the file to shrink');
   });
@@ -99,7 +99,7 @@ describe('tutti shrink', () => {
     const out = join(folder, 'x.json');
     vi.mocked(shrinkInWorker).mockImplementation(() => {
       mkdirSync(`${out}.part`);
-      return { text: Promise.resolve(failureText(story)), stop: () => undefined };
+      return { text: Promise.resolve(failureText(minimal)), stop: () => undefined };
     });
     expect(await shrinkFailure(join(folder, 'f.json'), { out }, terminal)).toBe(2);
     expect(printed.join('\n')).toContain(', and each one is needed');

@@ -5,22 +5,22 @@ import { shrink } from '../../../../src/shrink/index.ts';
 import { failing, forgets } from '../../../support/failures.ts';
 
 const found = failing(forgets, '1');
-const story = shrink(found.prepared, found.failure);
-if (story === undefined) throw new Error('it can be shrunk');
-const prepared = prepareWith(found.prepared, story.scenario);
+const shrunk = shrink(found.prepared, found.failure);
+if (shrunk === undefined) throw new Error('it can be shrunk');
+const prepared = prepareWith(found.prepared, shrunk.scenario);
 if (prepared === undefined) throw new Error('its scenario is one');
 
 describe('an explanation', () => {
-  const explanation = explain(prepared, story);
+  const explanation = explain(prepared, shrunk);
 
   it('compares the failing run with one that holds', () => {
     const { contrast } = explanation ?? {};
     expect(contrast).toMatchObject({ kind: 'fault', element: expect.stringMatching(/never takes effect$/) });
-    expect(contrast?.rows.at(-1)).toMatchObject({ atUs: story.violation.atUs, failing: { mark: 'violation' } });
+    expect(contrast?.rows.at(-1)).toMatchObject({ atUs: shrunk.violation.atUs, failing: { mark: 'violation' } });
   });
 
   it('shrinks a failure that was not shrunk', () => {
-    const { counterexample: _, ...bare } = story;
+    const { counterexample: _, ...bare } = shrunk;
     const told = explain(prepared, bare);
     expect(told).toMatchObject({ isShrunk: true });
     expect(told?.failure.counterexample?.elements).toHaveLength(4);
@@ -31,8 +31,8 @@ describe('an explanation', () => {
     const { protocol } = prepared;
     const mended = { ...prepared, mutant: undefined, scenario: { ...prepared.scenario, mutant: undefined } };
     expect(protocol.mutants).toBeDefined();
-    expect(explain(mended, story)).toBeUndefined();
-    const { counterexample: _, ...bare } = story;
+    expect(explain(mended, shrunk)).toBeUndefined();
+    const { counterexample: _, ...bare } = shrunk;
     expect(explain(mended, bare)).toBeUndefined();
   });
 });
