@@ -1,4 +1,4 @@
-/** Finds the binaries of `exec:` and `setup:` on the real machine. */
+/** Finds the binaries of a scenario's `exec:` and `setup:` commands on the real machine. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join, resolve } from 'node:path';
 import { simpleCommandsOf } from '../scenario/command.ts';

@@ -1,4 +1,7 @@
-/** Finds the project of a program on the real disk, and gives its paths as the program sees them. */
+/**
+ * Finds the project of a program (the real folder that is mounted into its machine), and gives its paths as the program
+ * sees them.
+ */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';

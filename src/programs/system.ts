@@ -1,4 +1,4 @@
-/** The programs of a scenario as a system under test: one machine for each copy of a program. */
+/** The programs of a scenario as a system under test: one machine for each copy (replica) of a program. */
 
 import { posix } from 'node:path';
 import type { NodeId } from '../contract/index.ts';
@@ -15,7 +15,7 @@ import { UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
 import { locate, type ProgramPaths } from './project.ts';
 import { setupNodeId } from './setup/run-setup.ts';
-import { resultOf } from './setup/setup-cache.ts';
+import { cachedSetupResult } from './setup/setup-cache.ts';
 
 interface Program extends ProgramPlan {
   readonly paths: ProgramPaths;
@@ -26,6 +26,7 @@ interface Copy {
   readonly name: string;
   readonly program: Program;
   readonly isSpare: boolean;
+  /** The files that the `setup` command has left. */
   readonly saved?: DiskImage['saved'];
 }
 
@@ -38,10 +39,13 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     summary: 'The programs of a scenario, as they are.',
     topologyOptions: [],
     codec,
+    // Programs name their coverage points (`sometimes`) only while they run.
     hasUnknownSometimes: true,
     // Services poll and write logs, so they never become idle.
     neverQuiescent: true,
+    // The optional observations that programs may report.
     observes: ['readReturned', 'subscribed', 'unsubscribed'],
+    // The positions of messages in a room may have gaps, as database ids do.
     positions: 'sparse',
     layout({ clients }) {
       const copies = copiesOf(programs, clients);
@@ -106,7 +110,7 @@ function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
   const { setup, paths } = program;
   if (setup === undefined) return undefined;
   const image = { ...imageOf({ ...program, exec: setup, args: [] }, name, setupNodeId), file: paths.setupFile! };
-  return resultOf({
+  return cachedSetupResult({
     program: program.name,
     image,
     diskImage: diskImageOf(program, image),

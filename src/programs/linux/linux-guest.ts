@@ -1,4 +1,7 @@
-/** Runs a Linux program, with all its threads and child processes, on a simulated machine. */
+/**
+ * Runs a Linux program, with all its threads and child processes, on a simulated machine. A step handles one event of
+ * the machine, and runs the threads until all wait or time must advance.
+ */
 import { constants } from 'node:os';
 import type { ClockReadings, Guest, GuestEvent, GuestState, MachineCalls, ProcessImage } from '../machine/guest.ts';
 import { Clock, machineUs } from './kernel/clock.ts';
@@ -64,7 +67,7 @@ export class LinuxGuest implements Guest {
       this.kill();
       if (!(error instanceof ProgramViolation)) throw error;
       const thrown = { name: 'Error', message: error.message, stack: '', isReported: true };
-      this.#kernel.calls.process.reportViolation(error.clause, error.message, thrown);
+      this.#kernel.machine.process.reportViolation(error.clause, error.message, thrown);
       return { type: 'exited', code: signalExitBase + SIGKILL, signal: 'SIGKILL', error: thrown };
     } finally {
       unpinTracer();

@@ -1,6 +1,7 @@
 /**
  * `/dev/tutti`: the requests and reports of `tutti/user` as lines of JSON. A report takes effect within its write(2),
- * so no crash can lose it. The device reads like a FIFO, so event loops can wait for it.
+ * so no crash can lose it. The device reads like a FIFO, so event loops can wait for it. `tutti/user` is the API
+ * through which a client program gets the actions of a simulated user (requests), and says what it saw (reports).
  */
 import { z } from 'zod';
 import type { GuestEvent } from '../machine/guest.ts';
@@ -16,6 +17,10 @@ const text = z.string();
 const optional = <Value>(value: z.ZodType<Value>) => value.nullish().transform((given) => given ?? undefined);
 const requestKinds = ['broadcast', 'read', 'join', 'leave', 'typing', 'presence', 'connect', 'disconnect', 'command'];
 
+/**
+ * `listens` subscribes to a kind of request, `returned` answers a `read`, `sometimes` marks a coverage point, and
+ * `unreachable` is a failed assertion.
+ */
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
   z.strictObject({ type: z.literal('delivered'), room: text, text, position: optional(z.number().or(text)) }),
@@ -59,12 +64,13 @@ export class UserDevice implements Subsystem {
       this.#reportViolation('asserted', report.description);
     } else {
       if (report.type === 'listens') this.#listened.add(report.kind);
-      this.#kernel.calls.process.report(report);
+      this.#kernel.machine.process.report(report);
     }
   }
 
+  /** Fails the run. `misused`: the line is malformed. `asserted`: an assertion of the program has failed. */
   #reportViolation(clause: 'misused' | 'asserted', message: string): void {
-    this.#kernel.calls.process.reportViolation(clause, message, { name: 'Error', message, stack: '' });
+    this.#kernel.machine.process.reportViolation(clause, message, { name: 'Error', message, stack: '' });
   }
 }
 

@@ -127,7 +127,7 @@ export const counterReads = [
   { bytes: code('0f01f9'), readsProcessor: true }, // rdtscp
 ] as const;
 
-/** Every process maps `routines` here. The next page holds the words of `Clock`. */
+/** Every process maps `routines` here. The next page holds the monotonic time and the wall clock's offset. */
 export const sharedAddress = 0x7000_0000;
 
 /** The code in the shared page. Relative jumps depend on the offsets. */

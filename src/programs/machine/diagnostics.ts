@@ -19,10 +19,13 @@ const maxTimers = 200;
 
 export class Diagnostics implements ProgramStatus {
   readonly name: string;
+  /** The kinds of user requests that the program listens for. */
   readonly handles = new Set<string>();
+  /** The messages that the program has reported as delivered. */
   readonly shown = new Map<RoomId, Set<MessageId>>();
   readonly unknownHosts = new Set<string>();
   readonly warnings = new Set<string>();
+  /** The durations of the program's timers and timeouts. */
   readonly timersUs = new Set<number>();
   output: readonly string[] = [];
   exitCount = 0;

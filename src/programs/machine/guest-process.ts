@@ -1,4 +1,7 @@
-/** Drives one process: queues events for its guest (the program), times its deadline, and reports its exit. */
+/**
+ * Drives one process: queues events for its guest (the program), wakes it at its deadline (its next timer), and reports
+ * its exit.
+ */
 import type { MachineHost } from '../../simulator/index.ts';
 import type { Guest, GuestEvent, GuestState } from './guest.ts';
 

@@ -40,7 +40,10 @@ export interface ProcessCalls {
   noteTimer(durationUs: number): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
-  /** The program has failed an assertion, used something that cannot be simulated, or does not yield. */
+  /**
+   * Fails the run. The program has failed an assertion (`asserted`), used something that cannot be simulated
+   * (`banned`), used `tutti/user` wrongly (`misused`), or exceeded a limit such as CPU time (`endless`).
+   */
   reportViolation(clause: 'asserted' | 'banned' | 'misused' | 'endless', description: string, error: ThrownError): void;
 }
 

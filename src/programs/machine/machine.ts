@@ -23,7 +23,10 @@ export interface MachineOptions {
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
-  /** A spare is an extra client that tutti starts for the final read. Its exit does not fail the run. */
+  /**
+   * A spare is an extra client that tutti starts at the end of a run, to read what was persisted. Its exit does not
+   * fail the run.
+   */
   readonly isSpare: boolean;
   createGuest(image: ProcessImage, calls: MachineCalls): Guest;
 }
@@ -40,7 +43,10 @@ export class ProgramMachine implements Machine<Packet> {
   #process: GuestProcess | undefined;
   /** The signals that the process has received, each with its restart delay. */
   readonly #signals = new Map<string, number>();
-  /** How the client's user has disconnected; undefined while connected. */
+  /**
+   * Undefined while the client's user is connected. `logged-out`: the program got a `disconnect` request. `offline`:
+   * the machine lost its network.
+   */
   #disconnection: 'logged-out' | 'offline' | undefined;
 
   constructor(host: MachineHost<Packet>, options: MachineOptions) {
@@ -169,6 +175,7 @@ export class ProgramMachine implements Machine<Packet> {
     else this.#host.exit(restartUs, signal === undefined && exit.code !== 0);
   }
 
+  /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, with the violation `threw`. */
   #reportFailure({ code, error }: Exit): void {
     const { exitReason, output, warnings } = this.#options.diagnostics;
     const early = this.#options.hosts.earlyTargetOf(this.#host.id);

@@ -1,4 +1,7 @@
-/** Holds the requests of `tutti/user` until a starting process listens for them. They keep their order. */
+/**
+ * Holds the simulated user's requests until a starting client listens for them through `tutti/user`. They keep their
+ * order.
+ */
 import type { MachineHost } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
@@ -38,7 +41,7 @@ export class RequestQueue {
     this.#release();
   }
 
-  /** The release waits for the end of this step, in which the process may add more listeners. */
+  /** The release waits for the end of the current event, in which the process may add more listeners. */
   onListener(kind: string): void {
     this.#listened.add(kind);
     if (this.#held.length > 0) this.#host.schedule({ readsNetwork: false, run: () => this.#release() });
@@ -58,6 +61,7 @@ export class RequestQueue {
   #requireListener(kind: string): void {
     if (this.#diagnostics.handles.has(kind) || this.#held.length === 0) return;
     const description = `has no listener that ${requiredListeners.get(kind)}; call user.on('${kind}', …) of tutti/user`;
+    // `misused` fails the run for a wrong use of the API.
     recordContractViolation('misused', description, undefined);
   }
 }

@@ -1,6 +1,7 @@
 /**
- * The simulator's side of `tutti/user`: operations become requests, and reports become observations. It infers nothing.
- * It outlives processes, because a client with a durable outbox reports outcomes after a restart.
+ * The simulator's side of `tutti/user`, the API of client programs. The workload's operations become requests to the
+ * program, and the program's reports become observations for the checker. It infers nothing. It outlives processes,
+ * because a client with a durable outbox reports outcomes after a restart.
  */
 import { messageIdOf, messageOf } from '../../bytes/index.ts';
 import type { Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
@@ -18,7 +19,10 @@ export class UserAdapter {
   readonly #reads = new Map<number, Extract<Operation, { kind: 'read' }>>();
   /** The first text of each room's latest page. */
   readonly #pageStarts = new Map<RoomId, string | undefined>();
-  /** Set only for a spare, the extra client that does the final read: its deliveries are the result of that read. */
+  /**
+   * Set only for a spare, the extra client that reads each room at the end of a run: its deliveries are the result of
+   * that read.
+   */
   readonly #replayed: Map<RoomId, Message[]> | undefined;
 
   constructor(diagnostics: Diagnostics, isSpare: boolean) {

@@ -1,4 +1,7 @@
-/** The requests and reports of `tutti/user`, as plain data. */
+/**
+ * `tutti/user` is the API through which a client program gets the actions of a simulated user (requests), and says what
+ * it saw (reports). Here both are plain data.
+ */
 
 /** An action of the simulated user, which the client program must perform. */
 export type UserRequest =
@@ -14,7 +17,10 @@ export type UserRequest =
     }
   | { readonly kind: 'command'; readonly name: string; readonly arguments: Readonly<Record<string, unknown>> };
 
-/** A call of `tutti/user`. */
+/**
+ * A call of `tutti/user`. `listens` subscribes to a kind of request. `accepted`, `refused` and `unknown` are the
+ * outcomes of a `broadcast`. `returned` answers the request with the id `read`. `sometimes` marks a coverage point.
+ */
 export type UserReport =
   | { readonly type: 'listens'; readonly kind: string }
   | {

@@ -18,6 +18,7 @@ export interface ThreadCalls extends SystemCalls {
   readonly modules: ModuleCalls;
 }
 
+/** One event for the process to handle, and the time at which it happens. */
 export type Step = readonly [event: GuestEvent, clocks: ClockReadings];
 export type Call = [subject: keyof ThreadCalls, name: string, ...parameters: unknown[]];
 
@@ -81,6 +82,6 @@ export class Channel {
 }
 
 /** Sending a view copies the whole buffer behind it. This copies only the bytes in view. */
-export function trimmed(value: unknown): unknown {
+export function copyOfView(value: unknown): unknown {
   return value instanceof Uint8Array && value.length < value.buffer.byteLength ? new Uint8Array(value) : value;
 }

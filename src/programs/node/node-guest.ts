@@ -1,6 +1,6 @@
 /** Runs a Node program on a simulated machine. Each process gets a new worker thread, which is never reused. */
 import type { ClockReadings, Guest, GuestEvent, GuestState, ProcessImage, SystemCalls } from '../machine/guest.ts';
-import { type Call, type Step, type ThreadCalls, type ThreadMessage, trimmed } from './channel.ts';
+import { type Call, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
 import { type Thread, takeThread } from './threads.ts';
 import { NoAnswer, Watchdog } from './watchdog.ts';
@@ -16,7 +16,7 @@ export class NodeGuest implements Guest {
   readonly #calls: ThreadCalls;
   readonly #thread: Thread = takeThread();
   #startingMs = 0;
-  /** The watchdog and the call count are reset at each step. */
+  /** The watchdog and the call count are reset at each step, which handles one event of the machine. */
   #watchdog: Watchdog | undefined;
   #callCount = 0;
 
@@ -38,6 +38,7 @@ export class NodeGuest implements Guest {
         message: error.message,
         stack: this.#calls.modules.mapStack(String(error.stack)),
       };
+      // `endless` is the kind of violation for any exceeded limit.
       this.#calls.process.reportViolation('endless', error.message, thrown);
       return { type: 'exited', code: killedCode, signal: 'SIGKILL', error: { ...thrown, isReported: true } };
     }
@@ -52,7 +53,7 @@ export class NodeGuest implements Guest {
     const { channel } = this.#thread;
     let reply: unknown = step;
     for (;;) {
-      channel.send(trimmed(reply));
+      channel.send(copyOfView(reply));
       channel.passTurn();
       while (!channel.awaitTurn(checkMs)) this.#check(checkMs);
       for (;;) {

@@ -21,6 +21,7 @@ const filename = fileURLToPath(new URL('./thread/main.cjs', import.meta.url));
 let source: string | undefined;
 let code: BundleCode | undefined;
 
+/** Keeps V8's code cache of `main.cjs` for later threads. One that was saved after more events covers more code. */
 export function saveBundleCode(saved: BundleCode): void {
   if (saved.events > (code?.events ?? 0)) code = saved;
 }

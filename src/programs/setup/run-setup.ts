@@ -47,6 +47,7 @@ export function runSetup({ program, image, diskImage, createGuest }: Setup): Sav
     hosts: new Hosts([image.hostName], []),
     user: new UserAdapter(diagnostics, true),
     restartUs: undefined,
+    // The exit of a spare does not count as a violation. The exit code is checked below.
     isSpare: true,
     createGuest(_, calls) {
       machineCalls = calls;
@@ -77,6 +78,7 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
     layout: [node],
     codec,
     limits,
+    // Every random decision takes its default, so no seed is needed.
     decisions: new Decisions({ base: 'defaults', overrides: [] }, { nameOf: () => node.name }),
     network: {
       'client-gateway': link,

@@ -11,7 +11,7 @@ import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { realFiles } from '../machine/files/overlay.ts';
 import type { SavedNode } from '../machine/files/saved-tree.ts';
-import { attempt, kindBits, kindMask, type RealFiles } from '../machine/files/source-tree.ts';
+import { kindBits, kindMask, orUndefined, type RealFiles } from '../machine/files/source-tree.ts';
 import { runSetup, type Setup } from './run-setup.ts';
 
 /** Every other access to a real file follows an `lstat`, whose fingerprint covers the content. */
@@ -27,7 +27,7 @@ const entries = new Map<string, Entry>();
 let codeHash: string | undefined;
 
 /** The file tree after the command has run. @throws SetupFailure */
-export function resultOf(setup: Setup): SavedNode {
+export function cachedSetupResult(setup: Setup): SavedNode {
   codeHash ??= hashOfCode();
   const key = hashOf(JSON.stringify([codeHash, setup.image, setup.diskImage]));
   const isValid = ({ inputs }: Entry) =>
@@ -35,7 +35,7 @@ export function resultOf(setup: Setup): SavedNode {
   const cached = entries.get(key) ?? load(key);
   const entry = cached !== undefined && isValid(cached) ? cached : record(setup);
   // Without a cache folder, each worker runs the command.
-  if (entry !== cached) attempt(() => store(key, entry));
+  if (entry !== cached) orUndefined(() => store(key, entry));
   entries.set(key, entry);
   if (entries.size > maxEntries) entries.delete(entries.keys().next().value!);
   return entry.tree;
@@ -59,11 +59,11 @@ function record(setup: Setup): Entry {
 
 /** Installed files are large, so they are compared by size and mtime. */
 function fingerprintOf({ image }: Setup, access: Access, path: string): string {
-  if (access !== 'lstat') return String(attempt(() => realFiles[access](path)));
-  const { mode = 0, size, mtimeMs } = attempt(() => realFiles.lstat(path)) ?? {};
+  if (access !== 'lstat') return String(orUndefined(() => realFiles[access](path)));
+  const { mode = 0, size, mtimeMs } = orUndefined(() => realFiles.lstat(path)) ?? {};
   if ((mode & kindMask) === kindBits.directory) return 'directory';
   const isSource = (mode & kindMask) === kindBits.file && path.startsWith(image.sourceRoot);
-  return isSource ? `${mode} ${attempt(() => hashOf(readFileSync(path)))}` : `${mode} ${size} ${mtimeMs}`;
+  return isSource ? `${mode} ${orUndefined(() => hashOf(readFileSync(path)))}` : `${mode} ${size} ${mtimeMs}`;
 }
 
 function cacheFolder(): string {
@@ -72,7 +72,7 @@ function cacheFolder(): string {
 
 /** The checksum of gzip rejects a damaged file. */
 function load(key: string): Entry | undefined {
-  return attempt(() => deserialize(gunzipSync(readFileSync(join(cacheFolder(), key)))));
+  return orUndefined(() => deserialize(gunzipSync(readFileSync(join(cacheFolder(), key)))));
 }
 
 /** Writes atomically, because other processes may store the same entry concurrently. */

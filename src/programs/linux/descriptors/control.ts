@@ -99,7 +99,7 @@ function fcntl(call: Call): MaybeBlocking<Result> {
     case F_SETFL:
       return setFlags(description, changeableFlags, argument);
     case F_SETOWN:
-      call.kernel.calls.process.warn('asks for SIGIO or SIGURG with F_SETOWN, and the simulator sends neither');
+      call.kernel.machine.process.warn('asks for SIGIO or SIGURG with F_SETOWN, and the simulator sends neither');
       return 0;
     default:
       return description.fcntl?.(call, command) ?? fail('EINVAL');

@@ -27,7 +27,7 @@ export class Descriptors implements Subsystem {
     const { parent, kernel } = process;
     const descriptors = descriptorsOf(process);
     if (parent !== undefined) return;
-    const print = (text: string) => kernel.calls.process.print(text);
+    const print = (text: string) => kernel.machine.process.print(text);
     for (const stream of [new StandardInput(), new StandardOutput(print), new StandardOutput(print)])
       descriptors.add(stream);
   }

@@ -32,7 +32,7 @@ export const attributeCalls: CallTable = {
 
 /** For pipes and sockets the call succeeds without effect. */
 function set({ kernel }: Call, target: Target, attributes: Partial<Attributes>): Result {
-  return target instanceof Inode ? kernel.calls.inodes.setAttributes(target, attributes) : 0;
+  return target instanceof Inode ? kernel.machine.inodes.setAttributes(target, attributes) : 0;
 }
 
 /** chmod(2). A symbolic link has no mode of its own. */

@@ -6,7 +6,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { InodeDescription, O_PATH, PathDescription } from './descriptions.ts';
-import { completed } from './disk.ts';
+import { awaitDisk } from './disk.ts';
 import { flock } from './locks.ts';
 import { pathIn } from './paths.ts';
 
@@ -20,7 +20,7 @@ export const FALLOC_FL_KEEP_SIZE = 1;
 export const contentCalls: CallTable = {
   lseek,
   truncate,
-  ftruncate: (call) => completed(call, call.kernel.calls.files.ftruncate(fileOf(call).file, call.long(1))),
+  ftruncate: (call) => awaitDisk(call, call.kernel.machine.files.ftruncate(fileOf(call).file, call.long(1))),
   fallocate,
   fsync,
   fdatasync: fsync,
@@ -60,11 +60,11 @@ function lseek(call: Call): Result {
 
 /** truncate(2) */
 function* truncate(call: Call): Blocking<Result> {
-  const { files } = call.kernel.calls;
-  const file = yield* completed(call, files.open(pathIn(call, 0), O_WRONLY, 0));
+  const { files } = call.kernel.machine;
+  const file = yield* awaitDisk(call, files.open(pathIn(call, 0), O_WRONLY, 0));
   const answer = files.ftruncate(file, call.long(1));
   files.close(file);
-  return yield* completed(call, answer);
+  return yield* awaitDisk(call, answer);
 }
 
 /** fallocate(2), without the modes that punch holes or move ranges. */
@@ -73,17 +73,17 @@ function fallocate(call: Call): Blocking<Result> {
   const [mode, offset, length] = [call.int(1), call.long(2), call.long(3)];
   if (offset < 0 || length <= 0) fail('EINVAL');
   if (mode & ~FALLOC_FL_KEEP_SIZE) fail('EOPNOTSUPP');
-  return completed(call, call.kernel.calls.inodes.fallocate(file, offset + length, mode === FALLOC_FL_KEEP_SIZE));
+  return awaitDisk(call, call.kernel.machine.inodes.fallocate(file, offset + length, mode === FALLOC_FL_KEEP_SIZE));
 }
 
 /** fsync(2) */
 function fsync(call: Call): Blocking<Result> {
-  return completed(call, call.kernel.calls.files.fsync(fileOf(call).file));
+  return awaitDisk(call, call.kernel.machine.files.fsync(fileOf(call).file));
 }
 
 /** sync(2) */
 function sync(call: Call): Blocking<Result> {
-  return completed(call, call.kernel.calls.inodes.syncfs());
+  return awaitDisk(call, call.kernel.machine.inodes.syncfs());
 }
 
 /** posix_fadvise(2), readahead(2) and sync_file_range(2) guarantee nothing. */

@@ -6,7 +6,7 @@ import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Kernel, Process } from '../kernel/kernel.ts';
 import { MAX_RW_COUNT } from '../kernel/memory.ts';
-import { completed, WriteLimit } from './disk.ts';
+import { awaitDisk, WriteLimit } from './disk.ts';
 import { Locks, recordLockCommand } from './locks.ts';
 import type { SyntheticNode } from './synthetic.ts';
 
@@ -41,7 +41,7 @@ export abstract class PathDescription extends OpenDescription {
 }
 
 export class InodeDescription extends PathDescription {
-  /** The handle of the open file in `FileCalls`. */
+  /** The handle of the open file in the machine's file system. */
   readonly file: number;
   readonly node: Inode;
   readonly #kernel: Kernel;
@@ -49,10 +49,10 @@ export class InodeDescription extends PathDescription {
 
   constructor(kernel: Kernel, node: Inode, flags: number) {
     super(flags);
-    this.file = kernel.calls.inodes.open(node, flags);
+    this.file = kernel.machine.inodes.open(node, flags);
     this.node = node;
     this.#kernel = kernel;
-    this.#opened = kernel.calls.inodes.opened(this.file);
+    this.#opened = kernel.machine.inodes.opened(this.file);
   }
 
   get position(): number {
@@ -64,7 +64,7 @@ export class InodeDescription extends PathDescription {
   }
 
   entries(): readonly Entry[] {
-    const entries = this.#kernel.calls.inodes.entries(this.node);
+    const entries = this.#kernel.machine.inodes.entries(this.node);
     return entries.map(([name, { kind, metadata }]) => ({ name, kind, ino: metadata.ino }));
   }
 
@@ -73,14 +73,14 @@ export class InodeDescription extends PathDescription {
     const isDevice = this.node.kind === 'device';
     const count = Math.min(length, isDevice ? maxDeviceReadBytes : MAX_RW_COUNT);
     if (isDevice && this.node.name.endsWith('random')) return call.kernel.randomBytes(count);
-    return completed(call, call.kernel.calls.files.read(this.file, count, offset));
+    return awaitDisk(call, call.kernel.machine.files.read(this.file, count, offset));
   }
 
   override write(call: Call, bytes: Uint8Array, offset?: number): MaybeBlocking<number> {
     call.kernel.get(WriteLimit).beforeWrite(bytes.length);
     // fcntl(2) may have changed O_APPEND.
     this.#opened.flags = this.flags;
-    return completed(call, call.kernel.calls.files.write(this.file, bytes, offset));
+    return awaitDisk(call, call.kernel.machine.files.write(this.file, bytes, offset));
   }
 
   override fcntl(call: Call, command: number): MaybeBlocking<Result> | undefined {
@@ -93,7 +93,7 @@ export class InodeDescription extends PathDescription {
 
   protected override onClose(): void {
     this.#kernel.get(Locks).releaseAll(this.node, this);
-    this.#kernel.calls.files.close(this.file);
+    this.#kernel.machine.files.close(this.file);
   }
 }
 

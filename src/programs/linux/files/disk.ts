@@ -27,7 +27,10 @@ export class DiskRequests implements Subsystem {
 const maxFilesMb = 512;
 const bytesPerCheck = 32 * 2 ** 20;
 
-/** Files live in the simulator's memory, so a program that writes without end must end the run. */
+/**
+ * Files live in the simulator's memory, so a program that writes without end must end the run, with the violation
+ * `endless`.
+ */
 export class WriteLimit {
   readonly #kernel: Kernel;
   #uncheckedBytes = 0;
@@ -40,13 +43,13 @@ export class WriteLimit {
     this.#uncheckedBytes += length;
     if (this.#uncheckedBytes < bytesPerCheck) return;
     this.#uncheckedBytes = 0;
-    if (this.#kernel.calls.inodes.writtenBytes() + length <= maxFilesMb * 2 ** 20) return;
+    if (this.#kernel.machine.inodes.writtenBytes() + length <= maxFilesMb * 2 ** 20) return;
     throw new ProgramViolation('endless', `writes more than ${maxFilesMb} MB of files`);
   }
 }
 
 /** Waits for the result of a call to the simulated file system. A failure ends the current system call. */
-export function* completed<Value>({ kernel }: Call, answer: Answer<Value>): Blocking<Value> {
+export function* awaitDisk<Value>({ kernel }: Call, answer: Answer<Value>): Blocking<Value> {
   if (!isPending(answer)) return orFail(answer);
   const request: Request = { done: new WaitQueue() };
   kernel.get(DiskRequests).pending.set(answer.pending, request);
@@ -54,7 +57,7 @@ export function* completed<Value>({ kernel }: Call, answer: Answer<Value>): Bloc
     while (request.result === undefined) yield { queues: [request.done], interruption: 'none' };
   } finally {
     // A write of a killed process must not arrive after another process has taken over its locks.
-    if (request.result === undefined) kernel.calls.inodes.cancel(answer.pending);
+    if (request.result === undefined) kernel.machine.inodes.cancel(answer.pending);
   }
   return orFail(request.result as Value | Failure);
 }

@@ -12,7 +12,7 @@ const BINPRM_BUF_SIZE = 256;
 const maxInterpreters = 4;
 
 interface Executable {
-  /** The binary. `sandboxPathOf` or else `copyIntoGuest` makes it available to the real kernel. */
+  /** The binary. The real kernel runs it from its path in the sandbox, or else from a copy in a memfd. */
   readonly file: Inode;
   /** For a script, these replace the first argument. Empty for a binary. */
   readonly firstArgs: readonly string[];
@@ -22,7 +22,7 @@ interface Executable {
 export function findExecutable(process: Process, path: string, depth = 0): Executable {
   const file = lookUp(process, absolutePath(process, path));
   if (!(file instanceof Inode) || file.kind !== 'file' || !isExecutable(file.status)) fail('EACCES');
-  const start = Buffer.from(process.kernel.calls.inodes.read(file, 0, BINPRM_BUF_SIZE)).toString();
+  const start = Buffer.from(process.kernel.machine.inodes.read(file, 0, BINPRM_BUF_SIZE)).toString();
   if (start.startsWith('\x7fELF')) return { file, firstArgs: [] };
   const [, interpreter, argument] = /^#![ \t]*(\S+)[ \t]*(.*\S)?/.exec(start) ?? fail('ENOEXEC');
   const outer = depth < maxInterpreters ? findExecutable(process, interpreter!, depth + 1) : fail('ELOOP');
@@ -34,6 +34,6 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
 export function copyIntoGuest({ tracee, process }: Thread, file: Inode): number {
   if (file.status.size > MAX_RW_COUNT) fail('ENOMEM');
   const descriptor = tracee.inject('memfd_create', file.name, MFD_CLOEXEC);
-  writeFileSync(`/proc/${tracee.hostTid}/fd/${descriptor}`, process.kernel.calls.inodes.read(file, 0, Infinity));
+  writeFileSync(`/proc/${tracee.hostTid}/fd/${descriptor}`, process.kernel.machine.inodes.read(file, 0, Infinity));
   return descriptor;
 }

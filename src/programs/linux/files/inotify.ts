@@ -38,7 +38,7 @@ export const inotifyCalls: CallTable = {
 
 interface Watch {
   readonly node: Inode;
-  readonly onMachine: number;
+  readonly machineWatchId: number;
   mask: number;
 }
 
@@ -61,14 +61,14 @@ class Inotify extends OpenDescription {
       return id;
     }
     const id = ++this.#count;
-    const onMachine = this.#kernel.calls.inodes.watch(node, (event) => this.#onEvent(id, event));
-    this.#watches.set(id, { node, mask, onMachine });
+    const machineWatchId = this.#kernel.machine.inodes.watch(node, (event) => this.#onEvent(id, event));
+    this.#watches.set(id, { node, mask, machineWatchId });
     return id;
   }
 
   /** inotify_rm_watch(2) */
   remove(id: number): Result {
-    this.#kernel.calls.files.unwatch(this.#watches.get(id)?.onMachine ?? fail('EINVAL'));
+    this.#kernel.machine.files.unwatch(this.#watches.get(id)?.machineWatchId ?? fail('EINVAL'));
     this.#watches.delete(id);
     this.#queue(id, IN_IGNORED, 0, undefined);
     return 0;

@@ -76,17 +76,17 @@ class LockList {
 }
 
 export class Locks {
-  readonly #files = new Map<Inode, { readonly records: LockList; readonly whole: LockList }>();
+  readonly #files = new Map<Inode, { readonly records: LockList; readonly flocks: LockList }>();
   readonly #waiting = new Map<Lock, LockList>();
 
   of(node: Inode) {
-    return getOrCreate(this.#files, node, () => ({ records: new LockList(), whole: new LockList() }));
+    return getOrCreate(this.#files, node, () => ({ records: new LockList(), flocks: new LockList() }));
   }
 
   releaseAll(node: Inode, owner: Lock['owner']): void {
     const lists = this.#files.get(node);
     lists?.records.release(owner);
-    lists?.whole.release(owner);
+    lists?.flocks.release(owner);
   }
 
   *acquire(list: LockList, lock: Lock, waits: boolean): Blocking<Result> {
@@ -155,7 +155,7 @@ export function flock(call: Call, file: LockedFile): Blocking<Result> {
   const types: Record<number, number> = { [LOCK_SH]: F_RDLCK, [LOCK_EX]: F_WRLCK, [LOCK_UN]: F_UNLCK };
   const type = types[operation & ~LOCK_NB] ?? fail('EINVAL');
   const locks = call.kernel.get(Locks);
-  const { whole } = locks.of(file.node);
-  whole.release(file);
-  return locks.acquire(whole, { owner: file, type, start: 0, end: Infinity }, !(operation & LOCK_NB));
+  const { flocks } = locks.of(file.node);
+  flocks.release(file);
+  return locks.acquire(flocks, { owner: file, type, start: 0, end: Infinity }, !(operation & LOCK_NB));
 }

@@ -14,7 +14,7 @@ import type { Kernel, Subsystem, Thread } from '../kernel/kernel.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { memoryMap } from '../system/memory-map.ts';
 import { InodeDescription } from './descriptions.ts';
-import { completed } from './disk.ts';
+import { awaitDisk } from './disk.ts';
 import { regionBytes, regionOf } from './region.ts';
 
 const PROT_WRITE = 0x2;
@@ -53,7 +53,7 @@ export class PageCache implements Subsystem {
 
   onKill(): void {
     if (this.#descriptor === undefined) return;
-    this.#kernel.calls.inodes.unmapAll();
+    this.#kernel.machine.inodes.unmapAll();
     closeSync(this.#descriptor);
     this.#descriptor = undefined;
   }
@@ -65,7 +65,7 @@ export class PageCache implements Subsystem {
     const start = this.#files.length * regionBytes;
     if (start >= memoryBytes) unsupported(`more than ${this.#files.length} mapped files`);
     this.#files.push(file);
-    this.#kernel.calls.inodes.map(file, regionOf(this.#descriptor!, start));
+    this.#kernel.machine.inodes.map(file, regionOf(this.#descriptor!, start));
     return start;
   }
 
@@ -110,7 +110,7 @@ function mmap(call: Call): Result {
   if (path !== undefined) return withRealFile(call, path, (descriptor) => map(descriptor, offset));
   const cache = kernel.get(PageCache);
   const start = cache.offsetOf(file);
-  if (allowsStores) kernel.calls.inodes.allowStores(file);
+  if (allowsStores) kernel.machine.inodes.allowStores(file);
   return map(cache.guestDescriptor, start + offset);
 }
 
@@ -126,13 +126,13 @@ function withRealFile(call: Call, path: string, use: (descriptor: number) => Res
 function* msync(call: Call): Blocking<Result> {
   const { kernel, thread } = call;
   const [address, length, flags] = [call.pointer(0), call.long(1), call.int(2)];
-  const checked = call.pass();
+  const checked = call.passThrough();
   if (checked < 0 || !(flags & MS_SYNC)) return checked;
   for (const node of kernel.get(PageCache).sharedFiles(thread, address, address + length)) {
-    const file = kernel.calls.inodes.open(node, O_RDONLY);
-    const answer = kernel.calls.files.fsync(file);
-    kernel.calls.files.close(file);
-    yield* completed(call, answer);
+    const file = kernel.machine.inodes.open(node, O_RDONLY);
+    const answer = kernel.machine.files.fsync(file);
+    kernel.machine.files.close(file);
+    yield* awaitDisk(call, answer);
   }
   return 0;
 }

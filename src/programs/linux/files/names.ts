@@ -9,7 +9,7 @@ import { fail, orFail } from '../kernel/errno.ts';
 import { alignUp, i64, struct, u8, u16 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { type Entry, PathDescription } from './descriptions.ts';
-import { completed } from './disk.ts';
+import { awaitDisk } from './disk.ts';
 import {
   AT_EMPTY_PATH,
   AT_SYMLINK_NOFOLLOW,
@@ -31,7 +31,7 @@ const direntHeader = struct({ ino: i64, nextPosition: i64, length: u16, type: u8
 /** `IFTODT` of readdir(3) */
 const direntTypeShift = 12;
 
-const files = (call: Call) => call.kernel.calls.files;
+const files = (call: Call) => call.kernel.machine.files;
 
 export const nameCalls: CallTable = {
   mkdir: (call) => mkdir(call, pathIn(call, 0), call.int(1)),
@@ -59,35 +59,35 @@ export const nameCalls: CallTable = {
 
 /** mkdir(2) */
 function mkdir(call: Call, path: string, mode: number): Blocking<Result> {
-  return completed(call, files(call).mkdir(path, mode & ~contextOf(call.process).umask));
+  return awaitDisk(call, files(call).mkdir(path, mode & ~contextOf(call.process).umask));
 }
 
 /** mknod(2), only for FIFOs. */
 function mknod(call: Call, path: string, mode: number): Blocking<Result> {
   if ((mode & kindMask) !== kindBits.fifo) fail('EPERM');
-  return completed(call, call.kernel.calls.inodes.mkfifo(path, mode & ~contextOf(call.process).umask));
+  return awaitDisk(call, call.kernel.machine.inodes.mkfifo(path, mode & ~contextOf(call.process).umask));
 }
 
 /** unlink(2) and rmdir(2) */
 function unlink(call: Call, path: string, flags: number): Blocking<Result> {
-  return completed(call, flags & AT_REMOVEDIR ? files(call).rmdir(path) : files(call).unlink(path));
+  return awaitDisk(call, flags & AT_REMOVEDIR ? files(call).rmdir(path) : files(call).unlink(path));
 }
 
 /** link(2) */
 function link(call: Call, existing: string, path: string, flags: number): Blocking<Result> {
   const source = flags & AT_SYMLINK_FOLLOW ? orFail(files(call).realpath(existing)) : existing;
-  return completed(call, files(call).link(source, path));
+  return awaitDisk(call, files(call).link(source, path));
 }
 
 /** symlink(2) */
 function symlink(call: Call, path: string): Blocking<Result> {
-  return completed(call, files(call).symlink(call.string(0), path));
+  return awaitDisk(call, files(call).symlink(call.string(0), path));
 }
 
 /** rename(2). As on NFS, flags are not supported, but the kernel still notices an existing name. */
 function rename(call: Call, from: string, to: string, flags: number): Blocking<Result> {
-  if (flags === RENAME_NOREPLACE && !isFailure(call.kernel.calls.inodes.find(to, false))) fail('EEXIST');
-  return flags === 0 ? completed(call, files(call).rename(from, to)) : fail('EINVAL');
+  if (flags === RENAME_NOREPLACE && !isFailure(call.kernel.machine.inodes.find(to, false))) fail('EEXIST');
+  return flags === 0 ? awaitDisk(call, files(call).rename(from, to)) : fail('EINVAL');
 }
 
 /** readlink(2). The buffer and its size are the arguments from `index` on. */

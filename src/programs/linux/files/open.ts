@@ -10,7 +10,7 @@ import type { Blocking } from '../kernel/wait.ts';
 import { Watchdog } from '../tracer/watchdog.ts';
 import { UserDescription } from '../user-device.ts';
 import { InodeDescription, O_PATH, SyntheticDescription } from './descriptions.ts';
-import { completed } from './disk.ts';
+import { awaitDisk } from './disk.ts';
 import { openFifo } from './fifos.ts';
 import { asDirectory, contextOf, lookUp, pathAt, pathIn } from './paths.ts';
 import { isSynthetic } from './synthetic.ts';
@@ -38,9 +38,9 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
   const { kernel, process } = call;
   const add = (description: OpenDescription) => descriptorsOf(process).add(description, flags);
   if (flags & O_PATH || isSynthetic(path)) return add(openTarget(call, path, flags));
-  const file = yield* completed(call, kernel.calls.files.open(path, flags, mode & ~contextOf(process).umask));
-  const { node } = kernel.calls.inodes.opened(file);
-  kernel.calls.files.close(file);
+  const file = yield* awaitDisk(call, kernel.machine.files.open(path, flags, mode & ~contextOf(process).umask));
+  const { node } = kernel.machine.inodes.opened(file);
+  kernel.machine.files.close(file);
   if (node.kind === 'file') kernel.get(Watchdog).onOpen(node, (flags & O_CREAT) !== 0);
   if (node.kind === 'fifo') return yield* openFifo(call, node, statusFlags(flags));
   return add(
@@ -72,7 +72,7 @@ function statusFlags(flags: number): number {
 
 /** memfd_create(2), without seals. */
 function memfdCreate(call: Call): Result {
-  const node = call.kernel.calls.inodes.createAnonymous(`memfd:${call.string(0)}`);
+  const node = call.kernel.machine.inodes.createAnonymous(`memfd:${call.string(0)}`);
   const description = new InodeDescription(call.kernel, node, statusFlags(O_RDWR));
   return descriptorsOf(call.process).add(description, call.int(1) & MFD_CLOEXEC ? O_CLOEXEC : 0);
 }

@@ -33,7 +33,7 @@ export class PathContexts implements Subsystem {
   of(process: Process): PathContext {
     const { parent, kernel } = process;
     if (!this.#contexts.has(process)) {
-      const first = () => ({ cwd: orFail(kernel.calls.inodes.find(kernel.image.cwd, true)), umask: 0o022 });
+      const first = () => ({ cwd: orFail(kernel.machine.inodes.find(kernel.image.cwd, true)), umask: 0o022 });
       this.#contexts.set(process, parent === undefined ? first() : { ...this.of(parent) });
     }
     return this.#contexts.get(process)!;
@@ -82,7 +82,7 @@ export function targetAt(call: Call, flags: number): Target {
 
 /** `path` is absolute. */
 export function lookUp(process: Process, path: string, follows = true): Target {
-  if (!isSynthetic(path)) return orFail(process.kernel.calls.inodes.find(path, follows));
+  if (!isSynthetic(path)) return orFail(process.kernel.machine.inodes.find(path, follows));
   const normal = posix.resolve(path).replace(/^\/dev\/fd\b/, '/proc/self/fd');
   if (!isSynthetic(normal)) return lookUp(process, normal, follows);
   const found = findMagicLink(process, normal, follows) ?? findSynthetic(process, normal) ?? fail('ENOENT');

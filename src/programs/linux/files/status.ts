@@ -135,7 +135,7 @@ function statx(call: Call): Result {
 
 /** statfs(2) */
 function statfs(call: Call, target: Target): Result {
-  const { totalBytes, freeBytes } = orFail(call.kernel.calls.files.statfs('/'));
+  const { totalBytes, freeBytes } = orFail(call.kernel.machine.files.statfs('/'));
   const blocks = totalBytes / blockBytes;
   const freeBlocks = freeBytes / blockBytes;
   call.memory.set(call.pointer(1), statfsStruct, {

@@ -18,6 +18,7 @@ const IPC_NOWAIT = 0o4000;
 const shmInfo = struct({ segments: i32, totalPages: i64, residentPages: i64, rest: chars(24) });
 const sembuf = struct({ index: u16, change: u16, flags: u16 });
 
+/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const systemVCalls: CallTable = {
   shmget,
   shmat: 'passed',
@@ -44,9 +45,12 @@ export class SystemV implements Subsystem {
   }
 }
 
-/** shmget(2). A detached segment belongs to no process, so the watchdog misses its memory. */
+/**
+ * shmget(2). A detached segment belongs to no process, so the watchdog misses its memory. `endless` is the kind of
+ * violation for any exceeded limit.
+ */
 function shmget(call: Call): Result {
-  const id = call.pass();
+  const id = call.passThrough();
   const info = Buffer.alloc(shmInfo.size);
   call.inject('shmctl', 0, SHM_INFO, info);
   if (shmInfo.decode(info).residentPages * pageBytes <= maxMemoryMb * 2 ** 20) return id;
@@ -56,7 +60,7 @@ function shmget(call: Call): Result {
 /** shmctl(2), semctl(2) and msgctl(2). The buffer follows the command. */
 function control(commandIndex: number, times: { offset: number; size: number }): Handler {
   return (call) => {
-    const result = call.pass();
+    const result = call.passThrough();
     if (result === 0 && call.int(commandIndex) === IPC_STAT) {
       call.memory.write(call.pointer(commandIndex + 1) + times.offset, Buffer.alloc(times.size));
     }

@@ -39,7 +39,7 @@ export interface Call {
   /** The string that an argument points to. */
   string(index: number): string;
   /** Runs this call in the real kernel. It must not block. */
-  pass(): Result;
+  passThrough(): Result;
   /** Runs another call in the real kernel, on this thread. It must not block. */
   inject(name: string, ...args: readonly Argument[]): Result;
 }

@@ -11,7 +11,8 @@ export const guestUid = 1000;
 
 export interface Kernel {
   readonly image: ProcessImage;
-  readonly calls: MachineCalls;
+  /** The simulated machine below the kernel: its files, its sockets, and reports to the simulator. */
+  readonly machine: MachineCalls;
   readonly clock: Clock;
   /** The live processes by pid. The first is the program itself: when it ends, all end, as in a container. */
   readonly processes: ReadonlyMap<number, Process>;

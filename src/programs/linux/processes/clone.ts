@@ -52,12 +52,13 @@ function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
   if (flags & CLONE_CHILD_CLEARTID) child.clearTidAddress = call.pointer(cloneArguments.childTid);
   const { addressSpace } = child.process;
   while (flags & CLONE_VFORK && child.process.addressSpace === addressSpace)
-    yield { queues: [table.released], interruption: 'none' };
+    yield { queues: [table.addressSpaceReleased], interruption: 'none' };
   return id;
 }
 
 const statusOf = (call: Call) => ({ code: call.int(0) & 0xff });
 
+/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const cloneCalls: CallTable = {
   clone: (call) => clone(call, call.int(cloneArguments.flags), call.pointer(cloneArguments.stack)),
   fork: (call) => clone(call, SIGCHLD, 0),

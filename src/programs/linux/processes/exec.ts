@@ -22,7 +22,7 @@ export const execCalls: CallTable = {
   execveat: 'ENOSYS',
 };
 
-/** The first execve(2) of a machine's process. */
+/** The first execve(2) of a machine's process. A failure ends the run as `banned`: it cannot be simulated. */
 export function startProgram(call: Call): Result {
   const { file, args, env } = call.kernel.image;
   // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.

@@ -4,6 +4,7 @@ import { errno, fail } from '../kernel/errno.ts';
 import { guestUid, type Process } from '../kernel/kernel.ts';
 import { initPid, ProcessTree } from './process-tree.ts';
 
+/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const identityCalls: CallTable = {
   getpid: 'passed',
   gettid: 'passed',

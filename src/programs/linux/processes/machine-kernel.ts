@@ -13,14 +13,14 @@ function keyStream(seed: string): Cipher {
 
 export class MachineKernel implements Kernel {
   readonly image: ProcessImage;
-  readonly calls: MachineCalls;
+  readonly machine: MachineCalls;
   readonly clock: Clock;
   readonly #instances = new Map<unknown, object>();
   #random: Cipher | undefined;
 
-  constructor(image: ProcessImage, calls: MachineCalls, clock: Clock) {
+  constructor(image: ProcessImage, machine: MachineCalls, clock: Clock) {
     this.image = image;
-    this.calls = calls;
+    this.machine = machine;
     this.clock = clock;
   }
 

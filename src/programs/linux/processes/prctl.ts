@@ -24,7 +24,7 @@ const PR_SET_THP_DISABLE = 41;
 
 const timerSlackNs = 50_000;
 
-const pass: Handler = (call) => call.pass();
+const passThrough: Handler = (call) => call.passThrough();
 const relations = (call: Call) => call.kernel.get(ProcessTree).of(call.process);
 
 const options: Readonly<Record<number, Handler>> = {
@@ -44,14 +44,14 @@ const options: Readonly<Record<number, Handler>> = {
   [PR_GET_DUMPABLE]: () => 1,
   [PR_SET_TIMERSLACK]: () => 0,
   [PR_GET_TIMERSLACK]: () => timerSlackNs,
-  [PR_SET_KEEPCAPS]: pass,
-  [PR_GET_KEEPCAPS]: pass,
-  [PR_SET_NAME]: pass,
-  [PR_GET_NAME]: pass,
-  [PR_CAPBSET_READ]: pass,
-  [PR_SET_NO_NEW_PRIVS]: pass,
-  [PR_GET_NO_NEW_PRIVS]: pass,
-  [PR_SET_THP_DISABLE]: pass,
+  [PR_SET_KEEPCAPS]: passThrough,
+  [PR_GET_KEEPCAPS]: passThrough,
+  [PR_SET_NAME]: passThrough,
+  [PR_GET_NAME]: passThrough,
+  [PR_CAPBSET_READ]: passThrough,
+  [PR_SET_NO_NEW_PRIVS]: passThrough,
+  [PR_GET_NO_NEW_PRIVS]: passThrough,
+  [PR_SET_THP_DISABLE]: passThrough,
 };
 
 export const prctlCalls: CallTable = { prctl: (call) => options[call.int(0)]?.(call) ?? -errno.EINVAL };

@@ -3,9 +3,10 @@ import { ProgramViolation } from '../kernel/errno.ts';
 import { type ExitStatus, type Kernel, Process, Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import type { Tracee } from '../tracer/tracee.ts';
-import { startTicks } from '../tracer/watchdog.ts';
+import { startWatchdogTimer } from '../tracer/watchdog.ts';
 import { Hooks } from './hooks.ts';
 
+/** More processes or threads fail the run, with the violation `endless`. */
 const maxProcesses = 256;
 const maxThreads = 2048;
 
@@ -13,7 +14,7 @@ export class ProcessTable {
   readonly processes = new Map<number, Process>();
   readonly hooks = new Hooks();
   /** Woken when a process leaves its address space, which vfork(2) waits for. */
-  readonly released = new WaitQueue();
+  readonly addressSpaceReleased = new WaitQueue();
   readonly #kernel: Kernel;
   readonly #dying: { readonly process: Process; readonly status: ExitStatus }[] = [];
   #threadCount = 0;
@@ -28,7 +29,7 @@ export class ProcessTable {
     const process = new Process(this.#kernel, pid, creator?.process);
     if (sharesMemory) process.addressSpace = creator!.process.addressSpace;
     this.processes.set(pid, process);
-    startTicks(tracee);
+    startWatchdogTimer(tracee);
     this.hooks.each((hook) => hook.onProcessStart?.(process));
     return this.addThread(process, pid, tracee, creator);
   }
@@ -52,9 +53,9 @@ export class ProcessTable {
     thread.tid = process.pid;
     thread.clearTidAddress = 0;
     process.addressSpace = {};
-    startTicks(thread.tracee);
+    startWatchdogTimer(thread.tracee);
     this.hooks.each((hook) => hook.onExec?.(thread));
-    this.released.wake();
+    this.addressSpaceReleased.wake();
   }
 
   exitThread(thread: Thread, status: ExitStatus): void {
@@ -84,7 +85,7 @@ export class ProcessTable {
       process.addressSpace = {};
       this.processes.delete(process.pid);
       this.hooks.each((hook) => hook.onProcessExit?.(process));
-      this.released.wake();
+      this.addressSpaceReleased.wake();
     }
   }
 

@@ -2,12 +2,13 @@
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
-import { SA_NOCLDSTOP, SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGCONT, sentBy } from '../signals/signal.ts';
+import { SA_NOCLDSTOP, SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGCONT, siginfoFrom } from '../signals/signal.ts';
 import { signalsOf } from '../signals/signals.ts';
 
 /** The sandbox's init. It adopts orphans, and leads the first group and session. */
 export const initPid = 1;
 
+/** More zombies fail the run, with the violation `endless`. */
 const maxZombies = 1024;
 
 export const CLD_EXITED = 1;
@@ -83,7 +84,7 @@ export class ProcessTree implements Subsystem {
       if (child.parent !== process) continue;
       child.parent = reaper;
       if (isZombie(child)) this.#notifyParent(child);
-      else signalsOf(child).send(sentBy(process, parentDeathSignal));
+      else signalsOf(child).send(siginfoFrom(process, parentDeathSignal));
     }
     this.#notifyParent(process);
   }
@@ -121,5 +122,5 @@ export function stateChange(child: Process): StateChange | undefined {
 }
 
 export function childInfo(child: Process, { code, status }: StateChange): Buffer {
-  return sentBy(child, SIGCHLD, code, BigInt(status));
+  return siginfoFrom(child, SIGCHLD, code, BigInt(status));
 }

@@ -10,6 +10,7 @@ const SCHED_RR = 2;
 const NZERO = 20;
 const timeSliceNs = 4e6;
 
+/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const schedulingCalls: CallTable = {
   sched_getaffinity: getAffinity,
   sched_setaffinity: (call) => (call.memory.get(call.pointer(2), u8) & 1 ? 0 : -errno.EINVAL),

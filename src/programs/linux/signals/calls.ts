@@ -5,7 +5,7 @@ import { encode, u64 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { ProcessTree } from '../processes/process-tree.ts';
 import { deadlineAfter } from '../time/time-values.ts';
-import { isIn, isSignal, SI_TKILL, SIG_IGN, sentBy, sigaction, siginfo, unblockable } from './signal.ts';
+import { isSignal, maskHas, SI_TKILL, SIG_IGN, sigaction, siginfo, siginfoFrom, unblockable } from './signal.ts';
 import { signalfd } from './signalfd.ts';
 import { readSignalMask, Signals, signalsOf, withSignalMask } from './signals.ts';
 
@@ -13,6 +13,7 @@ const SIG_BLOCK = 0;
 const SIG_UNBLOCK = 1;
 const SIG_SETMASK = 2;
 
+/** `passed`: the real kernel runs the call. */
 export const signalCalls: CallTable = {
   rt_sigaction: changeAction,
   rt_sigprocmask: changeMask,
@@ -24,9 +25,10 @@ export const signalCalls: CallTable = {
   pause,
   rt_sigsuspend: (call) => withSignalMask(call, readSignalMask(call, call.pointer(0), call.long(1)), pause()),
   rt_sigtimedwait: sigtimedwait,
-  kill: (call) => kill(call, sentBy(call.process, signalArgument(call, 1))),
-  tkill: (call) => tgkill(call, undefined, call.int(0), sentBy(call.process, signalArgument(call, 1), SI_TKILL)),
-  tgkill: (call) => tgkill(call, call.int(0), call.int(1), sentBy(call.process, signalArgument(call, 2), SI_TKILL)),
+  kill: (call) => kill(call, siginfoFrom(call.process, signalArgument(call, 1))),
+  tkill: (call) => tgkill(call, undefined, call.int(0), siginfoFrom(call.process, signalArgument(call, 1), SI_TKILL)),
+  tgkill: (call) =>
+    tgkill(call, call.int(0), call.int(1), siginfoFrom(call.process, signalArgument(call, 2), SI_TKILL)),
   rt_sigqueueinfo: (call) => (call.int(0) > 0 ? kill(call, queuedInfo(call, 1)) : -errno.ESRCH),
   rt_tgsigqueueinfo: (call) => tgkill(call, call.int(0), call.int(1), queuedInfo(call, 2)),
 };
@@ -38,9 +40,9 @@ function changeAction(call: Call): Result {
   const signals = signalsOf(call.process);
   const previous = signals.action(signal);
   if (call.pointer(1) !== 0) {
-    if (isIn(unblockable, signal)) return -errno.EINVAL;
+    if (maskHas(unblockable, signal)) return -errno.EINVAL;
     const action = call.memory.get(call.pointer(1), sigaction);
-    if (action.handler > SIG_IGN) call.pass();
+    if (action.handler > SIG_IGN) call.passThrough();
     signals.setAction(signal, action);
   }
   if (call.pointer(2) !== 0) call.memory.set(call.pointer(2), sigaction, previous);
@@ -63,7 +65,7 @@ function changeMask(call: Call): Result {
 /** sigreturn(2). The real kernel takes the mask from the frame, where the handler may have changed it. */
 function sigreturn(call: Call): Result {
   const { thread } = call;
-  const result = call.pass();
+  const result = call.passThrough();
   const mask = thread.tracee.signalMask;
   if (mask !== 0n) thread.tracee.signalMask = 0n;
   signalsOf(call.process).setMask(thread, mask);

@@ -7,7 +7,7 @@ import type { ValueOf } from '../kernel/struct.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import {
   ignoredByDefault,
-  isIn,
+  maskHas,
   maskOf,
   SA_NODEFER,
   SA_RESETHAND,
@@ -99,7 +99,7 @@ export class ProcessSignals {
     const { signal } = siginfo.decode(info);
     if (signal === 0 || this.#process.isDying) return;
     if (signal === SIGCONT) this.#continue();
-    if (isIn(stopByDefault, signal)) this.#discard((pending) => pending.signal === SIGCONT);
+    if (maskHas(stopByDefault, signal)) this.#discard((pending) => pending.signal === SIGCONT);
     if (signal >= SIGRTMIN || !this.#pending.some((other) => other.signal === signal && other.thread === thread)) {
       this.#pending.push({ signal, info, thread });
       this.#pending.sort((a, b) => Number(!a.thread) - Number(!b.thread) || a.signal - b.signal);
@@ -122,7 +122,7 @@ export class ProcessSignals {
 
   /** Removes the first pending signal of `mask`, without running a handler. */
   take(thread: Thread, mask: bigint): Buffer | undefined {
-    const first = this.#pendingFor(thread).find(({ signal }) => isIn(mask, signal));
+    const first = this.#pendingFor(thread).find(({ signal }) => maskHas(mask, signal));
     this.#discard((pending) => pending === first);
     return first?.info;
   }
@@ -162,7 +162,7 @@ export class ProcessSignals {
   /** Linux prefers the main thread, and Python relies on that. */
   #recipient({ signal, thread }: Pending): Thread | undefined {
     const candidates = thread === undefined ? [...this.#masks.keys()] : [thread];
-    return candidates.find((candidate) => !isIn(this.mask(candidate), signal));
+    return candidates.find((candidate) => !maskHas(this.mask(candidate), signal));
   }
 
   /** Acts on each signal that is not blocked. Runs after every change of masks, actions or pending signals. */
@@ -179,17 +179,17 @@ export class ProcessSignals {
     const { signal } = pending;
     this.#discard((other) => other === pending);
     if (this.#ignores(signal) || this.#process.isDying) return;
-    if (isIn(stopByDefault, signal)) this.#changeJobState(signal);
+    if (maskHas(stopByDefault, signal)) this.#changeJobState(signal);
     else this.#process.kernel.terminate(this.#process, { signal });
   }
 
   #ignores(signal: number): boolean {
     const { handler } = this.action(signal);
-    return handler === SIG_IGN || (handler === SIG_DFL && isIn(ignoredByDefault, signal));
+    return handler === SIG_IGN || (handler === SIG_DFL && maskHas(ignoredByDefault, signal));
   }
 
   #continue(): void {
-    this.#discard(({ signal }) => isIn(stopByDefault, signal));
+    this.#discard(({ signal }) => maskHas(stopByDefault, signal));
     if (this.#process.isStopped) this.#changeJobState(SIGCONT);
   }
 

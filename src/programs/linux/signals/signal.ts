@@ -44,7 +44,7 @@ export const siginfo = struct({
   rest: chars(96),
 });
 
-export function sentBy(sender: Process, signal: number, code = SI_USER, value = 0n): Buffer {
+export function siginfoFrom(sender: Process, signal: number, code = SI_USER, value = 0n): Buffer {
   return encode(siginfo, { signal, code, pid: sender.pid, uid: guestUid, value });
 }
 
@@ -56,7 +56,7 @@ export function maskOf(...signals: number[]): bigint {
   return signals.reduce((mask, signal) => mask | (1n << BigInt(signal - 1)), 0n);
 }
 
-export function isIn(mask: bigint, signal: number): boolean {
+export function maskHas(mask: bigint, signal: number): boolean {
   return (mask & maskOf(signal)) !== 0n;
 }
 

@@ -7,7 +7,7 @@ import type { Kernel, Process, Subsystem, Thread } from '../kernel/kernel.ts';
 import { encode, u64 } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 import { ProcessSignals } from './process-signals.ts';
-import { isIn, SI_USER, SIGPIPE, sentBy, siginfo } from './signal.ts';
+import { maskHas, SI_USER, SIGPIPE, siginfo, siginfoFrom } from './signal.ts';
 
 export class Signals implements Subsystem {
   /** Woken by each signal to any process: a signalfd may be shared between processes. */
@@ -57,7 +57,7 @@ export class Signals implements Subsystem {
   /** A signal from a CPU fault can be neither blocked nor ignored. */
   onFault(thread: Thread, signal: number, info: Buffer): void {
     const signals = this.of(thread.process);
-    if (signals.catches(signal) && !isIn(signals.mask(thread), signal)) signals.enterHandler(thread, signal, info);
+    if (signals.catches(signal) && !maskHas(signals.mask(thread), signal)) signals.enterHandler(thread, signal, info);
     else this.#kernel.terminate(thread.process, { signal });
   }
 }
@@ -67,7 +67,7 @@ export function signalsOf(process: Process): ProcessSignals {
 }
 
 export function raiseSigpipe({ process, thread }: Call): void {
-  signalsOf(process).send(sentBy(process, SIGPIPE), thread);
+  signalsOf(process).send(siginfoFrom(process, SIGPIPE), thread);
 }
 
 export function readSignalMask(call: Call, address: number, sizeBytes: number): bigint {

@@ -1,7 +1,7 @@
 /** TCP sockets, as in tcp(7). The connections are those of `machine/network`, so all network faults apply. */
 import { type Failure, isFailure } from '../../machine/failure.ts';
 import type { GuestEvent } from '../../machine/guest.ts';
-import { isIpv6, isLoopback, isWildcard, unmapped } from '../../machine/network/addresses.ts';
+import { isIpv6, isLoopback, isWildcard, unmapIpv4 } from '../../machine/network/addresses.ts';
 import type { InetAddress, SocketCalls, SocketEvent, SocketId, SocketStatus } from '../../machine/network/calls.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../descriptors/description.ts';
 import { Transfer } from '../descriptors/transfer.ts';
@@ -31,13 +31,13 @@ export class TcpSocket extends Socket {
   #isLoopback = false;
   /** Remote bytes are visible only after their `readable` event, which the slow-reader fault delays. */
   #hasReadableEvent = false;
-  /** The state of a loopback connection at its latest poll. */
+  /** The state of a loopback connection at its latest poll. `progress` grows with each arrival, and at the close. */
   #seen = { progress: 0, isWritable: false };
 
   constructor(kernel: Kernel, family: number, accepted?: SocketId) {
     super(family, SOCK_STREAM);
     this.#kernel = kernel;
-    this.#machine = kernel.calls.sockets;
+    this.#machine = kernel.machine.sockets;
     this.#id = this.#open(accepted);
   }
 
@@ -72,7 +72,7 @@ export class TcpSocket extends Socket {
       return fail('ECONNABORTED');
     }
     socket.options = new OptionValues(this.options);
-    socket.#isLoopback = isLoopback(unmapped(peer.address));
+    socket.#isLoopback = isLoopback(unmapIpv4(peer.address));
     Object.assign(socket.timeoutsNs, this.timeoutsNs);
     return { socket, name: encodeInet(peer) };
   }
@@ -199,7 +199,7 @@ export class TcpSocket extends Socket {
   }
 
   #startConnecting(to: InetAddress): void {
-    const address = unmapped(to.address);
+    const address = unmapIpv4(to.address);
     const isLocal = isLoopback(address) || isWildcard(address);
     if (isIpv6(address) && !isLocal) fail('ENETUNREACH');
     orFail(this.#machine.connect(this.#id, isWildcard(address) ? { address, port: to.port } : to));

@@ -5,8 +5,8 @@ import {
   isLoopback,
   isWildcard,
   loopbackFor,
-  mapped,
-  unmapped,
+  mapIpv4,
+  unmapIpv4,
 } from '../../machine/network/addresses.ts';
 import type { InetAddress } from '../../machine/network/calls.ts';
 import { ephemeralPorts } from '../../machine/network/tcp-defaults.ts';
@@ -81,7 +81,7 @@ export class UdpSocket extends Socket {
   }
 
   send(_call: Call, { bytes, name }: Message): number {
-    const { sockets, process } = this.#kernel.calls;
+    const { sockets, process } = this.#kernel.machine;
     const to = name === undefined ? (this.#peer ?? fail('EDESTADDRREQ')) : this.#destination(name);
     if (bytes.length > maxDatagramBytes) fail('EMSGSIZE');
     orFail(this.takeError());
@@ -151,10 +151,10 @@ export class UdpSocket extends Socket {
   /** An IPv6 socket takes IPv4 names too. */
   #decode(name: Buffer): InetAddress {
     const { address, port } = decodeInet(name, familyOf(name) === AF_INET ? AF_INET : this.family);
-    return { address: unmapped(address), port };
+    return { address: unmapIpv4(address), port };
   }
 
   #encode({ address, port }: InetAddress): Buffer {
-    return encodeInet({ address: mapped(address, this.family === AF_INET ? 'inet' : 'inet6'), port });
+    return encodeInet({ address: mapIpv4(address, this.family === AF_INET ? 'inet' : 'inet6'), port });
   }
 }

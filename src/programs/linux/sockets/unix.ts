@@ -41,12 +41,12 @@ class UnixNames {
 
 function keyOf(call: Call, path: string): number | string {
   if (path.startsWith('\0')) return path;
-  return orFail(call.kernel.calls.files.stat({ path: absolutePath(call.process, path), follows: true })).ino;
+  return orFail(call.kernel.machine.files.stat({ path: absolutePath(call.process, path), follows: true })).ino;
 }
 
 /** The file stays after the machine's socket is closed. */
 function createSocketFile(call: Call, path: string): void {
-  const { sockets } = call.kernel.calls;
+  const { sockets } = call.kernel.machine;
   const address = { path: absolutePath(call.process, path) };
   const id = sockets.socket('unix');
   const failure = sockets.bind(id, address);

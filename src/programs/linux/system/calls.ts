@@ -25,6 +25,7 @@ const systemInfo = struct({
   unitBytes: u32,
 });
 
+/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const systemCalls: CallTable = {
   uname,
   sysinfo,
@@ -104,7 +105,7 @@ function getrandom(call: Call): Result {
 
 /** mincore(2). Every mapped page counts as resident. */
 function mincore(call: Call): Result {
-  const result = call.pass();
+  const result = call.passThrough();
   if (result === 0) call.memory.write(call.pointer(2), Buffer.alloc(Math.ceil(call.long(1) / pageBytes), 1));
   return result;
 }

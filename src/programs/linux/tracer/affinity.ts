@@ -13,7 +13,7 @@ const self = 0;
 let current: number | undefined;
 
 /** Moves a thread from CPU `last` to the tracer's CPU, and returns the tracer's CPU. A failure only costs speed. */
-export function joinTracer(hostTid: number, last: number | undefined): number {
+export function pinToTracerCpu(hostTid: number, last: number | undefined): number {
   current ??= pinTracer();
   if (current !== last) libc().sched_setaffinity(hostTid, setBytes, single);
   return current;

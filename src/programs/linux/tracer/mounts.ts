@@ -4,12 +4,12 @@ import type { ProcessImage } from '../../machine/guest.ts';
 import { systemMounts } from '../files/system-layer.ts';
 
 /** As options of bwrap(1). */
-export function systemOptions(binaries: readonly string[]): readonly string[] {
+export function systemMountOptions(binaries: readonly string[]): readonly string[] {
   return systemMounts(binaries).flatMap((path) =>
     lstatSync(path).isSymbolicLink() ? ['--symlink', readlinkSync(path), path] : ['--ro-bind', path, path],
   );
 }
 
 export function sandboxMounts({ binaries, sourceRoot, mountPoint }: ProcessImage): readonly string[] {
-  return [...systemOptions(binaries), '--ro-bind', sourceRoot, mountPoint];
+  return [...systemMountOptions(binaries), '--ro-bind', sourceRoot, mountPoint];
 }

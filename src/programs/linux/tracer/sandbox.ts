@@ -26,6 +26,7 @@ interface SandboxOptions {
   /** Options of bwrap(1). */
   readonly mounts: readonly string[];
   readonly filter: Buffer;
+  /** The watchdog's timer has stopped a thread. */
   onTick(): void;
 }
 

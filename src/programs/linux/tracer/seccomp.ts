@@ -1,4 +1,7 @@
-/** Compiles the table of system calls to a filter for seccomp(2). Emulated and unknown calls stop the thread. */
+/**
+ * Compiles the table of system calls to a filter for seccomp(2). Emulated and unknown calls stop the thread. A `passed`
+ * call runs in the real kernel.
+ */
 import type { CallTable } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
 import { encode, i64, struct, u8, u16, u32 } from '../kernel/struct.ts';
@@ -18,7 +21,10 @@ const SECCOMP_RET_ERRNO = 0x0005_0000;
 const SECCOMP_RET_TRACE = 0x7ff0_0000;
 const SECCOMP_RET_ALLOW = 0x7fff_0000;
 
-/** A program can jump into the tracer's code, so injected calls stop for a check. These are harmless. */
+/**
+ * The tracer injects calls of its own into a thread. A program could jump into that code, so injected calls stop for a
+ * check. These two are harmless and skip it.
+ */
 const uncheckedCalls: CallTable = { mmap: 'passed', close: 'passed' };
 
 const load = (operand: number) => encode(sockFilter, { code: BPF_LD_W_ABS, operand });

@@ -1,4 +1,7 @@
-/** The memory shared by the tracer and its tracees: code, the clock, and arguments of injected calls. */
+/**
+ * The memory shared by the tracer and its tracees: code, the clock, and the arguments of system calls that the tracer
+ * injects into a tracee.
+ */
 import { ftruncateSync } from 'node:fs';
 import { fail } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
@@ -33,6 +36,7 @@ const unused: SharedPages[] = [];
 
 export class SharedPages {
   readonly descriptor = memoryFile();
+  /** The monotonic time and the wall clock's offset, in nanoseconds. */
   readonly clockWords: BigInt64Array;
   readonly #bytes: Buffer;
   #end = argumentsOffset;

@@ -53,8 +53,8 @@ export class TracedCall implements Call {
     return this.#strings[index];
   }
 
-  pass(): Result {
-    return this.thread.tracee.pass();
+  passThrough(): Result {
+    return this.thread.tracee.passThrough();
   }
 
   inject(name: string, ...args: readonly Argument[]): Result {

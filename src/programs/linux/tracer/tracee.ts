@@ -1,10 +1,14 @@
-/** A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. */
+/**
+ * A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. To
+ * inject a call is to make the thread run a system call of the tracer's choice. A `ProgramViolation` fails the run:
+ * `banned` for something unsupported, `endless` for an exceeded limit.
+ */
 
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
 import { encode, i64, u64 } from '../kernel/struct.ts';
 import { callInstructionBytes, callNumbers, injection, registers, savedMaskOffset } from '../x86-64.ts';
-import { joinTracer } from './affinity.ts';
+import { pinToTracerCpu } from './affinity.ts';
 import { libc } from './libc.ts';
 import { killedFromOutside, PTRACE, request, SIGKILL, SIGSTOP, SIGTRAP, stops, type TracedGroup } from './ptrace.ts';
 import { RemoteMemory } from './remote-memory.ts';
@@ -88,7 +92,8 @@ export class Tracee {
     return stop;
   }
 
-  pass(): number {
+  /** Runs the program's current system call in the real kernel. */
+  passThrough(): number {
     if (!this.#isAtCall) return this.callAt(injection.start, this.callNumber, []);
     this.#resume(PTRACE.SYSCALL);
     this.#loadRegisters();
@@ -101,7 +106,7 @@ export class Tracee {
     );
   }
 
-  /** Runs the code at `address`, which makes a call and ends as the routine `inject` does. */
+  /** Runs the code at `address`, which must make the call and then stop at `injection.done` with its result. */
   callAt(address: number, number: number, values: readonly (number | bigint)[]): number {
     this.#prepareCall(address, number, values);
     for (;;) {
@@ -211,7 +216,7 @@ export class Tracee {
 
   #resumeOnce(type: number, signal: number): number {
     this.#isAtCall = false;
-    this.#processor = joinTracer(this.hostTid, this.#processor);
+    this.#processor = pinToTracerCpu(this.hostTid, this.#processor);
     request(type, this.hostTid, 0, signal);
     return this.#context.group.awaitStop(this.hostTid);
   }

@@ -6,6 +6,7 @@ import type { Sandbox } from './sandbox.ts';
 import type { Watchdog } from './watchdog.ts';
 
 export interface GuestUsage {
+  /** The number of ptrace stops. */
   readonly stops: number;
   readonly processorMs: number;
   /** The memory in use when the program ends. */

@@ -1,6 +1,7 @@
 /**
- * Ends a guest that computes or allocates without end. The tracer is blocked while a thread runs, so each process has
- * a real timer on its CPU time. The timer sends SIGSTOP, which no program can block, and the tracer discards it.
+ * Ends a guest that computes or allocates without end, with the violation `endless`. The tracer is blocked while a
+ * thread runs, so each process has a real timer on its CPU time. At each tick the timer sends SIGSTOP, which no program
+ * can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
 import { processorClock } from '../../../simulator/sandbox/processor-time.ts';
@@ -20,7 +21,7 @@ const sigevent = struct({ value: i64, signal: i32, rest: chars(52) });
 const tracerClock = processorClock();
 
 /** fork(2) and execve(2) both remove the timer. */
-export function startTicks(thread: Tracee): void {
+export function startWatchdogTimer(thread: Tracee): void {
   const timer = Buffer.alloc(i32.size);
   const period = { nanoseconds: tickMs * 1e6 };
   const result = thread.inject('timer_create', CLOCK_PROCESS_CPUTIME_ID, encode(sigevent, { signal: SIGSTOP }), timer);
@@ -33,7 +34,7 @@ export class Watchdog {
   readonly #openedFiles = new WeakSet<object>();
   /** CPU time since all threads were last waiting, or since the guest loaded another file. */
   #busyMs = 0;
-  /** The tracer's CPU time at the last check of this step. */
+  /** The tracer's CPU time at the last check within this step (the handling of one simulator event). */
   #checkedMs: number | undefined;
 
   constructor({ processes }: Kernel) {

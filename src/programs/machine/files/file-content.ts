@@ -15,6 +15,7 @@ const maxImageBytes = 64 * 2 ** 20;
 interface Change {
   /** The sequence number of the change within its file, from 1. */
   readonly nth: number;
+  /** The disk operation that made the change. The ids of random decisions about the change contain it. */
   readonly operationId: string;
   /** The file's size after the change. */
   readonly size: number;
@@ -29,6 +30,7 @@ interface Snapshot {
   readonly sectors: readonly { readonly sector: number; readonly write: Write; readonly bytes: Uint8Array }[];
 }
 
+/** A second copy of the cached bytes, which gets every change. */
 export interface Mirror {
   write(offset: number, bytes: Uint8Array): void;
   /** Sets all bytes from `offset` on to zero. */
@@ -177,6 +179,7 @@ export class FileContent implements StoredFile {
     return this.#dirty.size;
   }
 
+  /** The ids of the random decisions that a power loss would make now: whether each change is kept. */
   get powerLossDecisions(): readonly string[] {
     const sectors = Array.from(this.#dirty, ([sector, write]) => sectorIdOf(sector, write));
     return [...this.#truncations.map(({ operationId }) => operationId), ...sectors].map((id) => `${id} kept`);
@@ -230,6 +233,7 @@ export class FileContent implements StoredFile {
     this.#durable.write(offset, bytes.subarray(0, Math.max(0, this.#durable.size - offset)));
   }
 
+  /** `half` is set for a torn sector: only its first (1) or second (2) half is new. */
   #survivingBytes(sector: number, half: 1 | 2 | undefined): Uint8Array {
     const [fresh, old] = [this.#cache.sector(sector), this.#durable.sector(sector)];
     if (half === undefined) return fresh;

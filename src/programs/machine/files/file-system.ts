@@ -1,6 +1,7 @@
 /**
  * The file system of a running machine: its system calls, and the open files of its process. Directories and inodes are
- * always in the cache, so lookups take no time and never fail. Left out: permissions and access times.
+ * always in the cache, so lookups take no time and never fail. Left out: permissions and access times. A call returns a
+ * `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it.
  */
 import { posix } from 'node:path';
 import type { SimDisk } from '../../../simulator/disk/disk.ts';
@@ -13,7 +14,7 @@ import type { MappedMemory } from './mappings.ts';
 import { Names } from './names.ts';
 import { OpenFile } from './open-file.ts';
 import { type DiskImage, Overlay } from './overlay.ts';
-import { DiskWork, type Plan, Requests, replanned } from './requests.ts';
+import { DiskWork, type Plan, Requests, replanAtCompletion } from './requests.ts';
 import { find, locate } from './resolve-path.ts';
 import { saveTree } from './saved-tree.ts';
 import { volatileDirectory } from './source-tree.ts';
@@ -117,7 +118,7 @@ export class FileSystem {
   }
 
   #byName<Value>(plan: () => Plan<Value>): Answer<Value> {
-    return this.#changes.during(() => this.#requests.answer(replanned(plan)));
+    return this.#changes.during(() => this.#requests.answer(replanAtCompletion(plan)));
   }
 
   #withFile<Value>(file: number, plan: (open: OpenFile) => Plan<Value>): Answer<Value> {
@@ -166,7 +167,7 @@ export class FileSystem {
     return node;
   }
 
-  /** A failure leaves the pages dirty. */
+  /** A failure leaves the pages dirty. So does a lying sync, a fault that only reports success. */
   #syncAll(): DiskWork<0> {
     const { device, journal, mappings, writeBack } = this.#overlay;
     mappings.collectAll();

@@ -1,4 +1,7 @@
-/** More calls for a guest that runs on the simulator's thread. They pass objects, which the guest must not change. */
+/**
+ * File system calls for a guest that runs on the simulator's thread, such as the emulated Linux kernel. They pass
+ * objects, which the guest must not change.
+ */
 import type { Failure } from '../failure.ts';
 import type { Answer, Attributes } from './calls.ts';
 import type { InodeListener } from './changes.ts';

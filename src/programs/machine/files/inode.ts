@@ -63,6 +63,7 @@ export interface EntryEdit {
   readonly node: Inode | undefined;
 }
 
+/** `entries` is the directory in the cache, and `durableEntries` is the directory on the disk. */
 export function applyEdit({ directory, name, node }: EntryEdit, view: 'entries' | 'durableEntries'): void {
   if (node === undefined && directory.source?.children.get(name) === undefined) directory[view].delete(name);
   else directory[view].set(name, node);

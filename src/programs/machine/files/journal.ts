@@ -25,6 +25,7 @@ export class Journal {
     return this.#nth;
   }
 
+  /** The ids of the random decisions that a power loss would make now: whether each change is kept. */
   get powerLossDecisions(): readonly string[] {
     return this.#open.map(({ operationId }) => `${operationId} name kept`);
   }

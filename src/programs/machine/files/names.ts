@@ -1,4 +1,7 @@
-/** The system calls that change directories. They check their arguments in the order of Linux's fs/namei.c. */
+/**
+ * The system calls that change directories. They check their arguments in the order of Linux's fs/namei.c. A call
+ * returns a `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it.
+ */
 import { type Failure, isFailure } from '../failure.ts';
 import type { Changes } from './changes.ts';
 import type { EntryEdit, Inode } from './inode.ts';

@@ -1,4 +1,7 @@
-/** An open file description: read(2), write(2), ftruncate(2) and fsync(2). A failed write has no effect. */
+/**
+ * An open file description: read(2), write(2), ftruncate(2) and fsync(2). A failed write has no effect. A call returns
+ * a `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it.
+ */
 import { openFlags } from './calls.ts';
 import type { Changes } from './changes.ts';
 import type { FileContent } from './file-content.ts';
@@ -91,7 +94,10 @@ export class OpenFile {
     });
   }
 
-  /** Covers the changes that are complete at the call. The sync of a file does not make its directory entry durable. */
+  /**
+   * Covers the changes that are complete at the call. The sync of a file does not make its directory entry durable. A
+   * lying sync is a fault: it succeeds, and makes nothing durable.
+   */
   fsync(): Plan<0> {
     const { node } = this;
     if (node.kind === 'device') return { errno: 'EINVAL' };
@@ -125,6 +131,7 @@ export class OpenFile {
       return this.node.failedSyncs === knownFailures ? result : { errno: 'EIO' };
     });
     work.fail = (variant) => {
+      // The disk chooses the variant of the failure. With 2, the dirty pages are also evicted.
       content.failSync(snapshot, variant === 2);
       this.#reportedFailures = ++this.node.failedSyncs;
     };

@@ -23,10 +23,10 @@ import { Mappings } from './mappings.ts';
 import { locate } from './resolve-path.ts';
 import { restoreTree, type SavedNode } from './saved-tree.ts';
 import {
-  attempt,
   blockBytes,
   childPath,
   isVolatilePath,
+  orUndefined,
   type RealFiles,
   SourceTree,
   type SystemLayer,
@@ -62,7 +62,7 @@ export class Overlay implements Volume {
   readonly journal = new Journal();
   readonly writeBack: WriteBack;
   readonly mappings: Mappings;
-  /** See `FileCalls.changedPaths`. It only grows. */
+  /** The paths that may differ from the lower layer. The set only grows. */
   readonly changedPaths = new Set<string>();
   readonly #source: SourceTree;
   readonly #mountPoint: string;
@@ -187,10 +187,12 @@ export class Overlay implements Volume {
     return this.#contents('durableEntries');
   }
 
+  /** The ids of the random decisions that a power loss would make now: whether each change of a directory is kept. */
   get powerLossDecisions(): readonly string[] {
     return this.journal.powerLossDecisions;
   }
 
+  /** The sectors that the file's last sync wrote. */
   lastBatch(name: string): readonly number[] {
     return this.durable().get(name)?.lastBatch ?? [];
   }
@@ -228,7 +230,7 @@ export class Overlay implements Volume {
 
 /** A real file that cannot be read is empty. */
 function readPart(path: string, offset: number, length: number): Uint8Array {
-  const descriptor = attempt(() => openSync(path, 'r'));
+  const descriptor = orUndefined(() => openSync(path, 'r'));
   if (descriptor === undefined) return noBytes;
   try {
     const bytes = new Uint8Array(length);

@@ -29,7 +29,7 @@ export class DiskWork<Value> {
 export type Plan<Value> = Value | Failure | DiskWork<Value>;
 
 /** Directories may change while a call waits for the disk, so its paths are resolved again at completion. */
-export function replanned<Value>(plan: () => Plan<Value>): Plan<Value> {
+export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> {
   const first = plan();
   if (!(first instanceof DiskWork)) return first;
   return new DiskWork(first.kind, first.paths, (operationId) => {
@@ -38,7 +38,7 @@ export function replanned<Value>(plan: () => Plan<Value>): Plan<Value> {
   });
 }
 
-/** The operations belong to the kernel, and not to one of its processes. */
+/** The disk tags each operation with the incarnation (the start) of a process. These belong to the kernel. */
 const noIncarnation = 0;
 
 export class Requests {

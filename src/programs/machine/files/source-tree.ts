@@ -1,8 +1,8 @@
 /**
- * The read-only lower layer of every machine: a few standard directories, and the project at its mount point.
- * `/node_modules` merges the `node_modules` above the project, so that packages resolve as they really do. A symbolic
- * link that leaves the project appears as its target, like a bind mount. Nothing else of the real disk is visible, and
- * neither are its times, owners and inode numbers. A Linux guest also gets a `SystemLayer`.
+ * The read-only lower layer of every machine: a few standard directories, and the project (the user's source folder) at
+ * its mount point. `/node_modules` merges the `node_modules` above the project, so that packages resolve as they really
+ * do. A symbolic link that leaves the project appears as its target, like a bind mount. Nothing else of the real disk
+ * is visible, and neither are its times, owners and inode numbers. A Linux guest also gets a `SystemLayer`.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import type { FileKind, FileStatus } from './calls.ts';
@@ -134,14 +134,14 @@ export class SourceTree {
 
   /** Sorted by name. */
   list(directory: SourceNode): readonly SourceNode[] {
-    const realNames = directory.realPaths.flatMap((path) => attempt(() => this.#real.readdir(path)) ?? []);
+    const realNames = directory.realPaths.flatMap((path) => orUndefined(() => this.#real.readdir(path)) ?? []);
     const names = new Set([...directory.children.keys(), ...realNames]);
     return [...names].sort().flatMap((name) => this.child(directory, name) ?? []);
   }
 
   /** Undefined if the real file cannot be read. */
   read(file: SourceNode): Uint8Array | undefined {
-    return file.bytes ?? attempt(() => this.#real.read(file.realPaths[0]!));
+    return file.bytes ?? orUndefined(() => this.#real.read(file.realPaths[0]!));
   }
 
   #add(path: string, kind: FileKind): SourceNode {
@@ -180,7 +180,7 @@ export class SourceTree {
     realPath: string,
     isSystem = directory.isSystem,
   ): SourceNode | undefined {
-    const { mode = 0, size = 0, mtimeMs = 0 } = attempt(() => this.#real.lstat(realPath)) ?? {};
+    const { mode = 0, size = 0, mtimeMs = 0 } = orUndefined(() => this.#real.lstat(realPath)) ?? {};
     const bits = mode & kindMask;
     if (bits === kindBits.symlink && isSystem) return linkTo(this.#real.readlink!(realPath), directory, name);
     if (bits === kindBits.symlink) return this.#describeLink(directory, name, realPath);
@@ -196,7 +196,7 @@ export class SourceTree {
   }
 
   #describeLink(directory: SourceNode, name: string, realPath: string): SourceNode | undefined {
-    const realTarget = attempt(() => this.#real.realpath(realPath));
+    const realTarget = orUndefined(() => this.#real.realpath(realPath));
     if (realTarget === undefined) return undefined;
     const target = this.#visiblePath(realTarget, directory);
     if (target === undefined && this.#isMounted(realTarget)) return linkTo(realTarget, directory, name);
@@ -234,7 +234,7 @@ export class SourceTree {
 
   /** The real `node_modules` in and above a directory, nearest first. */
   #packageDirectories(directory: string): readonly string[] {
-    const own = attempt(() => this.#real.realpath(join(directory, 'node_modules')));
+    const own = orUndefined(() => this.#real.realpath(join(directory, 'node_modules')));
     const above = dirname(directory) === directory ? [] : this.#packageDirectories(dirname(directory));
     return own === undefined ? above : [own, ...above];
   }
@@ -263,7 +263,7 @@ export function inodeNumberOf(path: string): number {
 }
 
 /** A real file that cannot be reached does not exist for the guest. */
-export function attempt<Value>(access: () => Value): Value | undefined {
+export function orUndefined<Value>(access: () => Value): Value | undefined {
   try {
     return access();
   } catch {

@@ -1,11 +1,13 @@
 /**
  * The kernel's flusher: changes become durable without a sync after 30 to 35 s (dirty_expire_centisecs and
- * dirty_writeback_centisecs). A stall delays the flusher. Left out: its failures, and write-back under memory pressure.
+ * dirty_writeback_centisecs). A stalled disk delays the flusher. Left out: its failures, and write-back under memory
+ * pressure.
  */
 import type { Device } from '../../../simulator/disk/volume.ts';
 import type { FileContent } from './file-content.ts';
 import type { Journal } from './journal.ts';
 
+/** The flusher runs one round in each interval. A change is flushed in the seventh round after it. */
 const intervalUs = 5_000_000;
 const expiryRounds = 7;
 

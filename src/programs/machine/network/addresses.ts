@@ -25,11 +25,11 @@ export function loopbackFor(address: string): string {
 }
 
 /** An IPv6 socket sees IPv4 addresses as `::ffff:10.0.0.1`. */
-export function mapped(address: string, family: Family): string {
+export function mapIpv4(address: string, family: Family): string {
   return family === 'inet6' && !isIpv6(address) ? `::ffff:${address}` : address;
 }
 
-export function unmapped(address: string): string {
+export function unmapIpv4(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, '');
 }
 

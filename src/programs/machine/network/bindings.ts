@@ -1,6 +1,6 @@
 /** The addresses that the sockets of one machine are bound to: ports as in ip(7), and paths as in unix(7). */
 import { type Failure, isFailure } from '../failure.ts';
-import { covers, isLoopback, isWildcard, unmapped } from './addresses.ts';
+import { covers, isLoopback, isWildcard, unmapIpv4 } from './addresses.ts';
 import type { InetAddress, SocketAddress } from './calls.ts';
 import type { Socket } from './socket.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
@@ -35,7 +35,7 @@ export class Bindings {
   /** Returns the bound address, which has an ephemeral port if `wanted` has port 0. */
   bind(socket: Socket, wanted: SocketAddress): SocketAddress | Failure {
     if ('path' in wanted) return this.#bindPath(socket, wanted.path) ?? wanted;
-    const address = unmapped(wanted.address);
+    const address = unmapIpv4(wanted.address);
     if (!isWildcard(address) && !isLoopback(address) && address !== this.#ownAddress) return { errno: 'EADDRNOTAVAIL' };
     const bound = { address, port: wanted.port || this.freePort() };
     if (this.isTaken(socket, bound)) return { errno: 'EADDRINUSE' };

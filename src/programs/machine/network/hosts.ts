@@ -1,6 +1,6 @@
 /**
- * The host names and addresses in a run. A program with several copies has a virtual address, like a Service of
- * Kubernetes: each connection to it goes to one copy that listens on the port. The load balancer knows at once which
+ * The host names and addresses in a run. A program with several copies (replicas) has a virtual address, like a Service
+ * of Kubernetes: each connection to it goes to one copy that listens on the port. The load balancer knows at once which
  * copies listen, and knows nothing of partitions or pauses.
  */
 import type { NodeId } from '../../../contract/index.ts';
@@ -26,6 +26,7 @@ export class Hosts {
   readonly #routes = new Map<string, Route>();
   readonly #openPorts = new Map<NodeId, readonly number[]>();
   readonly #haveListened = new Set<NodeId>();
+  /** For each client, the name that it tried to connect to before that target had ever listened. */
   readonly #earlyTargets = new Map<NodeId, string>();
   readonly #serials = new Map<string, number>();
 

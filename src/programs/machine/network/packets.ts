@@ -13,6 +13,7 @@ const header = {
   acknowledged: u53,
   /** The right edge of the sender's receive window. */
   windowEnd: u53,
+  /** A description of the segment for traces. */
   summary: text,
 };
 
@@ -32,7 +33,7 @@ export type Syn = Extract<Packet, { readonly kind: 'syn' }>;
 
 export const codec: Codec<Packet> = {
   ...framed(packetFormat),
-  // Offsets would change with the length of every earlier message, so segments are counted within their connection.
+  // Random decisions identify a packet by this key and a count. A byte offset would change with each earlier message.
   key: (packet) => packet.connection,
 };
 

@@ -16,6 +16,7 @@ export class Socket {
   readonly acceptQueue: Socket[] = [];
   /** Whether the process gets an event when the socket is ready. */
   readonly awaits = { readable: true, writable: false };
+  /** `status.progress` at the last `takeEvents`. It grows with each arrival, so a change is an epoll edge. */
   #progress = 0;
 
   constructor(id: SocketId, family: Family) {

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../../contract/index.ts';
 import type { OpenConnection } from '../../../simulator/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
-import { addressOf, isLoopback, isWildcard, loopbackFor, mapped, unmapped } from './addresses.ts';
+import { addressOf, isLoopback, isWildcard, loopbackFor, mapIpv4, unmapIpv4 } from './addresses.ts';
 import { Bindings, type SocketFiles } from './bindings.ts';
 import type { Family, InetAddress, SocketAddress, SocketCalls, SocketEvent, SocketId, SocketOptions } from './calls.ts';
 import { ConnectionTable, type LinkState, type NetworkHost } from './connection-table.ts';
@@ -51,7 +51,7 @@ export class NetworkStack {
       ),
     resolve: (name) => this.#resolve(name),
     reverse: (address) =>
-      isLoopback(address) ? 'localhost' : (this.#options.hosts.reverse(unmapped(address)) ?? { errno: 'EAI_NONAME' }),
+      isLoopback(address) ? 'localhost' : (this.#options.hosts.reverse(unmapIpv4(address)) ?? { errno: 'EAI_NONAME' }),
   };
   readonly #options: NetworkOptions;
   readonly #address: string;
@@ -211,7 +211,7 @@ export class NetworkStack {
   #connectToPort(socket: Socket, to: InetAddress): TcpConnection | Failure {
     const { host, hosts, diagnostics } = this.#options;
     const { port } = to;
-    const address = isWildcard(to.address) ? loopbackFor(to.address) : unmapped(to.address);
+    const address = isWildcard(to.address) ? loopbackFor(to.address) : unmapIpv4(to.address);
     const node = isLoopback(address) ? host.id : hosts.route(host.id, address, port);
     if (node === undefined) diagnostics.unknownHosts.add(address);
     if (node === undefined || (node !== host.id && this.#table.link === 'down')) return { errno: 'ENETUNREACH' };
@@ -271,5 +271,5 @@ export class NetworkStack {
 }
 
 function inFamily(address: SocketAddress, family: Family): SocketAddress {
-  return 'path' in address ? address : { address: mapped(address.address, family), port: address.port };
+  return 'path' in address ? address : { address: mapIpv4(address.address, family), port: address.port };
 }

@@ -44,6 +44,7 @@ export class TcpConnection {
   readonly #roundTrip: RoundTripTime;
   #options: SocketOptions = {};
   #syn: Syn | undefined;
+  /** Replaces the server's initial sequence number. A segment with another epoch gets a reset. */
   #epoch = 0;
   #errno: string | undefined;
   #isAckPending = false;

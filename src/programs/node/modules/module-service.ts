@@ -1,4 +1,7 @@
-/** Serves the module loader of one process. Compiled TypeScript and V8's code cache are kept for later processes. */
+/**
+ * Serves the module loader of one process. Compiled TypeScript and V8's code cache are kept for later processes.
+ * `runUnguarded` lifts the simulator's ban on real I/O and real clocks.
+ */
 import { statSync } from 'node:fs';
 import { createRequire, type SourceMap } from 'node:module';
 import { dirname, join, posix, relative, sep } from 'node:path';
@@ -11,6 +14,7 @@ import type { CachedCode, CompiledSource, CompileError, ModuleCalls, ModuleForma
 import { type Compilation, compileErrorOf, compileTypeScript } from './typescript.ts';
 
 interface ProgramCache {
+  /** Module resolutions and sources of installed packages. */
   readonly lookups: Map<string, unknown>;
   /** The ctime of each real file that `lookups` depends on. */
   readonly changeTimes: Map<string, number | undefined>;

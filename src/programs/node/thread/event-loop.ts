@@ -1,11 +1,12 @@
 /**
  * libuv's event loop on virtual time, under Node's own timers: timers, poll, check, close (docs.libuv.org, "Design
- * overview"). It runs within one callback of the real loop, so no real I/O callback can run in between.
+ * overview"). A turn is one iteration, and it is busy if it does not wait. It runs within one callback of the real
+ * loop, so no real I/O callback can run in between.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { GuestEvent } from '../../machine/guest.ts';
 import { memoryMb } from '../channel.ts';
-import { binding, errorOf, exit, internal, post, replace, system } from './system.ts';
+import { binding, errorOf, exit, internal, replace, system, systemNoReply } from './system.ts';
 import { block, inbox, monotonicUs, spend, startUs } from './time.ts';
 
 type Task = () => void;
@@ -160,14 +161,16 @@ function isAlive(): boolean {
 export function countClockRead(): void {
   if (++clockReadCount !== maxClockReads) return;
   const [location = 'an unknown line'] = /(?<=[( ]|file:\/\/)\/.*:\d+/.exec(String(new Error().stack)) ?? [];
-  post.process.warn(`blocks its event loop: it reads the clock ${maxClockReads} times without waiting, at ${location}`);
+  systemNoReply.process.warn(
+    `blocks its event loop: it reads the clock ${maxClockReads} times without waiting, at ${location}`,
+  );
 }
 
 /** Node keeps one list of timers for each duration. */
 function reportTimerDurations(): void {
   if (reportedTimersMs.size >= maxReportedTimers) return;
   for (const durationMs in timerListMap) {
-    if (!reportedTimersMs.has(durationMs)) post.process.noteTimer(Number(durationMs) * 1_000);
+    if (!reportedTimersMs.has(durationMs)) systemNoReply.process.noteTimer(Number(durationMs) * 1_000);
     reportedTimersMs.add(durationMs);
   }
 }
@@ -178,7 +181,9 @@ function poll(): void {
   busyTurnCount = isBusy ? busyTurnCount + 1 : 0;
   clockReadCount = 0;
   if (busyTurnCount === maxBusyTurns) {
-    post.process.warn(`runs ${maxBusyTurns} turns of its event loop without waiting; look for a loop of setImmediate`);
+    systemNoReply.process.warn(
+      `runs ${maxBusyTurns} turns of its event loop without waiting; look for a loop of setImmediate`,
+    );
   }
   if (isBusy) spend(Math.ceil(busyTurnCount / turnsPerSlowdown));
   else {

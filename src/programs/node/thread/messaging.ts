@@ -8,7 +8,10 @@ export function installMessaging(): void {
   replaceWaits();
 }
 
-/** One real turn closes a port, the next one its peer. The current turn may be past its close phase. */
+/**
+ * One turn (iteration) of Node's real event loop closes a port, the next one its peer. The current turn may be past its
+ * close phase.
+ */
 const turnsToClose = 3;
 
 /** The real ports clone and transfer. Each message is taken out at once, before the real loop can deliver it. */

@@ -1,6 +1,16 @@
 /** Makes `process` look as on Node's main thread: arguments, environment, standard streams, signals and exit. */
 import { activeHandles, queueTask, subscribe } from './event-loop.ts';
-import { BuiltinModule, binding, errorOf, exit, type Internal, image, internal, post, replace } from './system.ts';
+import {
+  BuiltinModule,
+  binding,
+  errorOf,
+  exit,
+  type Internal,
+  image,
+  internal,
+  replace,
+  systemNoReply,
+} from './system.ts';
 
 // A program may replace the global.
 const { process } = globalThis;
@@ -30,7 +40,7 @@ export function installProcess(): void {
     _getActiveHandles: () =>
       activeHandles().flatMap((handle: Internal) => handle[binding('symbols').owner_symbol] ?? []),
     _fatalException: onUncaught,
-    _rawDebug: (...args: unknown[]) => post.process.print(`${internal('util').format(...args)}\n`),
+    _rawDebug: (...args: unknown[]) => systemNoReply.process.print(`${internal('util').format(...args)}\n`),
   });
   // The machine has no permissions, so dropping privileges changes nothing.
   for (const name of credentialSetters) replace(process, { [name]: () => undefined });
@@ -47,7 +57,7 @@ function output(fd: number): object {
   const decoder = new (internal('string_decoder').StringDecoder)();
   const stream = new Writable({
     write(chunk: Buffer, _encoding, done) {
-      post.process.print(decoder.write(chunk));
+      systemNoReply.process.print(decoder.write(chunk));
       done();
     },
     // Node's standard streams stay open, also after a failed `pipeline`.

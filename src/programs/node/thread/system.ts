@@ -2,7 +2,7 @@
 import { readlinkSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import type { GuestState, ProcessImage, ThrownError } from '../../machine/guest.ts';
-import { Channel, type Step, type ThreadCalls, type ThreadMessage, trimmed } from '../channel.ts';
+import { Channel, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from '../channel.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Node's internals have no types, and differ between versions.
 export type Internal = any;
@@ -99,7 +99,7 @@ function linuxThreadId(): number {
 /** Set before any `install` function runs, but after modules load: threads start ahead of their process. */
 export let image: ProcessImage;
 
-/** Blocks until this thread gets a process. Returns the first step. */
+/** Blocks until this thread gets a process. Returns its first event, with the clock readings. */
 export function receiveImage(): Step {
   channel.awaitTurn();
   image = channel.receive() as ProcessImage;
@@ -127,7 +127,7 @@ function stubs(send: (message: ThreadMessage) => unknown): unknown {
   const stubsOf = (subject: keyof ThreadCalls) =>
     new Proxy({} as Record<string, unknown>, {
       get: (known, name: string) =>
-        (known[name] ??= (...parameters: unknown[]) => send([subject, name, ...parameters.map(trimmed)])),
+        (known[name] ??= (...parameters: unknown[]) => send([subject, name, ...parameters.map(copyOfView)])),
     });
   return {
     sockets: stubsOf('sockets'),
@@ -147,7 +147,9 @@ type WithoutResults<Calls> = {
 export const system = stubs(exchange) as ThreadCalls;
 
 /** The same calls without a result or a round trip. They copy their arguments at once, and keep their order. */
-export const post = stubs(enqueue) as { readonly [Subject in keyof ThreadCalls]: WithoutResults<ThreadCalls[Subject]> };
+export const systemNoReply = stubs(enqueue) as {
+  readonly [Subject in keyof ThreadCalls]: WithoutResults<ThreadCalls[Subject]>;
+};
 
 const waitListeners: (() => void)[] = [];
 
@@ -197,11 +199,15 @@ export function execAdvice(): string {
   return `on Linux, \`exec: ${command}\` in place of \`run\` allows it`;
 }
 
-/** Reports a call that cannot be simulated, and throws an error in the program. */
+/** Reports a call that cannot be simulated (the violation `banned`), and throws an error in the program. */
 export function refuse(call: string, advice: string): never {
   // The program's own line may lie below many frames of Node and of packages.
   Error.stackTraceLimit = 100;
   const error = new RefusedCall(`${call} cannot be simulated; ${advice}`);
-  post.process.reportViolation('banned', `calls ${call}, which cannot be simulated; ${advice}`, errorOf(error));
+  systemNoReply.process.reportViolation(
+    'banned',
+    `calls ${call}, which cannot be simulated; ${advice}`,
+    errorOf(error),
+  );
   throw error;
 }

@@ -8,7 +8,10 @@ import { nextStep } from './system.ts';
 /** A busy process advances its own clock at most this far beyond the machine's clock. */
 const maxLeadUs = 1_000;
 
-/** Invariant: machineUs <= nowUs < machineUs + maxLeadUs. */
+/**
+ * `machineUs` is the clock of the machine, and `nowUs` that of the process. Invariant: machineUs <= nowUs < machineUs +
+ * maxLeadUs.
+ */
 let nowUs = 0;
 let machineUs = 0;
 let wallOffsetUs = 0;

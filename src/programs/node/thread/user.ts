@@ -1,7 +1,10 @@
-/** The simulator's side of `tutti/user`. A program that listens for requests stays alive, like an open application. */
+/**
+ * The simulator's side of `tutti/user`, the API through which a client gets the simulated user's requests and reports
+ * what it saw. A program that listens for requests stays alive, like an open application.
+ */
 import type { UserReport } from '../../machine/user-messages.ts';
 import { keepAlive, subscribe } from './event-loop.ts';
-import { errorOf, post } from './system.ts';
+import { errorOf, systemNoReply } from './system.ts';
 
 type Listener = (request: object) => unknown;
 
@@ -11,11 +14,11 @@ export function installUser(): void {
     listen(kind: string, listener: Listener) {
       listeners.set(kind, [...(listeners.get(kind) ?? []), listener]);
       keepAlive(listeners, true);
-      post.process.report({ type: 'listens', kind });
+      systemNoReply.process.report({ type: 'listens', kind });
     },
-    report: (report: UserReport) => post.process.report(report),
+    report: (report: UserReport) => systemNoReply.process.report(report),
     assert(condition: unknown, description: string) {
-      if (!condition) post.process.reportViolation('asserted', description, errorOf(new Error(description)));
+      if (!condition) systemNoReply.process.reportViolation('asserted', description, errorOf(new Error(description)));
     },
   };
   Object.defineProperty(globalThis, Symbol.for('tutti.simulation'), { value: simulation });

@@ -12,9 +12,9 @@ import { decodeHttp, describeSocketIo, webSocketDecoder } from './web.ts';
 const maxCharacters = 100;
 const maxBytes = 4_096;
 
-const brokers = [decodeMqtt, decodeNats];
-const decodeWebSocket = webSocketDecoder((payload) => describeMessages(payload, brokers));
-const decoders = [decodeHttp, decodeResp, decodePostgres, ...brokers, decodeWebSocket];
+const brokerDecoders = [decodeMqtt, decodeNats];
+const decodeWebSocket = webSocketDecoder((payload) => describeMessages(payload, brokerDecoders));
+const decoders = [decodeHttp, decodeResp, decodePostgres, ...brokerDecoders, decodeWebSocket];
 
 /** Never throws, whatever the bytes. */
 export function describeBytes({ buffer, byteOffset, length }: Uint8Array): string {

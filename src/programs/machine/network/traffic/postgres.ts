@@ -39,14 +39,14 @@ const messages: Readonly<Record<string, (body: string) => string>> = {
   Z: () => 'ReadyForQuery',
 };
 /** Acknowledgements and column descriptions, which the summary leaves out. */
-const routineTypes = /^[123GHIKTWcnst]/;
+const omittedTypes = /^[123GHIKTWcnst]/;
 
 export const decodePostgres: Decoder = (bytes) => {
   const startup = integerAt(bytes, 0, 4) === bytes.length ? startupMessages.get(integerAt(bytes, 4, 4)) : undefined;
   if (startup !== undefined) return { text: [startup, ...stringsOf(bytes.slice(8))].join(' '), length: bytes.length };
   const length = 1 + integerAt(bytes, 1, 4);
   if (!(length > 4 && length <= maxMessageBytes)) return undefined;
-  const text = routineTypes.test(bytes) ? '' : messages[bytes.charAt(0)]?.(bytes.slice(5, length));
+  const text = omittedTypes.test(bytes) ? '' : messages[bytes.charAt(0)]?.(bytes.slice(5, length));
   return text === undefined ? undefined : { text, length };
 };
 

@@ -6,7 +6,7 @@ import { withCode } from './formats.ts';
 import { readlink, setAttributes } from './metadata.ts';
 import { absolute, kindOf, statusOf } from './paths.ts';
 import { copyFile } from './transfers.ts';
-import { checked, type Path, textOf, type Work } from './work.ts';
+import { decodePath, type FsCoroutine, orThrow, type Path } from './work.ts';
 
 type CopyOptions = [
   overwrites: boolean,
@@ -20,8 +20,8 @@ function fail(code: string, message: string): never {
   throw withCode(new Error(message), code);
 }
 
-function* checkPaths(from: string, to: string, follows: boolean, isRecursive: boolean): Work {
-  const source = checked(statusOf(from, follows), follows ? 'stat' : 'lstat', from);
+function* checkPaths(from: string, to: string, follows: boolean, isRecursive: boolean): FsCoroutine {
+  const source = orThrow(statusOf(from, follows), follows ? 'stat' : 'lstat', from);
   const existing = statusOf(to, follows);
   const isDirectory = source.kind === 'directory';
   if (!isFailure(existing)) {
@@ -38,25 +38,25 @@ function* checkPaths(from: string, to: string, follows: boolean, isRecursive: bo
   yield* mkdir(posix.dirname(to), 0o777, true);
 }
 
-function* replaceFile(from: Path, to: Path, options: number, keepsTimes: boolean): Work {
+function* replaceFile(from: Path, to: Path, options: number, keepsTimes: boolean): FsCoroutine {
   if (kindOf(to, false) !== undefined) yield* remove('unlink', to);
   yield* copyFile(from, to, options);
-  const { atimeUs, mtimeUs } = checked(statusOf(from, true), 'stat', from);
+  const { atimeUs, mtimeUs } = orThrow(statusOf(from, true), 'stat', from);
   if (keepsTimes) yield* setAttributes('utime', to, { atimeUs, mtimeUs });
 }
 
-function* copyLink(from: string, to: string, keepsLinkText: boolean): Work {
+function* copyLink(from: string, to: string, keepsLinkText: boolean): FsCoroutine {
   const target = keepsLinkText ? readlink(from) : posix.resolve(absolute(from), '..', readlink(from));
   if (kindOf(to, false) === 'symlink') yield* remove('unlink', to);
   yield* addName('symlink', target, to);
 }
 
-export function* copyDirectory(fromDirectory: Path, toDirectory: Path, ...options: CopyOptions): Work {
+export function* copyDirectory(fromDirectory: Path, toDirectory: Path, ...options: CopyOptions): FsCoroutine {
   const [overwrites, follows, failsIfExists, keepsLinkText, keepsTimes] = options;
   yield* mkdir(toDirectory, 0o777, true);
   for (const { name } of scan(fromDirectory)) {
-    const from = `${textOf(fromDirectory)}/${name}`;
-    const to = `${textOf(toDirectory)}/${name}`;
+    const from = `${decodePath(fromDirectory)}/${name}`;
+    const to = `${decodePath(toDirectory)}/${name}`;
     const kind = kindOf(from, follows);
     if (kind === 'directory') yield* copyDirectory(from, to, ...options);
     else if (kind === 'symlink') yield* copyLink(from, to, keepsLinkText);
@@ -67,7 +67,7 @@ export function* copyDirectory(fromDirectory: Path, toDirectory: Path, ...option
 
 export const copyOperations = {
   cpSyncCheckPaths: (from: Path, to: Path, follows: boolean, isRecursive: boolean) =>
-    checkPaths(textOf(from), textOf(to), follows, isRecursive),
+    checkPaths(decodePath(from), decodePath(to), follows, isRecursive),
   cpSyncOverrideFile: replaceFile,
   cpSyncCopyDir: copyDirectory,
 };

@@ -3,19 +3,19 @@ import { posix } from 'node:path';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry } from '../../../machine/files/calls.ts';
 import { system } from '../system.ts';
-import { change } from './descriptors.ts';
-import { direntTypes, type Encoding, encoded } from './formats.ts';
-import { absolute, entriesOf, kindOf, masked, statusOf } from './paths.ts';
-import { asBindingFunction, checked, computed, type Path, textOf, type Work } from './work.ts';
+import { mutatingCall } from './descriptors.ts';
+import { direntTypes, type Encoding, encodePath } from './formats.ts';
+import { absolute, applyUmask, entriesOf, kindOf, statusOf } from './paths.ts';
+import { asBindingFunction, decodePath, type FsCoroutine, orThrow, type Path, withoutDisk } from './work.ts';
 
 const suffixCharacters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
 
-function makeOne(path: Path, mode: number): Work<0 | Failure> {
-  return change(() => system.files.mkdir(absolute(path), masked(mode)));
+function makeOne(path: Path, mode: number): FsCoroutine<0 | Failure> {
+  return mutatingCall(() => system.files.mkdir(absolute(path), applyUmask(mode)));
 }
 
 /** Returns the first directory that it has created. */
-function* makeAll(path: string, mode: number): Work<string | undefined | Failure> {
+function* makeAll(path: string, mode: number): FsCoroutine<string | undefined | Failure> {
   const parent = posix.dirname(path);
   const first = parent === path || kindOf(parent, false) !== undefined ? undefined : yield* makeAll(parent, mode);
   if (isFailure(first)) return first;
@@ -26,44 +26,44 @@ function* makeAll(path: string, mode: number): Work<string | undefined | Failure
   return existing.kind === 'directory' ? first : result;
 }
 
-export function* mkdir(path: Path, mode: number, isRecursive: boolean): Work<string | undefined> {
-  const result = isRecursive ? yield* makeAll(textOf(path), mode) : yield* makeOne(path, mode);
-  return checked<string | undefined | 0>(result, 'mkdir', path) || undefined;
+export function* mkdir(path: Path, mode: number, isRecursive: boolean): FsCoroutine<string | undefined> {
+  const result = isRecursive ? yield* makeAll(decodePath(path), mode) : yield* makeOne(path, mode);
+  return orThrow<string | undefined | 0>(result, 'mkdir', path) || undefined;
 }
 
-function* mkdtemp(prefix: Path, encoding: Encoding): Work<string | Buffer> {
+function* mkdtemp(prefix: Path, encoding: Encoding): FsCoroutine<string | Buffer> {
   const count = suffixCharacters.length;
   for (let number = Math.floor(Math.random() * count ** 6); ; number++) {
     const suffix = Array.from({ length: 6 }, (_, nth) => suffixCharacters[Math.floor(number / count ** nth) % count]);
-    const path = textOf(prefix) + suffix.join('');
+    const path = decodePath(prefix) + suffix.join('');
     const result = yield* makeOne(path, 0o700);
-    if (!isFailure(result)) return encoded(path, encoding);
-    if (result.errno !== 'EEXIST') checked(result, 'mkdtemp', `${textOf(prefix)}XXXXXX`);
+    if (!isFailure(result)) return encodePath(path, encoding);
+    if (result.errno !== 'EEXIST') orThrow(result, 'mkdtemp', `${decodePath(prefix)}XXXXXX`);
   }
 }
 
-export function* remove(syscall: 'unlink' | 'rmdir', path: Path): Work {
-  checked(yield* change(() => system.files[syscall](absolute(path))), syscall, path);
+export function* remove(syscall: 'unlink' | 'rmdir', path: Path): FsCoroutine {
+  orThrow(yield* mutatingCall(() => system.files[syscall](absolute(path))), syscall, path);
 }
 
-export function* addName(syscall: 'link' | 'symlink' | 'rename', from: Path, to: Path): Work {
-  const first = syscall === 'symlink' ? textOf(from) : absolute(from);
-  checked(yield* change(() => system.files[syscall](first, absolute(to))), syscall, from, to);
+export function* addName(syscall: 'link' | 'symlink' | 'rename', from: Path, to: Path): FsCoroutine {
+  const first = syscall === 'symlink' ? decodePath(from) : absolute(from);
+  orThrow(yield* mutatingCall(() => system.files[syscall](first, absolute(to))), syscall, from, to);
 }
 
 export function scan(path: Path): readonly DirectoryEntry[] {
-  return checked(entriesOf(path), 'scandir', path);
+  return orThrow(entriesOf(path), 'scandir', path);
 }
 
-function* rmSync(path: Path, isRecursive: boolean): Work {
+function* rmSync(path: Path, isRecursive: boolean): FsCoroutine {
   const kind = kindOf(path, false);
   if (kind === 'directory' && isRecursive)
-    for (const { name } of scan(path)) yield* rmSync(`${textOf(path)}/${name}`, true);
+    for (const { name } of scan(path)) yield* rmSync(`${decodePath(path)}/${name}`, true);
   if (kind !== undefined) yield* remove(kind === 'directory' ? 'rmdir' : 'unlink', path);
 }
 
 function listing(entries: readonly DirectoryEntry[], encoding: Encoding, hasTypes: boolean): readonly unknown[] {
-  const names = entries.map(({ name }) => encoded(name, encoding));
+  const names = entries.map(({ name }) => encodePath(name, encoding));
   return hasTypes ? [names, entries.map(({ kind }) => direntTypes[kind])] : names;
 }
 
@@ -82,7 +82,7 @@ function recursiveListing(root: string, encoding: Encoding, hasTypes: boolean): 
     }
   }
   const result = listing(all, encoding, hasTypes);
-  return hasTypes ? [...result, counts, directories.map((path) => encoded(path, encoding))] : result;
+  return hasTypes ? [...result, counts, directories.map((path) => encodePath(path, encoding))] : result;
 }
 
 export const directoryOperations = {
@@ -95,22 +95,22 @@ export const directoryOperations = {
   symlink: (from: Path, to: Path) => addName('symlink', from, to),
   rename: (from: Path, to: Path) => addName('rename', from, to),
   readdir: (path: Path, encoding: Encoding, hasTypes: boolean) =>
-    computed(() => listing(scan(path), encoding, hasTypes)),
+    withoutDisk(() => listing(scan(path), encoding, hasTypes)),
   readdirRecursive: (path: Path, encoding: Encoding, hasTypes: boolean) =>
-    computed(() => recursiveListing(textOf(path), encoding, hasTypes)),
+    withoutDisk(() => recursiveListing(decodePath(path), encoding, hasTypes)),
 };
 
 /** The handle lists the directory as it was when it was opened, which readdir(3) allows. */
-export function opendir(path: Path): Work<object> {
-  return computed(() => {
-    const left = [...checked(entriesOf(path), 'opendir', path)];
+export function opendir(path: Path): FsCoroutine<object> {
+  return withoutDisk(() => {
+    const left = [...orThrow(entriesOf(path), 'opendir', path)];
     const take = (encoding: Encoding, count: number) =>
-      left.splice(0, count).flatMap(({ name, kind }) => [encoded(name, encoding), direntTypes[kind]]);
+      left.splice(0, count).flatMap(({ name, kind }) => [encodePath(name, encoding), direntTypes[kind]]);
     return {
       read: asBindingFunction('readdir', (encoding, count) =>
-        computed(() => (left.length > 0 ? take(encoding, count) : null)),
+        withoutDisk(() => (left.length > 0 ? take(encoding, count) : null)),
       ),
-      close: asBindingFunction('closedir', () => computed(() => undefined)),
+      close: asBindingFunction('closedir', () => withoutDisk(() => undefined)),
     };
   });
 }

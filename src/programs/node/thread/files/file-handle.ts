@@ -1,7 +1,7 @@
 /** The native handle of a `FileHandle`. Garbage collection is nondeterministic, so it never closes the file. */
 import { binding, type Internal } from '../system.ts';
 import { close, read } from './descriptors.ts';
-import { computed, runAsPromise, runInPool } from './work.ts';
+import { runAsPromise, runInPool, withoutDisk } from './work.ts';
 
 const chunkBytes = 65_536;
 
@@ -37,7 +37,7 @@ export class FileHandle {
   close(): Promise<unknown> {
     return runAsPromise(
       'close',
-      computed(() => this.closeSync()),
+      withoutDisk(() => this.closeSync()),
     );
   }
 
@@ -58,7 +58,7 @@ export class FileHandle {
     this.readStop();
     runInPool(
       'close',
-      computed(() => undefined),
+      withoutDisk(() => undefined),
       () => request.oncomplete(0),
     );
     return 0;

@@ -18,8 +18,8 @@ export const direntTypes: Readonly<Record<FileKind, number>> = {
   device: 6,
 };
 
-/** The reverse of `textOf`. */
-export function encoded(name: string, encoding: Encoding): string | Buffer {
+/** A name or path in the encoding that the caller asked for. Lone surrogates stand for bytes that are not UTF-8. */
+export function encodePath(name: string, encoding: Encoding): string | Buffer {
   const parts = name.split(/([\udc80-\udcff]+)/u);
   const bytes = Buffer.concat(parts.map((part, nth) => Buffer.from(part, nth % 2 === 0 ? 'utf8' : 'latin1')));
   return encoding === 'buffer' ? bytes : bytes.toString(encoding || 'utf8');
@@ -44,7 +44,7 @@ export function statfsFields(space: { readonly totalBytes: number; readonly free
   return [ext4Magic, ...sizes, total, free, free, total, free];
 }
 
-export function packed(fields: readonly number[], isBigint: boolean): Float64Array | BigInt64Array {
+export function toStatArray(fields: readonly number[], isBigint: boolean): Float64Array | BigInt64Array {
   return isBigint === true ? BigInt64Array.from(fields, BigInt) : new Float64Array(fields);
 }
 

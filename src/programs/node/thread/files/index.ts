@@ -11,7 +11,7 @@ import { installNativeReaders } from './native-readers.ts';
 import { installWorkingDirectory } from './paths.ts';
 import { copyFile, readFile, transfers, writeFile } from './transfers.ts';
 import { installWatchers } from './watchers.ts';
-import { asBindingFunction, computed, installAnswers, type Operation } from './work.ts';
+import { asBindingFunction, installAnswers, type Operation, withoutDisk } from './work.ts';
 
 type Operations = Readonly<Record<string, Operation>>;
 
@@ -32,7 +32,7 @@ const byPath: Operations = {
   copyFile: (from, to, mode) => copyFile(from, to, validMode(mode)),
 };
 
-const byDescriptor: Operations = { ...metadataByDescriptor, ...transfers, close: (fd) => computed(() => close(fd)) };
+const byDescriptor: Operations = { ...metadataByDescriptor, ...transfers, close: (fd) => withoutDisk(() => close(fd)) };
 
 const { FSReqCallback, StatWatcher } = binding('fs');
 const classes: Readonly<Record<string, unknown>> = { FSReqCallback, StatWatcher, FileHandle, ...jobs };

@@ -3,47 +3,47 @@
 import { isFailure } from '../../../machine/failure.ts';
 import type { Attributes } from '../../../machine/files/calls.ts';
 import { system } from '../system.ts';
-import { change, fstat, machineFile } from './descriptors.ts';
-import { type Encoding, encoded, packed, statFields, statfsFields, validMode } from './formats.ts';
+import { fstat, machineFile, mutatingCall } from './descriptors.ts';
+import { type Encoding, encodePath, statFields, statfsFields, toStatArray, validMode } from './formats.ts';
 import { absolute, kindOf, realpathOf, statusOf } from './paths.ts';
-import { checked, computed, errorNumberOf, type Path, type Work } from './work.ts';
+import { errorNumberOf, type FsCoroutine, orThrow, type Path, withoutDisk } from './work.ts';
 
 const X_OK = 1;
 
 function stat(syscall: 'stat' | 'lstat') {
   return (path: Path, isBigint: boolean, _request: unknown, throwsIfMissing?: boolean) =>
-    computed(() => {
+    withoutDisk(() => {
       const status = statusOf(path, syscall === 'stat');
       const isMissing =
         isFailure(status) && (status.errno === 'ENOENT' || (status.errno === 'ENOTDIR' && syscall === 'stat'));
       if (isMissing && throwsIfMissing === false) return undefined;
-      return packed(statFields(checked(status, syscall, path)), isBigint);
+      return toStatArray(statFields(orThrow(status, syscall, path)), isBigint);
     });
 }
 
 /** 1 for a directory, 0 for another file, or an error number. Some versions of Node pass a receiver first. */
-function internalModuleStat(...args: Path[]): Work<number> {
-  return computed(() => {
+function internalModuleStat(...args: Path[]): FsCoroutine<number> {
+  return withoutDisk(() => {
     const status = statusOf(args.at(-1)!, true);
     return isFailure(status) ? errorNumberOf(status) : Number(status.kind === 'directory');
   });
 }
 
 /** Root has all permissions, except that executing needs at least one execute bit. */
-function access(path: Path, wanted: unknown): Work {
+function access(path: Path, wanted: unknown): FsCoroutine {
   const executes = validMode(wanted) & X_OK;
-  return computed(() => {
-    const { kind, mode } = checked(statusOf(path, true), 'access', path);
-    if (executes && kind !== 'directory' && !(mode & 0o111)) checked({ errno: 'EACCES' }, 'access', path);
+  return withoutDisk(() => {
+    const { kind, mode } = orThrow(statusOf(path, true), 'access', path);
+    if (executes && kind !== 'directory' && !(mode & 0o111)) orThrow({ errno: 'EACCES' }, 'access', path);
   });
 }
 
-export function* setAttributes(syscall: string, file: Path | number, attributes: Partial<Attributes>): Work {
+export function* setAttributes(syscall: string, file: Path | number, attributes: Partial<Attributes>): FsCoroutine {
   const isOpen = typeof file === 'number';
   const target = isOpen ? machineFile(file) : { path: absolute(file), follows: !syscall.startsWith('l') };
-  const result = yield* change(() => system.files.setAttributes(target, attributes));
-  if (isOpen) checked(result, syscall);
-  else checked(result, syscall, file);
+  const result = yield* mutatingCall(() => system.files.setAttributes(target, attributes));
+  if (isOpen) orThrow(result, syscall);
+  else orThrow(result, syscall, file);
 }
 
 const chmod = (syscall: string) => (file: Path | number, mode: number) =>
@@ -57,20 +57,22 @@ const utimes = (syscall: string) => (file: Path | number, atimeSeconds: number, 
   setAttributes(syscall, file, { atimeUs: Math.round(atimeSeconds * 1e6), mtimeUs: Math.round(mtimeSeconds * 1e6) });
 
 export function readlink(path: Path): string {
-  return checked(system.files.readlink(absolute(path)), 'readlink', path);
+  return orThrow(system.files.readlink(absolute(path)), 'readlink', path);
 }
 
 export const metadataByPath = {
   access,
-  existsSync: (path: Path) => computed(() => kindOf(path, true) !== undefined),
+  existsSync: (path: Path) => withoutDisk(() => kindOf(path, true) !== undefined),
   internalModuleStat,
   stat: stat('stat'),
   lstat: stat('lstat'),
   statfs: (path: Path, isBigint: boolean) =>
-    computed(() => packed(statfsFields(checked(system.files.statfs(absolute(path)), 'statfs', path)), isBigint)),
-  readlink: (path: Path, encoding: Encoding) => computed(() => encoded(readlink(path), encoding)),
+    withoutDisk(() =>
+      toStatArray(statfsFields(orThrow(system.files.statfs(absolute(path)), 'statfs', path)), isBigint),
+    ),
+  readlink: (path: Path, encoding: Encoding) => withoutDisk(() => encodePath(readlink(path), encoding)),
   realpath: (path: Path, encoding: Encoding) =>
-    computed(() => encoded(checked(realpathOf(path), 'realpath', path), encoding)),
+    withoutDisk(() => encodePath(orThrow(realpathOf(path), 'realpath', path), encoding)),
   chmod: chmod('chmod'),
   chown: chown('chown'),
   lchown: chown('lchown'),
@@ -79,7 +81,7 @@ export const metadataByPath = {
 };
 
 export const metadataByDescriptor = {
-  fstat: (fd: number, isBigint: boolean) => computed(() => packed(statFields(fstat(fd)), isBigint)),
+  fstat: (fd: number, isBigint: boolean) => withoutDisk(() => toStatArray(statFields(fstat(fd)), isBigint)),
   fchmod: chmod('fchmod'),
   fchown: chown('fchown'),
   futimes: utimes('futime'),

@@ -3,8 +3,8 @@
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry, FileStatus } from '../../../machine/files/calls.ts';
 import { image, internal, replace, system } from '../system.ts';
-import { findSource, sourceTree } from './source.ts';
-import { checked, type Path, textOf } from './work.ts';
+import { findIfUnchanged, sourceTree } from './source.ts';
+import { decodePath, orThrow, type Path } from './work.ts';
 
 const { parseFileMode, validateString } = internal('internal/validators');
 
@@ -18,7 +18,7 @@ export function installWorkingDirectory(): void {
 
 function chdir(directory: string): void {
   validateString(directory, 'directory');
-  workingDirectory = checked(realpathOf(directory && `${directory}/`), 'chdir', workingDirectory, directory);
+  workingDirectory = orThrow(realpathOf(directory && `${directory}/`), 'chdir', workingDirectory, directory);
 }
 
 function umask(mask?: number | string): number {
@@ -27,18 +27,18 @@ function umask(mask?: number | string): number {
   return previous;
 }
 
-export function masked(mode: number): number {
+export function applyUmask(mode: number): number {
   return mode & ~creationMask;
 }
 
 /** Keeps `..`, whose meaning depends on symbolic links. */
 export function absolute(path: Path): string {
-  const text = textOf(path);
+  const text = decodePath(path);
   return text === '' || text.startsWith('/') ? text : `${workingDirectory}/${text}`;
 }
 
 export function statusOf(path: Path, follows: boolean): FileStatus | Failure {
-  const found = findSource(absolute(path), follows);
+  const found = findIfUnchanged(absolute(path), follows);
   if (found === undefined) return system.files.stat({ path: absolute(path), follows });
   return isFailure(found) ? found : found.status;
 }
@@ -49,13 +49,13 @@ export function kindOf(path: Path, follows: boolean): FileStatus['kind'] | undef
 }
 
 export function realpathOf(path: Path): string | Failure {
-  const found = findSource(absolute(path), true);
+  const found = findIfUnchanged(absolute(path), true);
   if (found === undefined) return system.files.realpath(absolute(path));
   return isFailure(found) ? found : found.path;
 }
 
 export function entriesOf(path: Path): readonly DirectoryEntry[] | Failure {
-  const found = findSource(path.length === 0 ? '' : `${absolute(path)}/`, true);
+  const found = findIfUnchanged(path.length === 0 ? '' : `${absolute(path)}/`, true);
   if (found === undefined) return system.files.readdir(absolute(path));
   return isFailure(found) ? found : sourceTree().list(found);
 }

@@ -1,13 +1,14 @@
 /**
  * Reads unchanged project files within the thread. A program loads thousands of files, and a round trip to the
- * simulator for each would be slow. The results are the same.
+ * simulator for each would be slow. The results are the same. The source tree is the read-only view of the user's
+ * project that every machine starts with.
  */
 
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { find } from '../../../machine/files/resolve-path.ts';
 import { childPath, type RealFiles, type SourceNode, SourceTree } from '../../../machine/files/source-tree.ts';
 import { binding, image, system } from '../system.ts';
-import type { Work } from './work.ts';
+import type { FsCoroutine } from './work.ts';
 
 const real = { ...binding('fs') };
 
@@ -44,11 +45,11 @@ export function sourceTree(): SourceTree {
 }
 
 /** Looks up an absolute path. Undefined if the path may have changed, so that the caller must make a system call. */
-export function findSource(path: string, follows: boolean): SourceNode | Failure | undefined {
-  const found = changesInFlight > 0 ? undefined : findUnchanged(path, follows);
+export function findIfUnchanged(path: string, follows: boolean): SourceNode | Failure | undefined {
+  const found = changesInFlight > 0 ? undefined : findWithKnownChanges(path, follows);
   if (found === undefined || !isStale) return found;
   refresh();
-  return findUnchanged(path, follows);
+  return findWithKnownChanges(path, follows);
 }
 
 function refresh(): void {
@@ -56,13 +57,16 @@ function refresh(): void {
   isStale = false;
 }
 
-/** The paths that may differ from the project on the real disk: see `FileCalls.changedPaths`. */
+/**
+ * The paths that may differ from the project on the real disk. Each covers everything below it, unless it ends in a
+ * slash.
+ */
 export function listChangedPaths(): readonly string[] {
   if (isStale || changesInFlight > 0) refresh();
   return [...changedPaths];
 }
 
-function findUnchanged(path: string, follows: boolean): SourceNode | Failure | undefined {
+function findWithKnownChanges(path: string, follows: boolean): SourceNode | Failure | undefined {
   let isChanged = false;
   const child = (directory: SourceNode, name: string) => {
     isChanged = changedPaths.size > 0 && changedPaths.has(childPath(directory.path, name));
@@ -77,7 +81,7 @@ export function invalidateSource(): void {
   isStale = true;
 }
 
-export function* whileChanging<Value>(work: Work<Value>): Work<Value> {
+export function* whileChanging<Value>(work: FsCoroutine<Value>): FsCoroutine<Value> {
   changesInFlight++;
   const result = yield* work;
   changesInFlight--;

@@ -3,10 +3,10 @@
 import { isFailure } from '../../../machine/failure.ts';
 import { openFlags } from '../../../machine/files/calls.ts';
 import { system } from '../system.ts';
-import { closing, fstat, linuxFlags, machineFile, open, read, write } from './descriptors.ts';
+import { closeAfter, fstat, linuxFlags, machineFile, open, read, write } from './descriptors.ts';
 import { bytesOf, offsetOf } from './formats.ts';
 import { statusOf } from './paths.ts';
-import { type Call, checked, completed, type Path, type Work } from './work.ts';
+import { awaitDisk, type Call, type FsCoroutine, orThrow, type Path } from './work.ts';
 
 const { O_WRONLY, O_CREAT, O_EXCL, O_TRUNC } = openFlags;
 const COPYFILE_EXCL = 1;
@@ -14,7 +14,7 @@ const COPYFILE_FICLONE_FORCE = 4;
 
 const chunkBytes = 2 ** 24;
 
-function* readBuffers(fd: number, views: readonly ArrayBufferView[], position: unknown): Work<number> {
+function* readBuffers(fd: number, views: readonly ArrayBufferView[], position: unknown): FsCoroutine<number> {
   const length = views.reduce((sum, view) => sum + view.byteLength, 0);
   const bytes = bytesOf(yield* read(fd, length, offsetOf(position)));
   return views.reduce((copied, view) => copied + bytes.copy(bytesOf(view), 0, copied), 0);
@@ -26,11 +26,11 @@ function partOf(view: ArrayBufferView, offset: number | null, length: number | n
     .subarray(0, length ?? undefined);
 }
 
-function* sync(fd: number, syscall: string): Work {
-  checked(yield* completed(system.files.fsync(machineFile(fd))), syscall);
+function* sync(fd: number, syscall: string): FsCoroutine {
+  orThrow(yield* awaitDisk(system.files.fsync(machineFile(fd))), syscall);
 }
 
-/** Each takes a descriptor first. */
+/** The first argument of each function is a file descriptor. */
 export const transfers = {
   read: (fd: number, view: ArrayBufferView, offset: number, length: number, position: unknown) =>
     readBuffers(fd, [partOf(view, offset, length)], position),
@@ -43,8 +43,8 @@ export const transfers = {
     write(fd, Buffer.from(text, Buffer.isEncoding(encoding) ? encoding : 'utf8'), offsetOf(position)),
   fsync: (fd: number) => sync(fd, 'fsync'),
   fdatasync: (fd: number) => sync(fd, 'fdatasync'),
-  *ftruncate(fd: number, size: number): Work {
-    checked(yield* completed(system.files.ftruncate(machineFile(fd), size)), 'ftruncate');
+  *ftruncate(fd: number, size: number): FsCoroutine {
+    orThrow(yield* awaitDisk(system.files.ftruncate(machineFile(fd), size)), 'ftruncate');
   },
 };
 
@@ -52,12 +52,12 @@ function* withFile<Value>(
   file: Path | number,
   flags: number,
   mode: number,
-  use: (fd: number) => Work<Value>,
-): Work<Value> {
-  return yield* typeof file === 'number' ? use(file) : closing(yield* open(file, linuxFlags(flags), mode), use);
+  use: (fd: number) => FsCoroutine<Value>,
+): FsCoroutine<Value> {
+  return yield* typeof file === 'number' ? use(file) : closeAfter(yield* open(file, linuxFlags(flags), mode), use);
 }
 
-export function readFile(file: Path | number, flags: number): Work<Buffer> {
+export function readFile(file: Path | number, flags: number): FsCoroutine<Buffer> {
   return withFile(file, flags, 0o666, function* (fd) {
     const chunks = [yield* read(fd, chunkBytes)];
     while (chunks.at(-1)?.length === chunkBytes) chunks.push(yield* read(fd, chunkBytes));
@@ -65,20 +65,20 @@ export function readFile(file: Path | number, flags: number): Work<Buffer> {
   });
 }
 
-export function* writeFile(file: Path | number, bytes: Uint8Array, flags: number, mode: number): Work {
+export function* writeFile(file: Path | number, bytes: Uint8Array, flags: number, mode: number): FsCoroutine {
   yield* withFile(file, flags, mode, (fd) => write(fd, bytes));
 }
 
-export function* copyFile(from: Path, to: Path, options: number): Work {
+export function* copyFile(from: Path, to: Path, options: number): FsCoroutine {
   const call: Call = ['copyfile', from, to];
-  yield* closing(yield* open(from, 0, 0, call), function* (source) {
+  yield* closeAfter(yield* open(from, 0, 0, call), function* (source) {
     const { kind, mode, ino } = fstat(source);
     const existing = statusOf(to, true);
     if (!(options & COPYFILE_EXCL) && !isFailure(existing) && existing.ino === ino) return;
-    if (kind === 'directory') checked({ errno: 'EISDIR' }, ...call);
-    if (options & COPYFILE_FICLONE_FORCE) checked({ errno: 'ENOTSUP' }, ...call);
+    if (kind === 'directory') orThrow({ errno: 'EISDIR' }, ...call);
+    if (options & COPYFILE_FICLONE_FORCE) orThrow({ errno: 'ENOTSUP' }, ...call);
     const flags = O_WRONLY | O_CREAT | (options & COPYFILE_EXCL ? O_EXCL : O_TRUNC);
-    yield* closing(yield* open(to, flags, mode, call), function* (copy) {
+    yield* closeAfter(yield* open(to, flags, mode, call), function* (copy) {
       system.files.setAttributes(machineFile(copy), { mode });
       while ((yield* write(copy, yield* read(source, chunkBytes))) === chunkBytes);
     });

@@ -6,10 +6,10 @@ import { AsyncResource } from 'node:async_hooks';
 import { posix } from 'node:path';
 import { isFailure } from '../../../machine/failure.ts';
 import { keepAlive, queueWork, subscribe } from '../event-loop.ts';
-import { binding, type Internal, internal, post, replace, system } from '../system.ts';
-import { type Encoding, encoded, packed, statFields } from './formats.ts';
+import { binding, type Internal, internal, replace, system, systemNoReply } from '../system.ts';
+import { type Encoding, encodePath, statFields, toStatArray } from './formats.ts';
 import { absolute, statusOf } from './paths.ts';
-import { errorNumberOf, type Path, textOf } from './work.ts';
+import { decodePath, errorNumberOf, type Path } from './work.ts';
 
 const { setInterval, clearInterval } = internal<typeof import('node:timers')>('timers');
 
@@ -41,12 +41,12 @@ function startWatch(
 ): number {
   const watch = system.files.watch(absolute(path));
   if (isFailure(watch)) return errorNumberOf(watch);
-  const report = (change: string, name = posix.basename(textOf(path))) =>
-    this.onchange(0, change, encoded(name, encoding));
+  const report = (change: string, name = posix.basename(decodePath(path))) =>
+    this.onchange(0, change, encodePath(name, encoding));
   listeners.set(watch, AsyncResource.bind(report));
   active.set(this, () => {
     listeners.delete(watch);
-    post.files.unwatch(watch);
+    systemNoReply.files.unwatch(watch);
   });
   replace(this, { initialized: true });
   keepAlive(this, isPersistent);
@@ -65,7 +65,7 @@ function startPolling(this: Internal, path: Path, intervalMs: number): number {
     const status = statusOf(path, true);
     const [error, fields] = isFailure(status) ? [errorNumberOf(status), zeros] : [0, statFields(status)];
     if (!active.has(this) || (error === knownError && (error !== 0 || String(fields) === String(known)))) return;
-    const both = packed([...fields, ...known], isBigint);
+    const both = toStatArray([...fields, ...known], isBigint);
     knownError = error;
     if (error === 0) known = fields;
     this.onchange(error, both);

@@ -7,7 +7,7 @@ import { binding, type Internal, internal } from '../system.ts';
 import { blockUntil } from '../time.ts';
 
 /** Yields the system calls that wait for the disk, and gets their results. */
-export type Work<Value = void> = Generator<Pending, Value, unknown>;
+export type FsCoroutine<Value = void> = Generator<Pending, Value, unknown>;
 
 export type Path = string | Uint8Array;
 
@@ -28,7 +28,7 @@ export function installAnswers(): void {
 }
 
 /** The high bytes of a name that is not UTF-8 become lone surrogates, as in Python (PEP 383). */
-export function textOf(path: Path): string {
+export function decodePath(path: Path): string {
   if (typeof path === 'string') return path;
   return Buffer.from(path)
     .toString('latin1')
@@ -45,27 +45,27 @@ export function errorNumberOf({ errno }: Failure): number {
 }
 
 /** Returns the value, or throws the error that Node's C++ code would throw for the failure. */
-export function checked<Value>(result: Value | Failure, ...[syscall, ...paths]: Call): Value {
+export function orThrow<Value>(result: Value | Failure, ...[syscall, ...paths]: Call): Value {
   if (!isFailure(result)) return result;
   const errno = errorNumberOf(result);
   const [code, description] = internal('internal/errors').uvErrmapGet(errno);
-  const [path, dest] = paths.map((each) => each && textOf(each));
+  const [path, dest] = paths.map((each) => each && decodePath(each));
   const where = (path === undefined ? '' : ` '${path}'`) + (dest === undefined ? '' : ` -> '${dest}'`);
   const error = new Error(`${code}: ${description}, ${syscall}${where}`);
   throw Object.assign(error, { errno, code, syscall }, path !== undefined && { path }, dest !== undefined && { dest });
 }
 
-export function* completed<Value>(answer: Answer<Value>): Work<Value | Failure> {
+export function* awaitDisk<Value>(answer: Answer<Value>): FsCoroutine<Value | Failure> {
   return isPending(answer) ? ((yield answer) as Value | Failure) : answer;
 }
 
-/** Work that never waits for the disk. */
+/** A coroutine that never waits for the disk. */
 // biome-ignore lint/correctness/useYield: The generator only defers the computation.
-export function* computed<Value>(compute: () => Value): Work<Value> {
+export function* withoutDisk<Value>(compute: () => Value): FsCoroutine<Value> {
   return compute();
 }
 
-export function runNow<Value>(work: Work<Value>): Value {
+export function runNow<Value>(work: FsCoroutine<Value>): Value {
   let step = work.next();
   while (!step.done) {
     const { pending } = step.value;
@@ -78,7 +78,11 @@ export function runNow<Value>(work: Work<Value>): Value {
 }
 
 /** The work starts after a seeded delay, so concurrent calls reach the kernel in any order. */
-export function runInPool<Value>(name: string, work: Work<Value>, done: (error: unknown, value?: Value) => void): void {
+export function runInPool<Value>(
+  name: string,
+  work: FsCoroutine<Value>,
+  done: (error: unknown, value?: Value) => void,
+): void {
   const advance = (result?: unknown): void => {
     let step: IteratorResult<Pending, Value>;
     try {
@@ -102,13 +106,13 @@ function withoutFrames(error: Error): void {
   error.stack = String(error);
 }
 
-export function runAsPromise<Value>(name: string, work: Work<Value>): Promise<Value | undefined> {
+export function runAsPromise<Value>(name: string, work: FsCoroutine<Value>): Promise<Value | undefined> {
   return new Promise((resolve, reject) => {
     runInPool(name, work, (error, value) => (error === null ? resolve(value) : reject(error)));
   });
 }
 
-export type Operation = (...args: Internal[]) => Work<unknown>;
+export type Operation = (...args: Internal[]) => FsCoroutine<unknown>;
 
 /** A request argument makes the call asynchronous. `operation` may throw at once for invalid arguments. */
 export function asBindingFunction(name: string, operation: Operation): (...args: Internal[]) => unknown {

@@ -3,9 +3,9 @@
  * built, and its package can fall back to JavaScript.
  */
 import { isFailure } from '../../../machine/failure.ts';
-import { findSource } from '../files/source.ts';
+import { findIfUnchanged } from '../files/source.ts';
 import { packageNameOf } from '../modules/packages.ts';
-import { binding, execAdvice, type Internal, image, post, refuse, replace } from '../system.ts';
+import { binding, execAdvice, type Internal, image, refuse, replace, systemNoReply } from '../system.ts';
 import { afterRealPromise, afterRealWork } from '../thread-pool.ts';
 
 const pureAddons = ['bcrypt', 'argon2', 'bufferutil', 'utf-8-validate'];
@@ -37,12 +37,12 @@ function checkAddon(name: string): void {
     ? `it uses the real disk or network; ${execAdvice()}`
     : `if it only computes, add \`addons: [${base.startsWith('@') ? `'${base}'` : base}]\` to the program`;
   if (isListed) refuse(`the native addon of ${name}`, advice);
-  post.process.warn(`may not load the native addon of ${name}; ${advice}`);
+  systemNoReply.process.warn(`may not load the native addon of ${name}; ${advice}`);
   failToLoad(`the native addon of ${name} is not allowed; ${advice}`);
 }
 
 function realPathOf(file: string): string {
-  const source = findSource(file, true);
+  const source = findIfUnchanged(file, true);
   if (source === undefined || isFailure(source)) failToLoad(`${file} is not a file of the project`);
   return source.realPaths[0]!;
 }

@@ -2,7 +2,7 @@
 
 import { primordials, resetBuiltin } from '../builtins.ts';
 import { replaceDate } from '../clocks.ts';
-import { beforeEachWait, binding, type Internal, internal, post, replace } from '../system.ts';
+import { beforeEachWait, binding, type Internal, internal, replace, systemNoReply } from '../system.ts';
 import { installAddons } from './addons.ts';
 import { restrictModules } from './allow-list.ts';
 import { fixLocale, fixTimeZone } from './locale.ts';
@@ -36,7 +36,8 @@ function watchTimeZone(): void {
     const { TZ = 'UTC' } = env;
     if (TZ === checked) return;
     checked = TZ;
-    if (!/^(?:Etc\/)?(?:UTC|GMT)$/.test(TZ)) post.process.warn(`has TZ=${TZ}, but every simulated machine uses UTC`);
+    if (!/^(?:Etc\/)?(?:UTC|GMT)$/.test(TZ))
+      systemNoReply.process.warn(`has TZ=${TZ}, but every simulated machine uses UTC`);
   };
   check();
   beforeEachWait(check);
@@ -82,6 +83,9 @@ function isolateContext(global: Internal, sandbox: object): void {
   if (Object.isExtensible(sandbox) && changedGlobals.every(isUncovered)) {
     replaceDate(global);
     isolateGlobals(global);
-  } else post.process.warn('makes a context of `vm` whose globals cannot be replaced, so it may read the real clock');
+  } else
+    systemNoReply.process.warn(
+      'makes a context of `vm` whose globals cannot be replaced, so it may read the real clock',
+    );
   for (const name of changedGlobals) if (own[name] !== undefined) Reflect.defineProperty(sandbox, name, own[name]);
 }

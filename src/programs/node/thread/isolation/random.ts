@@ -3,7 +3,16 @@
  * be seeded, so key pairs, primes and randomized signatures stay real and cause a warning.
  */
 import { queueWork } from '../event-loop.ts';
-import { beforeBinding, binding, type Internal, image, internal, post, replace, whenLoaded } from '../system.ts';
+import {
+  beforeBinding,
+  binding,
+  type Internal,
+  image,
+  internal,
+  replace,
+  systemNoReply,
+  whenLoaded,
+} from '../system.ts';
 import { warnOnUse } from './warnings.ts';
 
 /** PractRand's sfc32. With its 128 bits of state, the sequences of two processes do not overlap. */
@@ -55,7 +64,7 @@ function checkSeeding({ randomFillSync }: Internal): void {
   const probe: Uint8Array = randomFillSync(new Uint8Array(16));
   nextForBytes = seeded;
   if (probe.every((byte) => byte === 1)) return;
-  post.process.warn(
+  systemNoReply.process.warn(
     `gets real random bytes, because tutti cannot seed them on Node ${process.version}; use an older Node`,
   );
 }

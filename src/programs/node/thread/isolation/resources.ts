@@ -1,5 +1,5 @@
 /** Fixed resource statistics: one idle CPU, constant memory, and no observable garbage collection. */
-import { beforeLoad, binding, type Internal, image, post, replace, whenLoaded } from '../system.ts';
+import { beforeLoad, binding, type Internal, image, replace, systemNoReply, whenLoaded } from '../system.ts';
 import { monotonicUs, startUs } from '../time.ts';
 import { warnOnUse } from './warnings.ts';
 
@@ -111,7 +111,8 @@ function replaceHeapStatistics(): void {
     updateHeapCodeStatisticsBuffer: ignore,
     updateHeapSpaceStatisticsBuffer: ignore,
     // Flags would apply to all threads.
-    setFlagsFromString: (flags: string) => post.process.warn(`sets ${flags} in V8, which the simulator ignores`),
+    setFlagsFromString: (flags: string) =>
+      systemNoReply.process.warn(`sets ${flags} in V8, which the simulator ignores`),
   });
 }
 

@@ -1,12 +1,12 @@
 /** Warnings about calls that are not simulated, and whose results differ between runs. */
-import { type Internal, post, replace } from '../system.ts';
+import { type Internal, replace, systemNoReply } from '../system.ts';
 
 type Condition = (args: Internal[]) => boolean;
 
 /** Warns when one of these functions or classes is used. Names that this version of Node lacks are skipped. */
 export function warnOnUse(owner: Internal, names: readonly string[], warning: string, applies?: Condition): void {
   const check = (args: unknown[]) => {
-    if (applies?.(args) ?? true) post.process.warn(warning);
+    if (applies?.(args) ?? true) systemNoReply.process.warn(warning);
     return args;
   };
   for (const name of names.filter((each) => owner[each] !== undefined)) {

@@ -1,6 +1,6 @@
 /** Compiles modules with the code cache of earlier processes of the same program, and leaves a cache for later ones. */
 import type { CachedCode } from '../../modules/calls.ts';
-import { beforeEachWait, binding, type Internal, internal, post, system } from '../system.ts';
+import { beforeEachWait, binding, type Internal, internal, system, systemNoReply } from '../system.ts';
 import { keepDefaultExport } from './typescript.ts';
 
 const { compileFunctionForCJSLoader } = binding('contextify');
@@ -8,6 +8,7 @@ const { ModuleWrap, setImportModuleDynamicallyCallback } = binding('module_wrap'
 const { crc32 } = binding('zlib');
 const { vm_dynamic_import_default_internal: defaultImport } = binding('symbols');
 const { makeContextifyScript, runScriptInThisContext } = internal('internal/vm');
+// The bundle is tutti's own code in this thread.
 const { script: bundle, code: bundleCode } = internal('worker_threads').workerData;
 
 /** A process saves its code cache after these numbers of events, unless another process already has. */
@@ -36,7 +37,8 @@ function cachedCode(name: string, checksum: number): CachedCode | undefined {
 }
 
 function save(events: number): void {
-  if ((bundleCode?.events ?? 0) < events) post.modules.saveBundleCode({ events, bytes: bundle.createCachedData() });
+  if ((bundleCode?.events ?? 0) < events)
+    systemNoReply.modules.saveBundleCode({ events, bytes: bundle.createCachedData() });
   const isStale = ({ name, checksum }: CompiledModule) => (cachedCode(name, checksum)?.events ?? 0) < events;
   if (!compiled.some(isStale)) return;
   cache = system.modules.loadCode();
@@ -50,7 +52,7 @@ function save(events: number): void {
     offset += code.length;
     entries.set(name, { checksum, events, bytes });
   }
-  post.modules.saveCode(entries);
+  systemNoReply.modules.saveCode(entries);
 }
 
 /** Like `compileFunctionForCJSLoader`, but as a script: only a script can be serialized after it has run. */

@@ -9,7 +9,7 @@ import { compileCommonJs, installCodeCache, moduleWrapBinding } from './code-cac
 import { readNodeOptions } from './node-options.ts';
 import { memoize, readText } from './package-cache.ts';
 import { fsBinding, modulesBinding, pathOf, realPathOf } from './packages.ts';
-import { provided } from './provided.ts';
+import { providedModules } from './provided.ts';
 import { compile, importsLikeTypeScript, isTypeScript, resolveTypeScript, withExtension } from './typescript.ts';
 
 const fs = internal('fs');
@@ -26,12 +26,12 @@ function withOverrides(load: (name: string) => Internal, overrides: Overrides): 
 function readSource(location: string | URL, encoding?: string): string | Buffer {
   const path = pathOf(String(location));
   if (path.endsWith('.wasm')) return fs.readFileSync(path);
-  const text = provided.get(path)?.source ?? (isTypeScript(path) ? compile(path).code : readText(path));
+  const text = providedModules.get(path)?.source ?? (isTypeScript(path) ? compile(path).code : readText(path));
   return encoding === undefined ? Buffer.from(text) : text;
 }
 
 function compileFunctionForCJSLoader(source: string, file: string, ...options: unknown[]): unknown {
-  const { exports } = provided.get(file) ?? {};
+  const { exports } = providedModules.get(file) ?? {};
   if (exports === undefined) return compileCommonJs(source, file, ...options);
   return { function: (_exports: object, _require: object, module: object) => Object.assign(module, { exports }) };
 }
@@ -70,7 +70,7 @@ function extendRequire({ Module }: Internal): void {
     const importer = options?.paths === undefined ? parent?.filename : undefined;
     const source = followsTypeScript(specifier, importer) ? resolveTypeScript(specifier, importer) : undefined;
     const find = () => resolve.call(Module, source ?? specifier, parent, isMain, options);
-    return provided.get(specifier)?.path ?? memoizeImport('require', specifier, importer, find);
+    return providedModules.get(specifier)?.path ?? memoizeImport('require', specifier, importer, find);
   };
 }
 
@@ -81,7 +81,7 @@ function extendImport(resolver: Internal): void {
     return path.endsWith('.json') ? { ...resolved, importAttributes: { type: 'json' } } : resolved;
   };
   resolver.defaultResolve = (specifier: string, context: { parentURL?: string }) => {
-    const path = provided.get(specifier)?.path;
+    const path = providedModules.get(specifier)?.path;
     if (path !== undefined) return { url: `file://${path}`, format: 'commonjs' };
     const importer = context.parentURL && pathOf(String(context.parentURL));
     if (!followsTypeScript(specifier, importer)) {

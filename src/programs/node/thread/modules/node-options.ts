@@ -1,5 +1,5 @@
 /** The options of `NODE_OPTIONS` that concern modules. */
-import { image, post } from '../system.ts';
+import { image, systemNoReply } from '../system.ts';
 
 /** TypeScript loaders are skipped, because tutti compiles TypeScript itself. */
 const compilers = /^(?:tsx|ts-node|tsconfig-paths|jiti|esbuild-register|@swc-node)(?:\/|$)/;
@@ -19,7 +19,8 @@ export function readNodeOptions(): Readonly<Record<'require' | 'import' | 'condi
   const given = (image.env.NODE_OPTIONS ?? '').matchAll(/(-[\w-]+)(?:(?:=| +)(?:"([^"]*)"|([^-\s]\S*)))?/g);
   for (const [, name = '', quoted = '', value = quoted] of given) {
     if (compilers.test(value) || harmless.test(name)) continue;
-    if (lists[name] === undefined) post.process.warn(`has ${name} in NODE_OPTIONS, which the simulator ignores`);
+    if (lists[name] === undefined)
+      systemNoReply.process.warn(`has ${name} in NODE_OPTIONS, which the simulator ignores`);
     else lists[name].push(value);
   }
   return options;

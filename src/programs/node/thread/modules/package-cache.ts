@@ -3,8 +3,8 @@
  * reading take a third of the startup of a process with Socket.IO.
  */
 import { isFailure } from '../../../machine/failure.ts';
-import { findSource, listChangedPaths } from '../files/source.ts';
-import { internal, post, system } from '../system.ts';
+import { findIfUnchanged, listChangedPaths } from '../files/source.ts';
+import { internal, system, systemNoReply } from '../system.ts';
 
 const { readFileSync } = internal<typeof import('node:fs')>('fs');
 
@@ -31,9 +31,9 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
   };
   try {
     const value = compute();
-    const source = findSource(path, true);
+    const source = findIfUnchanged(path, true);
     const realPath = source === undefined || isFailure(source) ? undefined : source.realPaths[0];
-    if (!hasWarned) post.modules.saveLookup(key, value, realPath);
+    if (!hasWarned) systemNoReply.modules.saveLookup(key, value, realPath);
     return value;
   } finally {
     process.emitWarning = emitWarning;

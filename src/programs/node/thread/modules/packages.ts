@@ -3,7 +3,7 @@
  * simulated one. They follow `src/node_file.cc` and `src/node_modules.cc`.
  */
 import { isFailure } from '../../../machine/failure.ts';
-import { findSource } from '../files/source.ts';
+import { findIfUnchanged } from '../files/source.ts';
 import { internal, system } from '../system.ts';
 import { memoize } from './package-cache.ts';
 
@@ -20,13 +20,13 @@ export const pathOf = (location: string): string => (location.startsWith('file:'
 
 /** 0 for a file, 1 for a directory, negative if there is neither. */
 function kindAt(path: string): number {
-  const found = findSource(path, true) ?? system.files.stat({ path, follows: true });
+  const found = findIfUnchanged(path, true) ?? system.files.stat({ path, follows: true });
   return isFailure(found) ? -2 : Number(found.kind === 'directory');
 }
 
 /** Node's own function makes a system call for each part of the path. */
 export function realPathOf(path: string): string {
-  const found = findSource(path, true);
+  const found = findIfUnchanged(path, true);
   return found === undefined || isFailure(found) ? realpathSync(path) : found.path;
 }
 

@@ -10,10 +10,10 @@ interface ProvidedModule {
 }
 
 /** By specifier, and by path. */
-export const provided = new Map<string, ProvidedModule>();
+export const providedModules = new Map<string, ProvidedModule>();
 
 for (const [specifier, exports] of Object.entries({ 'tutti/user': { ...user }, 'thread-stream': ThreadStream })) {
   const path = `/usr/lib/node_modules/${specifier}.cjs`;
   const module = { path, source: `module.exports = { ${Object.keys(exports)} };`, exports };
-  provided.set(specifier, module).set(path, module);
+  providedModules.set(specifier, module).set(path, module);
 }

@@ -7,7 +7,10 @@ import { binding, type Internal, replace } from '../system.ts';
 import { monotonicUs } from '../time.ts';
 import { isWritePending, readResult, StreamHandle, writeRequest } from './stream-handle.ts';
 
-/** One turn sends the frames, and the next one frees the streams that they have closed. */
+/**
+ * One turn (iteration) of the real event loop sends the frames, and the next one frees the streams that they have
+ * closed.
+ */
 const turnsToSettle = 2;
 
 export function installHttp2(): void {
