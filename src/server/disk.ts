@@ -1,7 +1,7 @@
 /**
  * The contract's `Disk` on the files of one folder. Each operation opens its file, so a rename leaves no stale
- * descriptor. Open, write and close normally touch only the kernel's caches, so they are synchronous: a commit then
- * waits for the thread pool once (fsync) instead of six times.
+ * descriptor. Open and close normally touch only the kernel's caches, so they are synchronous: a commit then waits
+ * for the thread pool twice instead of six times. Writes are asynchronous, so a stalled disk does not block the node.
  */
 import fs, { constants } from 'node:fs';
 import { readdir, rename, stat, unlink } from 'node:fs/promises';
@@ -17,6 +17,7 @@ export const privateFileMode = 0o600;
 export const privateFolderMode = 0o700;
 
 const read = promisify(fs.read);
+const write = promisify(fs.write);
 const fsync = promisify(fs.fsync);
 const ftruncate = promisify(fs.ftruncate);
 
@@ -106,7 +107,8 @@ function readAt(path: string, offset: number, length: number): Promise<Uint8Arra
 /** Continues after a short write: a disk that fills up reports ENOSPC only for the next call. */
 function writeAt(path: string, offset: number, bytes: Uint8Array): Promise<void> {
   return withFile(path, constants.O_WRONLY | constants.O_CREAT, async (fd) => {
-    for (let at = 0; at < bytes.length; ) at += fs.writeSync(fd, bytes, at, bytes.length - at, offset + at);
+    for (let at = 0; at < bytes.length; )
+      at += (await write(fd, bytes, at, bytes.length - at, offset + at)).bytesWritten;
   });
 }
 
