@@ -1,7 +1,7 @@
 import { newBytes } from './slab.ts';
 
 /**
- * An in-memory copy of one file, which a `DiskReader` builds from the changes that it receives. The buffer grows by
+ * An in-memory copy of one file, built from a stream of changes, such as a `DiskReader` receives. The buffer grows by
  * doubling, so an append costs only the appended bytes.
  *
  * @example
@@ -18,10 +18,7 @@ export class FileImage {
     return this.#buffer.subarray(0, this.#length);
   }
 
-  /**
-   * Replaces `from` (inclusive) to `to` (exclusive) by `bytes`. With fewer bytes, the file ends after them.
-   * See `DiskReader.changed`.
-   */
+  /** Replaces `from` (inclusive) to `to` (exclusive) by `bytes`. With fewer bytes, the file ends after them. */
   change(from: number, to: number, bytes: Uint8Array): void {
     const end = from + bytes.length;
     const length = end < to ? end : Math.max(this.#length, end);

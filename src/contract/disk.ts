@@ -43,10 +43,11 @@ export interface Disk {
   syncDirectory(done: DiskCallback): void;
 }
 
-/** A message on a disk. `digest` is the result of `digest` in `bytes/` for its bytes. */
+/** A message on a disk. `digest` is the hash of its bytes, as the function `digest` in `bytes/` computes it. */
 export interface DurableMessage {
   readonly room: RoomId;
   readonly messageId: MessageId;
+  /** Its location in the log: epoch and index. */
   readonly slot: Slot;
   readonly digest: number;
 }

@@ -78,7 +78,8 @@ export function isAtomicBroadcast({ delivery, order, to, persisted }: Guarantees
 /**
  * `lost`: no client got the message, or the system no longer has it. `not-delivered`: the message exists, and a client
  * never got it. `unexpected`: delivered although nobody sent it in this room, it was refused, or the client is not a
- * member. `not-durable`: confirmed, applied or delivered before it was durable.
+ * member. `not-durable`: confirmed, applied or delivered before it was durable. `late`: a deadline was missed. `stuck`:
+ * something that was due never happened.
  */
 export const findingKinds = [
   'lost',

@@ -72,7 +72,10 @@ export interface Observer {
 
 export type ObservationName = keyof Observer;
 
-/** Kinds of arguments. The simulator checks each argument by its kind. */
+/**
+ * Kinds of arguments. A position is a message's number in its room, from 1. `own shard` is the shard of the reporting
+ * node, and `declared name` is one of the protocol's `sometimes`. The simulator checks each argument by its kind.
+ */
 export type ArgumentKind =
   | 'text'
   | 'optional text'

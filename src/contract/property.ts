@@ -59,11 +59,11 @@ export interface PropertyContext {
   readonly deadlines: Deadlines;
   readonly history: History;
   nowUs(): number;
-  /** Records a violation at the current event. `clause` is one of the factory's. */
+  /** Records a violation at the current event. `clause` is a key of `PropertyFactory.clauses`. */
   reportViolation(clause: string, finding: Finding): void;
 }
 
-/** As `Observer`, with the reporting node as first argument. */
+/** The reports of processes, such as `delivered`: the methods of `Observer`, with the reporting node first. */
 export type Observations = {
   [Name in ObservationName]: (node: NodeId, ...report: Parameters<Observer[Name]>) => void;
 };
@@ -97,7 +97,10 @@ export interface EnvironmentEvents {
   outageEnded(outage: LinkOutage): void;
   /** The application requests an operation. Reported just before the process gets it. */
   requested(node: NodeId, operation: Operation): void;
-  /** The chaos phase has ended. From now on every node that is not retired runs and is connected. */
+  /**
+   * The chaos phase, in which faults are injected, has ended. From now on every node that is not retired runs and is
+   * connected.
+   */
   healed(): void;
   /** All expected deliveries and responses have arrived, or their deadline has passed. Final reads follow. */
   settled(): void;
@@ -109,6 +112,19 @@ export interface EnvironmentEvents {
 
 /** Protocol code has violated a rule of the contract. `where` is `file:line:column`, if known. */
 export interface ContractViolation {
+  /**
+   * The rule that was broken.
+   *
+   * - `asserted`, `threw`: an assertion failed, or the code threw
+   * - `endless`: a handler did not return
+   * - `flood`: packets and timers keep causing more of them
+   * - `not-quiescent`: an idle system keeps writing, or sends more than heartbeats
+   * - `asynchronous`: a handler created a promise
+   * - `banned`: a call of a nondeterministic function, such as `Date.now`
+   * - `misused`: an invalid call of the `Host`
+   * - `impure`: a packet is not plain data, or a packet or message was mutated
+   * - `misread`: a codec or a disk reader gave a wrong result
+   */
   readonly clause:
     | 'asserted'
     | 'threw'

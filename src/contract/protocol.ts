@@ -6,7 +6,7 @@ import type { AnyPacket, Codec, Host, Process } from './process.ts';
 import type { PropertyFactory } from './property.ts';
 import type { NodeId, Role, RoomId, RoomSpec } from './values.ts';
 
-/** One node of a layout. Its id is its position in the layout, from 1. */
+/** One node of a layout, which is the protocol's list of nodes. Its id is its position in the layout, from 1. */
 export interface NodeSpec<Packet extends AnyPacket = AnyPacket> {
   /** Unique; clients are `c1`, `c2`, … in order. */
   readonly name: string;
@@ -49,7 +49,7 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
    * any. `chaos: everything` issues only the commands that have a `CommandSpec`.
    */
   readonly commands?: Readonly<Partial<Record<NodeSpec['role'], readonly (string | CommandSpec)[]>>>;
-  /** The names that it may report to `observe.sometimes`. */
+  /** The names of its coverage points: rare code paths that it reports with `observe.sometimes`. */
   readonly sometimes?: readonly string[];
   /** The kinds of packets that it keeps sending while idle. Default: any. */
   readonly heartbeats?: readonly string[];
@@ -57,6 +57,7 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly neverQuiescent?: boolean;
   /** Guarantees of its own, checked besides the common ones. */
   readonly properties?: readonly PropertyFactory[];
+  /** Variants with known bugs, by name. */
   readonly mutants?: Readonly<Record<string, Mutant<Packet>>>;
 }
 
@@ -106,8 +107,9 @@ export interface CommandSpec {
 }
 
 /**
- * The values of an argument. `room`: a room of the topology. `next room`: its second generation, `general~2`. `shard`:
- * a number from 1. `replicas`: some replicas of the node's shard by their numbers, `1 3 4`. A list: one of its values.
+ * The values of an argument. `room`: a room of the topology. `next room`: the same room after it was deleted and
+ * created again, `general~2`. `shard`: a number from 1. `replicas`: some replicas of the node's shard by their numbers,
+ * `1 3 4`. A list: one of its values.
  */
 export type CommandArgument = (typeof commandArgumentKinds)[number] | readonly (string | number | boolean)[];
 

@@ -1,6 +1,6 @@
 /**
- * The fault catalogue: every fault that can be simulated, with its setting, its default and its
- * decision IDs. `tutti list` prints it, and scenarios use its names in `atLeast`.
+ * The fault catalogue: every fault that can be simulated, with its setting, its default and the IDs of its random
+ * decisions. `tutti list` prints it, and scenarios use its names in `atLeast` (minimum counts of faults).
  */
 import type { Scenario } from '../scenario/types.ts';
 
@@ -21,8 +21,8 @@ export interface CatalogueEntry {
   /** The faults that it follows from. */
   readonly causes?: readonly string[];
   /**
-   * The part of a protocol's `FaultBudget` that it uses: a corrupted copy, a lost node, or more than any
-   * budget allows. Undefined if every protocol must tolerate it.
+   * The part of a protocol's `FaultBudget` (the damage that it claims to survive) that the fault uses: a corrupted
+   * copy, a lost node, or more than any budget allows. Undefined if every protocol must tolerate it.
    */
   readonly budget?: 'bad-copy' | 'lost-node' | 'beyond';
   /** A shipped scenario in which it happens with the scenario's own seed. */

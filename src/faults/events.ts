@@ -7,10 +7,10 @@ import { getOrCreate } from '../contract/maps.ts';
 import type { EventPattern, FaultRule, Target } from '../scenario/types.ts';
 import { isCompletedSync, type TraceEntry } from '../simulator/index.ts';
 
-/** `eventNode` is the node at which the event happened. */
+/** The rule with index `rule` is triggered for the `nth` time. `eventNode` is the node at which the event happened. */
 export type OnTrigger = (rule: number, nth: number, eventNode: NodeId) => void;
 
-/** Whether any rule waits for events. */
+/** Whether any rule waits for events. A `hold` fault does: it holds packets until an event. */
 export function needsEvents(rules: readonly FaultRule[]): boolean {
   return rules.some(({ verb, timing }) => verb === 'hold' || patternsOf(timing).length > 0);
 }
@@ -20,7 +20,10 @@ function patternsOf(timing: FaultRule['timing']): readonly EventPattern[] {
   return timing.kind === 'every' ? (timing.between ?? []) : [];
 }
 
-/** Invariant: an entry that matches a pattern has the topic of the pattern. */
+/**
+ * A topic is a coarse key for finding the rules that may match an entry. Invariant: an entry that matches a pattern has
+ * the topic of the pattern.
+ */
 function topicOfEntry({ what, name }: TraceEntry): string | undefined {
   return what === 'observe' || what === 'disk' ? name : what;
 }

@@ -54,7 +54,7 @@ export class FaultInjector {
     return this.#clients.disconnected;
   }
 
-  /** From now on nothing is undone. */
+  /** From now on no fault ends by itself. */
   freeze(): void {
     this.#context.freeze();
   }

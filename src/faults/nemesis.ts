@@ -1,7 +1,7 @@
 /**
- * The nemesis carries out the fault plan: it decides when each rule injects its fault.
- * Faults of different rules may overlap. Random faults of packets, disks and clocks are decided
- * elsewhere.
+ * The nemesis carries out the fault plan: it decides when each rule injects its fault. A rule is one entry of a
+ * scenario's `faults:`, and `rule` below is its index. Faults of different rules may overlap. Random faults of packets,
+ * disks and clocks are decided elsewhere.
  */
 
 import type { NodeId } from '../contract/index.ts';
@@ -44,11 +44,11 @@ export interface NemesisOptions {
 }
 
 /**
- * The decision IDs of a rule's nth fault begin with `fault LABEL #n`, and end with:
+ * The IDs of the random decisions about a rule's nth fault begin with `fault LABEL #n`, and end with:
  *
  * - `gap`: the time since the previous fault
  * - `delay`: the time since the event that triggered it
- * - `happens`: 1 with every seed, default 0
+ * - `happens`: whether it is injected; 1 with every seed, 0 without one
  * - `target`; also `target led` or `target connected` if the target is a leader or a gateway
  * - `lasts`: the duration
  *
@@ -124,7 +124,7 @@ export class Nemesis {
         const inject = () => this.#inject(rule, nth, 0, { atUs });
         this.#simulator.schedule(
           originUs + atUs,
-          this.#rules[rule]?.timing.kind === 'every' ? () => this.#runLastNow(inject) : inject,
+          this.#rules[rule]?.timing.kind === 'every' ? () => this.#runLastInMicrosecond(inject) : inject,
         );
       });
       return;
@@ -167,7 +167,7 @@ export class Nemesis {
     const atUs = sinceUs + Math.max(1, gapUs);
     if (atUs > this.#originUs + Math.min(this.#chaosEndUs, timing.untilUs ?? this.#chaosEndUs)) return;
     this.#simulator.schedule(atUs, () => {
-      this.#runLastNow(() => {
+      this.#runLastInMicrosecond(() => {
         if (this.#isFrozen) return;
         if (this.#triggers.isOpen(rule)) this.#injectIfDecided(rule, nth);
         this.#scheduleNext(rule, nth + 1, atUs);
@@ -179,7 +179,7 @@ export class Nemesis {
    * Injects the fault after every other event of this microsecond. The run is then the same whether
    * faults are planned one by one (by a seed) or all at the start (by a schedule).
    */
-  #runLastNow(inject: () => void): void {
+  #runLastInMicrosecond(inject: () => void): void {
     this.#waitingForIdle.push(inject);
     if (this.#waitingForIdle.length === 1) this.#deferUntilIdle();
   }

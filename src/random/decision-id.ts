@@ -5,7 +5,10 @@ import type { NodeId } from '../contract/index.ts';
 /** The name of a node, as used in decision ids. */
 export type NodeNameLookup = (node: NodeId) => string;
 
-/** The decisions about one packet. `copy 2` is its duplicate. */
+/**
+ * The decisions about one packet. `copy 2` is its duplicate. `straggle`: a copy arrives much later. `grey`: on a slow
+ * and lossy link. `order`: its place among the events of one microsecond.
+ */
 export const packetAspects = [
   'loss',
   'latency',

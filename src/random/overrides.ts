@@ -20,7 +20,10 @@ export type DecisionRecorder = (decision: Omit<RecordedDecision, 'atUs'>) => voi
 /** Nodes by name; undefined for a name that no node has. */
 export type NodeIdLookup = (name: string) => NodeId | undefined;
 
-/** The decisions that a schedule fixes, each by its id or by a wildcard pattern. An id takes precedence. */
+/**
+ * The random decisions whose values a schedule (the seed of a run, and exceptions to it) fixes, each by its id or by a
+ * wildcard pattern. An id takes precedence.
+ */
 export class Overrides {
   readonly #byId = new Map<string, number | string>();
   readonly #byPattern = new Map<string, number | string>();

@@ -60,7 +60,7 @@ export class OccurrenceCounter {
   }
 }
 
-/** Indices into `packetAspects`, for the hot path. */
+/** An aspect is one random decision about a packet. The numbers index the names in `packetAspects`. */
 export const Aspect = {
   loss: 0,
   latency: 1,
@@ -81,8 +81,9 @@ export const Aspect = {
 const aspectWords = packetAspects.map((aspect) => hashText(aspect) | 1);
 
 /**
- * Random decisions about packets. A packet is identified by (from, to, kind, key, occurrence). Call `begin` for each
- * packet, then `word` and `resolve` for each aspect: loss, latency, duplication and so on.
+ * Random decisions about packets. A packet is identified by (from, to, kind, key, occurrence), where the key is an
+ * optional label from the protocol's codec. Call `begin` for each packet, then `word` and `resolve` for each aspect:
+ * loss, latency, duplication and so on.
  */
 export class PacketDecisions {
   readonly #counts = new OccurrenceCounter();

@@ -3,8 +3,8 @@
 import type { NodeId, Operation } from '../contract/index.ts';
 
 /**
- * Fixes a decision by its id, or all decisions of a pattern (see `patternOf`). The value is an integer, or
- * the name of a node for a decision about a node.
+ * Fixes a random decision by its id (`send s1>s3 append #1 loss`), or all that match a pattern
+ * (`send s1>s3 append * loss`). The value is an integer, or the name of a node for a decision about a node.
  */
 export interface Override {
   readonly decision: string;
@@ -25,10 +25,10 @@ export interface ScheduledOperation {
   readonly operation: Operation;
 }
 
-/** A virtual time, or a delay after a named event (see `EventNames` in `faults/`). */
+/** A virtual time, or a delay after a named event, such as `r2 receives append from r1 #7`. */
 export type FaultTime = { readonly atUs: number } | { readonly after: string; readonly delayUs: number };
 
-/** One fault of the nemesis: `crash-leader #3` is the third fault of the scenario's rule `crash-leader`. */
+/** One injected fault: `crash-leader #3` is the third fault of the scenario's rule `crash-leader`. */
 export interface ScheduledFault {
   readonly fault: string;
   readonly when: FaultTime;
@@ -43,7 +43,7 @@ export interface Schedule {
   readonly operations?: readonly ScheduledOperation[];
   /** Replaces the times of the fault plan. */
   readonly faults?: readonly ScheduledFault[];
-  /** Ends the chaos phase at this time, and cancels later faults. */
+  /** Ends the chaos phase (the time in which faults are injected) at this time, and cancels later faults. */
   readonly healAtUs?: number;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants, settings and `sometimes`
- * names, properties, counters. With `--protocol`, names that only the file's own protocol knows are ignored and
- * reported.
+ * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants (variants with known
+ * bugs), settings and `sometimes` names (coverage points), properties, counters. With `--protocol`, names that only the
+ * file's own protocol knows are ignored and reported.
  */
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
 import { triggerEventsOf } from './checks.ts';
@@ -158,7 +158,10 @@ class NameChecker {
     return this.#fileProtocol === undefined || this.checkKnown(name, path, wordsOf(this.#fileProtocol), what);
   }
 
-  /** A client is known by its name. Which servers are gateways is known only from the layout. */
+  /**
+   * The name of a node shows only whether it is a client. So any other node may get the commands of gateways and
+   * replicas.
+   */
   checkCommand(name: string, node: string, nth: number): void {
     const isClient = clientPattern.test(node);
     const commandsOf = ({ commands }: ProtocolNames) => {

@@ -9,17 +9,17 @@ import type { ProgramPlan, Scenario } from './types.ts';
 import { didYouMean, nearest } from './wording.ts';
 
 /** A scenario has either programs or a protocol. `keys` are those that a scenario may have. */
-export function checkSubject(source: SourceDocument, keys: readonly string[]): readonly ScenarioError[] {
+export function checkProgramsOrProtocol(source: SourceDocument, keys: readonly string[]): readonly ScenarioError[] {
   const given = source.keysAt([]);
-  const subjects = ['programs', 'protocol'];
-  const found = subjects.filter((key) => given.includes(key));
+  const alternatives = ['programs', 'protocol'];
+  const found = alternatives.filter((key) => given.includes(key));
   if (found.length === 1) return [];
   if (found.length === 2) {
     const message = 'a scenario has programs or a protocol, and this one has both';
     return [errorAt(source.locationOfKey(['protocol']), message, 'remove one of them')];
   }
   // A misspelled key is reported as unknown.
-  if (given.some((key) => !keys.includes(key) && subjects.includes(nearest(key, keys) ?? ''))) return [];
+  if (given.some((key) => !keys.includes(key) && alternatives.includes(nearest(key, keys) ?? ''))) return [];
   const remedy = 'programs are Node services, a protocol is written for tutti';
   return [errorAt(source.locationAt(0), '"programs" or "protocol" is missing', remedy)];
 }
@@ -70,6 +70,7 @@ export function checkPrograms(
   return errors;
 }
 
+/** A program's `after` must name servers, and must not form a cycle. */
 function checkAfter({ name, after }: ProgramPlan, programs: Programs, source: SourceDocument): ScenarioError[] {
   const servers = programs.filter(({ role }) => role === 'server').map((program) => program.name);
   return after.flatMap((other, index) => {
@@ -78,7 +79,7 @@ function checkAfter({ name, after }: ProgramPlan, programs: Programs, source: So
       const remedy = `after names programs that are not clients: ${joinShortened(servers)}`;
       return errorAt(location, `there is no server "${other}"${didYouMean(other, servers)}`, remedy);
     }
-    const chain = chainOfAfter(other, name, programs, new Set());
+    const chain = dependencyPath(other, name, programs, new Set());
     // Each cycle is reported once, at its first program.
     if (chain === undefined || chain.some((member) => member < name)) return [];
     return errorAt(location, `${name} can never start: ${[name, ...chain].join(' after ')}`, 'remove one `after`');
@@ -86,12 +87,12 @@ function checkAfter({ name, after }: ProgramPlan, programs: Programs, source: So
 }
 
 /** The programs through which `from` waits for `to`, including both. */
-function chainOfAfter(from: string, to: string, programs: Programs, seen: Set<string>): string[] | undefined {
+function dependencyPath(from: string, to: string, programs: Programs, seen: Set<string>): string[] | undefined {
   if (from === to) return [to];
   if (seen.has(from)) return undefined;
   seen.add(from);
   for (const next of programs.find(({ name }) => name === from)?.after ?? []) {
-    const chain = chainOfAfter(next, to, programs, seen);
+    const chain = dependencyPath(next, to, programs, seen);
     if (chain !== undefined) return [from, ...chain];
   }
   return undefined;
@@ -102,7 +103,7 @@ function targetProblem(target: LocatedTarget[0], programs: Programs): string | u
   if (target.kind === 'named') {
     const nodes = programs.flatMap((program) => [program.name, ...program.nodes]);
     const unknown = target.names.find((name) => !clientPattern.test(name) && !nodes.includes(name));
-    return unknown && `there is no program "${unknown}"${didYouMean(unknown, wordsOf(programs))}`;
+    return unknown && `there is no program "${unknown}"${didYouMean(unknown, validTargetWords(programs))}`;
   }
   const isRole = target.kind === 'one' || target.kind === 'all';
   if (target.kind === 'it' || target.kind === 'copy') return undefined;
@@ -112,11 +113,11 @@ function targetProblem(target: LocatedTarget[0], programs: Programs): string | u
 
 const roleWords = ['server', 'servers', 'client', 'clients', 'node', 'nodes'];
 
-function wordsOf(programs: Programs): readonly string[] {
+function validTargetWords(programs: Programs): readonly string[] {
   const names = programs.flatMap(({ name, nodes, role }) => (role === 'client' ? [name] : [name, ...nodes]));
   return [...new Set([...names, ...roleWords])];
 }
 
 function targetRemedy(programs: Programs): string {
-  return `a fault hits ${joinShortened(wordsOf(programs))}, or clients by name: c1`;
+  return `a fault hits ${joinShortened(validTargetWords(programs))}, or clients by name: c1`;
 }

@@ -86,7 +86,10 @@ class SectionChecker {
     for (const [index, sender] of workload.senders.entries()) this.#checkClient(sender, ['workload', 'senders', index]);
   }
 
-  /** `straggler` without `straggle` is a mistake, but `straggle: 0%` may turn stragglers off for a while. */
+  /**
+   * A delay for late copies of packets (`straggler`) without their probability (`straggle`) is a mistake, but
+   * `straggle: 0%` may turn stragglers off for a while.
+   */
   checkNetwork(): void {
     for (const { name: region, members } of this.#scenario.network?.regions ?? []) {
       for (const [index, member] of members.entries()) {
@@ -149,7 +152,7 @@ class SectionChecker {
   #checkTarget(target: Target, path: Path): void {
     if (target.kind === 'named') {
       for (const [index, name] of target.names.entries()) {
-        // Other nodes are known only from the layout.
+        // Other names can be checked only later, when the protocol has listed its nodes.
         if (clientPattern.test(name)) this.#checkClient(Number(name.slice(1)), [...path, index]);
       }
       const [name = '', another] = target.names;
@@ -260,7 +263,7 @@ export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPatte
   return events;
 }
 
-/** The nodes of these events. */
+/** The targets in the events that a rule waits for. */
 export function triggerTargetsOf(rule: FaultRule): readonly LocatedTarget[] {
   return triggerEventsOf(rule).flatMap(([event, path]) => eventTargetsOf(event, path));
 }

@@ -168,7 +168,10 @@ export const linkLatencies: readonly string[] = ['lan', 'zone', 'wan', 'mobile']
 
 const linkLatency = latencyOf(linkLatencies);
 
-/** One value for all links, or one per class of links. Classes that are not named have the default. */
+/**
+ * One value for all links, or one per class of links. Classes that are not named have the default. A mapping with one
+ * of `wholeKeys` is a single value.
+ */
 function perLinkClass<Value>(whole: z.ZodType<Value>, defaultValue: Value, wholeKeys: readonly string[] = []) {
   const forAll = whole.transform((value) => new Map(linkClasses.map((link) => [link, value] as const)));
   const byClass = mapping({

@@ -1,4 +1,7 @@
-/** `sometimes:`, `atLeast:` and `expect:`. Their names are checked in check-names.ts. */
+/**
+ * The expectations of a scenario: rare events that must happen (`sometimes:`), minimum counts of faults (`atLeast:`)
+ * and the verdict (`expect:`). Their names are checked in check-names.ts.
+ */
 import type { z } from 'zod';
 import { findingKinds } from '../contract/index.ts';
 import { count, keyword, list, mapOf, mapping, oneOf, quantity, text } from './fields.ts';
@@ -40,7 +43,10 @@ const violated: z.ZodType<Expectation> = mapping({
     .describe('Kinds of findings, or properties. At least one must be found, and no other.'),
 }).transform((input): Expectation => ({ kind: 'violated', names: input.violated }));
 
-/** `held`, `stuck`, `lost`, `{ violated: [duplicated, persisted] }`. */
+/**
+ * `held` (no guarantee is broken), `stuck` (no progress), a finding such as `lost`, or
+ * `{ violated: [duplicated, persisted] }`.
+ */
 export const expectSchema = oneOf<Expectation>([verdictWord, violated], (value) => {
   if (typeof value === 'object' && value !== null) return violated;
   return value === 'violated'

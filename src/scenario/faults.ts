@@ -1,4 +1,7 @@
-/** The `faults:` section of a scenario. Each verb (`crash`, `partition`, …) has one schema in the tables below. */
+/**
+ * The `faults:` section of a scenario. Each verb (`crash`, `partition`, …) has one schema in the tables below. A run is
+ * vacuous if too little happened in it to mean anything.
+ */
 import { NEVER, z } from 'zod';
 import { atLeastSchema } from './expect.ts';
 import {

@@ -213,7 +213,10 @@ function unitJson(kind: QuantityKind, range: boolean): JsonSchema {
 /** Schemas of whole entries, by verb. */
 export type VerbSchemas<Entry> = ReadonlyMap<string, z.ZodType<Entry>>;
 
-/** An entry of `faults` or `operations`: a mapping with exactly one verb, such as `crash`. `noun` has its article. */
+/**
+ * An entry of `faults` or `operations`: a mapping with exactly one verb, such as `crash`. `noun` includes its article:
+ * `a fault`.
+ */
 export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
   const words = [...verbs.keys()];
   return oneOf([...verbs.values()], (value) => {

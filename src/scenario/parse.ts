@@ -2,7 +2,7 @@
 import { isScalar } from 'yaml';
 import type { z } from 'zod';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
-import { checkPrograms, checkSubject } from './check-programs.ts';
+import { checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
 import { checkSections } from './checks.ts';
 import { errorAt, type ScenarioError, sortErrors } from './errors.ts';
 import { faultSchema } from './faults.ts';
@@ -21,7 +21,10 @@ export interface ParsedScenario {
   readonly data: Readonly<Record<string, unknown>>;
   /** Parts of the file that the protocol of `--protocol` does not support. */
   readonly ignored: readonly string[];
-  /** An error at the value of a path, such as `['faults', 0, 'crash']`, for checks that need the layout. */
+  /**
+   * An error at the value of a path, such as `['faults', 0, 'crash']`, for later checks that need the protocol's list
+   * of nodes.
+   */
   errorAt(path: Path, message: string, remedy?: string): ScenarioError;
 }
 
@@ -54,7 +57,7 @@ export function parseScenario(
   const isMapping = typeof data === 'object' && data !== null && !Array.isArray(data);
   const errors = [
     ...(whole.success ? [] : describeIssues(whole.error, source)),
-    ...(isMapping ? checkSubject(source, fileSchema.keyof().options) : []),
+    ...(isMapping ? checkProgramsOrProtocol(source, fileSchema.keyof().options) : []),
     ...checkSections(parts, source),
     ...checkPrograms(parts, source),
     ...checked.errors,

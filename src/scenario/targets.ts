@@ -1,6 +1,6 @@
 /**
  * Schemas for the parts of a fault: target nodes, cuts (partition shapes) and trigger events. Node names are checked
- * later, against the layout of the protocol.
+ * later, against the protocol's list of nodes.
  */
 import { z } from 'zod';
 import { observationNames } from '../contract/index.ts';
@@ -8,6 +8,7 @@ import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts'
 import type { ClientTarget, CutShape, EventPattern, Target } from './types.ts';
 import { quoteValue } from './wording.ts';
 
+/** `it` is the node of the event that triggered the fault. A singular role means a random node of that role. */
 const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['it', { kind: 'it' }],
   ['leader', { kind: 'leader', shard: undefined }],
@@ -66,7 +67,7 @@ const shardMajority: z.ZodType<Target> = mapping({
   majority: ofShard.describe('One replica more than the shard can lose.'),
 }).transform((input): Target => ({ kind: 'majority', shard: input.majority.shard }));
 
-/** Clients are named by the contract, other nodes by the protocol. */
+/** Clients are always `c1`, `c2` and so on. The protocol names the other nodes. */
 export const clientPattern = /^c[1-9]\d*$/;
 
 const oneClient = scalar<ClientTarget>(
@@ -170,7 +171,7 @@ function isGroup(target: Target): boolean {
     : !['one', 'copy', 'leader', 'it', 'gateway-of'].includes(target.kind);
 }
 
-/** `sometimes` has a pattern of its own. */
+/** The reports of processes that can trigger a fault. Coverage points (`sometimes`) have their own schema below. */
 const observations = observationNames.filter((name) => name !== 'sometimes' && name !== 'printed');
 
 const observed: z.ZodType<EventPattern> = mapping({

@@ -99,7 +99,9 @@ export interface WorkloadPlan {
   /** The numbers of typing signals and of presence queries, spread over the same time. */
   readonly typing: number;
   readonly presence: number;
-  /** Share of the broadcasts that may be refused. Above it, the run is vacuous. */
+  /**
+   * Share of the broadcasts that may be refused. Above it, the run is vacuous: too little happened to mean anything.
+   */
   readonly refusedPpm: number;
 }
 
@@ -120,6 +122,7 @@ export interface PlannedOperation {
       };
 }
 
+/** The expected verdict. `held`: no guarantee is broken. `stuck`: something that is due never happens. */
 export type Expectation =
   | { readonly kind: 'held' }
   | { readonly kind: 'stuck' }
@@ -137,7 +140,10 @@ export interface TopologyPlan {
   readonly retention: number;
 }
 
-/** How the system is healed after the chaos phase, and how long recovery may take. */
+/**
+ * How the system is healed after the chaos phase (the time in which faults are injected), and how long recovery may
+ * take.
+ */
 export interface HealPlan {
   /** `all`: everything heals. `core`: only a quorum of each shard's replicas heals, and the others never do. */
   readonly mode: 'all' | 'core';
@@ -192,6 +198,7 @@ export interface Scenario {
   readonly protocol: string;
   /** The programs that run in place of a protocol. */
   readonly programs?: readonly ProgramPlan[] | undefined;
+  /** The name of a variant of the protocol with a known bug. */
   readonly mutant: string | undefined;
   readonly guarantees: Guarantees;
   readonly topology: TopologyPlan;
@@ -203,7 +210,7 @@ export interface Scenario {
   readonly workload: WorkloadPlan;
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly FaultRule[];
-  /** Order of events in the same microsecond: first in, first out, or random. */
+  /** Order of events in the same microsecond: first in, first out (`entry`), or random (`drawn`). */
   readonly order: 'entry' | 'drawn';
   /** Each seed generates the workload and faults that the file leaves open. Only the generated scenario can run. */
   readonly chaos?: 'everything' | readonly FaultClass[] | undefined;
@@ -211,6 +218,7 @@ export interface Scenario {
   readonly deadlines: Deadlines & { readonly isDeliveryStated?: true };
   readonly heal: HealPlan;
   readonly limits: { readonly events: number; readonly virtualUs: number; readonly handlerMs: number };
+  /** Coverage points that the run must reach, by name. */
   readonly sometimes: readonly string[];
   /** Minimum counts of faults, by their names in the report. */
   readonly atLeast: Readonly<Record<string, AtLeast>>;
@@ -271,7 +279,7 @@ export interface TriggeredTiming {
   readonly delayUs: Range;
 }
 
-/** Describes events of a run by kind and nodes. */
+/** Describes events of a run by kind and nodes. `observed`: a report of a process. `sometimes`: a coverage point. */
 export type EventPattern =
   | { readonly kind: 'observed' | 'sometimes'; readonly name: string; readonly of: Target | undefined }
   | {
@@ -303,34 +311,34 @@ export type FaultAction =
   | DiskAction;
 
 /** A fault of nodes. `durationUs` is the time until it ends; unused if it never does. */
-export interface ActOnNodes<Verb extends string> {
+export interface ActionOnNodes<Verb extends string> {
   readonly verb: Verb;
   readonly target: Target;
   readonly durationUs: Range;
 }
 
 /** A fault of the links that cross a cut, which is a division of the nodes into sides. */
-export interface ActOnCut<Verb extends string> {
+export interface ActionOnCut<Verb extends string> {
   readonly verb: Verb;
   readonly cut: CutShape;
   readonly durationUs: Range;
 }
 
-export interface NodeAction extends ActOnNodes<'crash' | 'power-loss' | 'pause'> {
+export interface NodeAction extends ActionOnNodes<'crash' | 'power-loss' | 'pause'> {
   /** The nodes never restart, not even after the chaos phase. */
   readonly isPermanent?: true;
 }
 
 /** The nodes and their disks are permanently lost. */
-export type WipeAction = ActOnNodes<'wipe'>;
+export type WipeAction = ActionOnNodes<'wipe'>;
 
 /** `durationUs` is the time until the restart, if the signal ends the process. */
-export interface SignalAction extends ActOnNodes<'signal'> {
+export interface SignalAction extends ActionOnNodes<'signal'> {
   readonly name: string;
 }
 
 /** `durationUs` is the time for which each node is down. */
-export interface DeployAction extends ActOnNodes<'deploy'> {
+export interface DeployAction extends ActionOnNodes<'deploy'> {
   readonly graceUs: Range;
 }
 
@@ -338,30 +346,33 @@ export interface DeployAction extends ActOnNodes<'deploy'> {
 export type LinkAction = CutAction | HoldAction | FlapAction | GreyAction | SwizzleAction | HalfOpenAction;
 
 /** Packets over the cut are lost (`partition`), or held until the end (`clog`). */
-export type CutAction = ActOnCut<'partition' | 'clog'>;
+export type CutAction = ActionOnCut<'partition' | 'clog'>;
 
 /** Packets are held until the event, or for `durationUs` at most. */
-export interface HoldAction extends ActOnCut<'hold'> {
+export interface HoldAction extends ActionOnCut<'hold'> {
   readonly releaseOn: EventPattern;
 }
 
 /** The links are repeatedly down for `downUs` and up for `upUs`. */
-export interface FlapAction extends ActOnCut<'flap'> {
+export interface FlapAction extends ActionOnCut<'flap'> {
   readonly downUs: Range;
   readonly upUs: Range;
 }
 
 /** All links of the target are slow and lossy, both ways. */
-export interface GreyAction extends ActOnNodes<'grey'> {
+export interface GreyAction extends ActionOnNodes<'grey'> {
   readonly lossPpm: number;
   readonly delayUs: Range;
 }
 
-/** Each node of the target is clogged with probability 1/2, one after another, and released in another order. */
-export type SwizzleAction = ActOnNodes<'swizzle'>;
+/**
+ * Each node of the target is clogged (its packets are held) with probability 1/2, one after another, and released in
+ * another order.
+ */
+export type SwizzleAction = ActionOnNodes<'swizzle'>;
 
 /** The links of clients fail in one direction. */
-export type HalfOpenAction = ActOnNodes<'half-open'>;
+export type HalfOpenAction = ActionOnNodes<'half-open'>;
 
 /**
  * `isolate`: the target on one side, all others on the other. `one-way`: packets from the first group do not
@@ -377,9 +388,9 @@ export type CutShape =
   | { readonly kind: 'one-way'; readonly from: Target; readonly to: Target };
 
 /** Clients disconnect, because their users do. If `isSilent`, their machines lose every packet instead. */
-export type ClientAction = ActOnNodes<'disconnect'> & { readonly isSilent?: true };
+export type ClientAction = ActionOnNodes<'disconnect'> & { readonly isSilent?: true };
 
-export interface BurstAction extends ActOnNodes<'burst'> {
+export interface BurstAction extends ActionOnNodes<'burst'> {
   /** For each client, spread evenly over `durationUs`. */
   readonly messages: number;
 }
@@ -387,27 +398,27 @@ export interface BurstAction extends ActOnNodes<'burst'> {
 /**
  * Many clients disconnect at once, each with probability `sharePpm`. They return after `durationUs` plus `jitterUs`.
  */
-export interface StormAction extends ActOnNodes<'storm'> {
+export interface StormAction extends ActionOnNodes<'storm'> {
   readonly sharePpm: number;
   readonly jitterUs: Range;
 }
 
 /** Faults that make processes slow. `costUs` is the time per handler, or per packet. */
 export type SlowdownAction =
-  | ActOnNodes<'stop-reading'>
-  | (ActOnNodes<'slow' | 'slow-reader'> & { readonly costUs: Range });
+  | ActionOnNodes<'stop-reading'>
+  | (ActionOnNodes<'slow' | 'slow-reader'> & { readonly costUs: Range });
 
 /** Faults of clocks. */
 export type ClockAction =
-  | (ActOnNodes<'clock-step'> & { readonly byUs: Range; readonly direction: 'forward' | 'back' | 'either' })
-  | (ActOnNodes<'clock-freeze'> & { readonly clock: 'wall' | 'monotonic' })
-  | (ActOnNodes<'clock-rate'> & { readonly byPpm: Range; readonly direction: 'fast' | 'slow' | 'either' });
+  | (ActionOnNodes<'clock-step'> & { readonly byUs: Range; readonly direction: 'forward' | 'back' | 'either' })
+  | (ActionOnNodes<'clock-freeze'> & { readonly clock: 'wall' | 'monotonic' })
+  | (ActionOnNodes<'clock-rate'> & { readonly byPpm: Range; readonly direction: 'fast' | 'slow' | 'either' });
 
 /** Faults of disks. `ageUs` is how far a file is rolled back. */
 export type DiskAction =
-  | ActOnNodes<'disk-stall' | 'disk-full'>
-  | (ActOnNodes<'rot'> & { readonly spares: RotExemption })
-  | (ActOnNodes<'roll-back'> & { readonly ageUs: Range });
+  | ActionOnNodes<'disk-stall' | 'disk-full'>
+  | (ActionOnNodes<'rot'> & { readonly spares: RotExemption })
+  | (ActionOnNodes<'roll-back'> & { readonly ageUs: Range });
 
 /**
  * Data that bit rot spares. `last-batch`: the data of the last sync, because damage there looks like a torn write.

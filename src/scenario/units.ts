@@ -9,6 +9,7 @@ import { quoteValue } from './wording.ts';
 
 export type ReadResult<Value> = { readonly value: Value } | Issue;
 
+/** An invalid value: what is wrong, and advice on how to fix it. */
 export interface Issue {
   readonly wrong: string;
   readonly remedy?: string;

@@ -1,6 +1,8 @@
 /**
  * Takes events from the queue and handles them at their nodes: a packet arrives, a timer fires, a disk operation
- * completes. Each event is logged before its handler runs, so the nemesis may crash the node in between.
+ * completes. Each event is logged before its handler runs, so an injected fault may crash the node in between. A queued
+ * event is two integers: `word` encodes its kind and node, and `slot` is its index in the table of packets, timers or
+ * disk completions.
  */
 import type { AnyPacket, NodeId } from '../contract/index.ts';
 import type { DiskCompletions, DiskOutcome } from './disk/context.ts';
@@ -50,7 +52,10 @@ export class EventDispatcher {
     );
   }
 
-  /** Handles the next event, or returns why there is none. */
+  /**
+   * Handles the next event, or returns why there is none: the queue is empty (`idle`), or the time limit is reached
+   * (`virtual-time`).
+   */
   handleNext(): 'idle' | 'virtual-time' | undefined {
     const queue = this.#queue;
     if (!queue.pop()) return 'idle';
@@ -83,32 +88,32 @@ export class EventDispatcher {
     const { inFlight } = this.#transport;
     const packet = inFlight.packet(slot);
     const from = inFlight.from(slot);
-    const content = inFlight.content(slot);
+    const contentHash = inFlight.contentHash(slot);
     const cause = inFlight.cause(slot);
     inFlight.remove(slot);
     if (this.#transport.wire !== undefined && packet instanceof EncodedPacket) {
-      this.#deliverEncoded(node, from, packet, content, cause);
+      this.#deliverEncoded(node, from, packet, contentHash, cause);
       return;
     }
     if (node.isOff) {
       log.trace('lost', from, node.id, cause, packet, 'down');
       return;
     }
-    log.recordEvent(eventKinds.receive, node.id, from, content, cause, packet);
-    if (this.#transport.isTampered(log.event, packet, content)) this.#reportTampering(from, packet);
+    log.recordEvent(eventKinds.receive, node.id, from, contentHash, cause, packet);
+    if (this.#transport.isTampered(log.event, packet, contentHash)) this.#reportTampering(from, packet);
     if (node.process !== undefined) this.#runner.receive(node, from, packet);
   }
 
-  #deliverEncoded(node: SimNode, from: NodeId, encoded: EncodedPacket, content: number, cause: number): void {
+  #deliverEncoded(node: SimNode, from: NodeId, encoded: EncodedPacket, contentHash: number, cause: number): void {
     const log = this.#log;
     if (node.isOff) {
       log.trace('lost', from, node.id, cause, encoded.packet, 'down');
       return;
     }
     const kind = encoded.isCorrupt ? eventKinds.corrupt : eventKinds.receive;
-    log.recordEvent(kind, node.id, from, content, cause, encoded.packet);
+    log.recordEvent(kind, node.id, from, contentHash, cause, encoded.packet);
     if (node.process === undefined) return;
-    const packet = this.#transport.wire?.decode(node, encoded, content);
+    const packet = this.#transport.wire?.decode(node, encoded, contentHash);
     if (packet !== undefined) this.#runner.receive(node, from, packet);
     else if (encoded.isCorrupt) log.counters.count('corrupt');
   }
@@ -130,7 +135,7 @@ export class EventDispatcher {
       eventKinds.disk,
       node.id,
       0,
-      outcome.content,
+      outcome.contentHash,
       cause,
       outcome.failure,
       outcome.kind,

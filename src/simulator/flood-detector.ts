@@ -52,6 +52,7 @@ export class FloodDetector {
     return byCount.slice(0, maxListed).map(([name, count]) => `${count} × ${name}`);
   }
 
+  /** `word` encodes the kind and the node of a queued event, and `slot` is its index in the table for that kind. */
   #describe(word: number, slot: number): string | undefined {
     const { inFlight, nodes, timers } = this.#parts;
     const kind = kindOf(word);

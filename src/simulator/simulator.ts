@@ -40,7 +40,7 @@ export class Simulator {
   readonly links: LinkControl;
   readonly disks: DiskControl;
   readonly clocks: ClockControl;
-  /** Defined with `keepsHistories`. */
+  /** Defined only with the option `keepsHistories`. */
   readonly stateHasher: StateHasher | undefined;
   readonly #options: SimulatorOptions;
   readonly #queue: EventQueue;
@@ -212,7 +212,7 @@ export class Simulator {
     return true;
   }
 
-  /** Ends all faults and boots every node that is down. Retired nodes are skipped. */
+  /** Ends all faults and boots every node that is down. Retired (permanently removed) nodes are skipped. */
   heal(): void {
     this.#log.recordEvent(eventKinds.heal, 0, 0, 0);
     this.links.heal(new Set(this.nodes.flatMap((node) => (node?.retired === true ? [node.id] : []))));
@@ -250,14 +250,16 @@ export interface Limits {
 }
 
 export interface SimulatorOptions {
+  /** The nodes, in the order of their ids. */
   readonly layout: readonly SimNodeSpec[];
   /** Initial disks, in the order of the layout. */
   readonly initialFiles?: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly codec?: Codec<AnyPacket> | undefined;
   /** The observations that the protocol declares, including the required ones; default: all. */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
-  /** The names that the protocol may report to `sometimes`; default: any. */
+  /** The names of the coverage points that the protocol may report with `sometimes`; default: any. */
   readonly sometimes?: readonly string[] | undefined;
+  /** Whether the positions of a room's messages are 1, 2, 3 and so on, or may have gaps (`sparse`). */
   readonly positions?: 'consecutive' | 'sparse' | undefined;
   /** Whether packets travel as encoded bytes. Needs `codec`. */
   readonly encodesPackets?: boolean | undefined;
@@ -274,17 +276,18 @@ export interface SimulatorOptions {
   readonly betweenBatches?: (() => void) | undefined;
   /** The checkpoints that the digest keeps. */
   readonly checkpoints?: CheckpointOptions | undefined;
-  /** Keeps a history of each process, from which `stateHasher` computes the state of the run. */
+  /** Keeps a hash of each process's inputs, from which `stateHasher` computes the state of the run. */
   readonly keepsHistories?: boolean | undefined;
-  /** The order of events within a microsecond: insertion order (default), or random. See `EventQueue`. */
+  /** The order of events within a microsecond: insertion order (`entry`, the default), or random (`drawn`). */
   readonly order?: 'entry' | 'drawn';
   /** Whether the run continues after a violation. */
   readonly keepGoing?: boolean | undefined;
 }
 
 /**
- * Why a run ended: `stop` was called, a violation was found (`violation`), a limit was reached, or no
- * event was left (`idle`). `endless-event`: an event took longer than a handler may, but no handler ran.
+ * Why a run ended: `stop` was called, a violation was found (`violation`), a limit was reached (`events`,
+ * `virtual-time`), or no event was left (`idle`). `endless-event`: an event took longer than a handler may, but no
+ * handler ran.
  */
 export type EndReason = 'stopped' | 'violation' | 'events' | 'virtual-time' | 'idle' | 'endless-event';
 

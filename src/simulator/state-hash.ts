@@ -1,4 +1,4 @@
-import { HashChain, type ProcessHistories } from './digest/digest.ts';
+import { type ProcessHistories, RunningHash } from './digest/digest.ts';
 import { hashAppend, hashString } from './digest/value-hash.ts';
 import type { DiskCompletions } from './disk/context.ts';
 import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
@@ -7,10 +7,10 @@ import type { SimNodes } from './nodes/node.ts';
 import type { Timers } from './nodes/timers.ts';
 
 /**
- * A hash of the state of a run: the time, the history of each process, each disk with its pending operations, and every
- * pending event with its time. Two runs of one scenario in the same state stay equal as long as their decisions are
- * equal. Computed from scratch at each call, so that only exhaustive search pays for it. Left out: link faults, slowed
- * processes, changed clocks, and the order of a rescheduled timer within its microsecond.
+ * A hash of the state of a run: the time, the history of each process (its inputs since it booted), each disk with its
+ * pending operations, and every pending event with its time. Two runs of one scenario in the same state stay equal as
+ * long as their decisions are equal. Computed from scratch at each call, so that only exhaustive search pays for it.
+ * Left out: link faults, slowed processes, changed clocks, and the order of a rescheduled timer within its microsecond.
  */
 export class StateHasher {
   readonly #run: RunParts;
@@ -22,7 +22,7 @@ export class StateHasher {
   /** 53 bits. `extra` is a digest of state outside the simulator. */
   digest(extra = 0): number {
     const { queue, histories, nodes } = this.#run;
-    const state = new HashChain();
+    const state = new RunningHash();
     state.add(queue.nowUs | 0);
     state.add(extra);
     state.add(histories.checkerInput.a);
@@ -42,32 +42,35 @@ export class StateHasher {
     });
     // A stable sort: events of the same time keep their order.
     pending.sort((one, other) => one.timeUs - other.timeUs);
-    for (const { timeUs, content } of pending) {
+    for (const { timeUs, contentHash } of pending) {
       state.add(timeUs | 0);
-      state.add(content);
+      state.add(contentHash);
     }
     return (state.a >>> 0) * 2 ** 21 + (state.b >>> 11);
   }
 
-  /** Undefined for an event that will have no effect. */
+  /**
+   * `word` encodes the event's kind and node, and `slot` is its index in the table for that kind. Undefined for an
+   * event that will have no effect.
+   */
   #pendingEvent(timeUs: number, word: number, slot: number): PendingEvent | undefined {
     const { inFlight, timers, completions, nodes } = this.#run;
     switch (kindOf(word)) {
       case QueuedEvent.packet:
-        return { timeUs, content: hashAppend(hashAppend(word, inFlight.from(slot)), inFlight.content(slot)) };
+        return { timeUs, contentHash: hashAppend(hashAppend(word, inFlight.from(slot)), inFlight.contentHash(slot)) };
       case QueuedEvent.timer: {
         const { isArmed, queuedUs, fireAtUs, name } = timers.get(slot);
         if (!isArmed || queuedUs !== timeUs) return undefined;
-        return { timeUs: fireAtUs, content: hashAppend(word, hashString(name)) };
+        return { timeUs: fireAtUs, contentHash: hashAppend(word, hashString(name)) };
       }
       case QueuedEvent.disk: {
         const { incarnation, requestHash } = completions.get(slot);
         const node = nodes[nodeOf(word)];
         if (node?.state === 'down' || node?.incarnation !== incarnation) return undefined;
-        return { timeUs, content: hashAppend(word, requestHash) };
+        return { timeUs, contentHash: hashAppend(word, requestHash) };
       }
       default:
-        return { timeUs, content: word };
+        return { timeUs, contentHash: word };
     }
   }
 }
@@ -84,5 +87,5 @@ interface RunParts {
 
 interface PendingEvent {
   readonly timeUs: number;
-  readonly content: number;
+  readonly contentHash: number;
 }

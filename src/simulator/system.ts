@@ -7,7 +7,7 @@ import type { ProgramStatus } from './nodes/program-status.ts';
 export interface SystemUnderTest extends Omit<Protocol, 'layout'> {
   /** Each run calls this once, so the nodes may hold state of the run. */
   layout(topology: Topology): readonly SimNodeSpec[];
-  /** The names for `observe.sometimes` are not known before the run. */
+  /** The names of its coverage points (`observe.sometimes`) are not known before the run. */
   readonly hasUnknownSometimes?: boolean;
 }
 
@@ -22,7 +22,10 @@ interface ProtocolNodeSpec extends NodeSpec {
 export interface ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> extends Omit<NodeSpec, 'boot' | 'role'> {
   readonly role: 'server' | 'client';
   readonly program: ProgramStatus;
-  /** A client that boots only for the final read. Faults and workload skip it. */
+  /**
+   * A client that boots only for the final read, which checks that messages were persisted. Faults and workload skip
+   * it.
+   */
   readonly isSpare: boolean;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;

@@ -4,6 +4,9 @@
  */
 import type { Row, Timeline } from './timeline.ts';
 
+/**
+ * Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line, `report` a report of a process.
+ */
 export type Color = 'paper' | 'ink' | 'faint' | 'rule' | 'packet' | 'report' | 'fault' | 'violation';
 
 /** Coordinates are CSS pixels. */

@@ -27,10 +27,11 @@ export interface PicturedRun {
 
 /** The summary of many runs, shown above the diagrams. */
 export interface Overview {
+  /** One batch per scenario: its runs, and their verdict. */
   readonly batches: readonly Batch[];
-  /** Problems that belong to no batch, and failures without a picture. */
+  /** Problems that belong to no scenario, and failures without a picture. */
   readonly notes: readonly string[];
-  /** `out` is the folder of failure files. */
+  /** The tables of which faults each system survives. `out` is the folder of failure files. */
   readonly tables?: { readonly survival: readonly Survival[]; readonly out: string };
 }
 
@@ -133,7 +134,7 @@ ${command && markup`<code>${command}</code>`}
 ${timeline.omitted.length > 0 && markup`<p class="omitted">${timeline.omitted.join(' ')}</p>`}
 </header>
 <form>
-<label>Show <select name="level"><option value="main">main events<option value="news">more events<option value="all">heartbeats, timers too</select></label>
+<label>Show <select name="level"><option value="main">main events<option value="more">more events<option value="all">heartbeats, timers too</select></label>
 <label>Message <select name="message"><option value="">all</select></label>
 <label>Node <select name="node"><option value="">all</select></label>
 <input type="search" name="search" aria-label="Search" placeholder="Search, then Enter">
@@ -158,6 +159,7 @@ ${counterexample && elementsOf(counterexample)}
 
 const maxElements = 30;
 
+/** Lists the elements of a shrunk failure: the faults, operations and decisions that it needs. */
 function elementsOf({ elements, isMinimal }: Counterexample): Markup {
   const items = elements
     .slice(0, maxElements)

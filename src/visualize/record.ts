@@ -75,7 +75,7 @@ class Recorder {
   readonly spans: OpenSpan[] = [];
   readonly #limits: TimelineLimits;
   readonly #involved: readonly string[];
-  /** The spans that have not ended. The key matches a span with the event that ends it. */
+  /** The spans (faults with a duration) that have not ended. The key matches a span with the event that ends it. */
   #open: { readonly key: string; readonly span: OpenSpan }[] = [];
   #entries: TraceEntry[] = [];
   #count = 0;
@@ -98,6 +98,7 @@ class Recorder {
   follow(simulator: Simulator): void {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
+    // A spare is a client that boots only for the final read.
     const ranked = simulator.nodes.flatMap((node) =>
       node === undefined || (node.spec.isSpare && !this.#involved.includes(node.name))
         ? []
@@ -162,6 +163,7 @@ class Recorder {
         if ((detail as Operation).kind === 'connect') end((key) => key === `process ${node} offline`);
         break;
       case 'disk-fault':
+        // The key has the name of the event that ends the fault: `go-on` for a stall, `room` for a full disk.
         if (name === 'stall' || name === 'full') begin('slow', `disk ${node} ${name === 'stall' ? 'go-on' : 'room'}`);
         else end((key) => key === `disk ${node} ${name}`);
         break;
@@ -177,7 +179,7 @@ class Recorder {
         break;
       }
       case 'mend': {
-        // The same links may have several faults at once.
+        // One link fault ends. The same links may have several faults at once.
         const first = this.#open.findIndex(({ key }) => key === JSON.stringify(detail));
         end((_, nth) => nth === first);
         break;

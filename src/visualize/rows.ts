@@ -10,6 +10,7 @@ interface RowContext {
   readonly nameOf: NameOf;
   /** The ids of all messages of the run. */
   readonly messageIds: ReadonlySet<string>;
+  /** The events that led to the violation. */
   readonly path: readonly PathStep[];
 }
 
@@ -78,6 +79,7 @@ function kindOf({ what, name, detail }: TraceEntry): Row['kind'] {
   if (what === 'perform') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
   if (what === 'observe') return 'report';
   if (what === 'violation' || (what === 'disk' && detail !== undefined)) return 'fault';
+  // `go-on` and `room` are the ends of disk faults: of a stall, and of a full disk.
   return eventKinds[what].fault === undefined || name === 'go-on' || name === 'room' ? 'step' : 'fault';
 }
 

@@ -16,7 +16,10 @@ export interface Row {
   readonly atUs: number;
   /** The receiver, for a packet. -1: no single node. */
   readonly node: number;
-  /** `copy`: a packet that has arrived before. `step`: a timer, a disk operation, a boot, or the end of a fault. */
+  /**
+   * `copy`: a packet that has arrived before. `report`: a process reports to the checker, for example a delivery.
+   * `step`: a timer, a disk operation, a boot, or the end of a fault.
+   */
   readonly kind: 'packet' | 'copy' | 'corrupt' | 'lost' | 'request' | 'report' | 'fault' | 'step' | 'violation';
   /** A few words. */
   readonly label: string;

@@ -1,7 +1,7 @@
 /**
- * The random choices of a workload, each with its own decision ID (`broadcast #17 sender`). No
- * choice depends on another. For example, a choice is the number of a client; whether this client
- * is a member is checked later, in `plan.ts`.
+ * The random choices of a workload, each with its own decision ID (`broadcast #17 sender`), by which a replay can
+ * override it. Defaults apply in a run without a seed. No choice depends on another. For example, a choice is the
+ * number of a client; whether this client is a member is checked later, in `plan.ts`.
  */
 
 import type { NodeId, Operation, RoomId, RoomSpec } from '../contract/index.ts';
@@ -47,8 +47,8 @@ export class WorkloadChoices {
   }
 
   /**
-   * The number of the sending client. Default: each sender in turn. With `skewed`, one client in
-   * eight sends half of the messages.
+   * The number of the sending client. Default: each sender in turn. With `even`, all clients are equally likely. With
+   * `skewed`, one client in eight sends half of the messages.
    */
   sender(decisionId: string, nth: number, senders: WorkloadPlan['senders']): number {
     if (senders === 'even') return this.client(decisionId, nth);

@@ -102,7 +102,7 @@ function plannedIntents(options: WorkloadOptions, lastScriptedUs: number): reado
     for (let nth = 1; nth <= plan[kind]; nth++) {
       intents.push({
         atUs: spreadOver(`${kind} #${nth} at`, nth, plan[kind]),
-        resolve: signalIntent(options, choices, kind, nth),
+        resolve: typingOrPresenceIntent(options, choices, kind, nth),
       });
     }
   }
@@ -143,7 +143,7 @@ function readIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: num
   };
 }
 
-function signalIntent(
+function typingOrPresenceIntent(
   options: WorkloadOptions,
   choices: WorkloadChoices,
   kind: 'typing' | 'presence',

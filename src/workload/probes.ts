@@ -67,7 +67,7 @@ export function repeatedProbe(room: RoomId, refused: MessageId): BroadcastOperat
   return { kind: 'broadcast', room, message: makeMessage(`${refused}+`, 'still there?') };
 }
 
-/** The first read of each room, from position 1. Reads are numbered from `firstRead`. */
+/** The first read of each room's whole history, from position 1. Reads are numbered from `firstRead`. */
 export function readBacks(
   options: PostHealOptions & { readonly firstRead: number; readonly limit: number },
 ): readonly PostHealOperation<ReadOperation>[] {

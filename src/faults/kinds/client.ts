@@ -1,12 +1,13 @@
 /**
  * Faults of clients: they send a burst of messages, or disconnect and reconnect later, alone or many at once (a storm).
- * A client that has restarted in between has reconnected by itself, and is left alone.
+ * A client that has restarted in between has reconnected by itself, and is left alone. Each method lists the suffixes
+ * of its random decisions' IDs, in which `lasts` is the duration.
  */
 
 import type { NodeId } from '../../contract/index.ts';
 import { bernoulli } from '../../random/index.ts';
 import type { BurstAction, ClientAction, StormAction } from '../../scenario/types.ts';
-import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors } from './context.ts';
+import { drawInRange, type FaultContext, type FaultTarget, type Injectors, parameterId } from './context.ts';
 
 /** A paused client cannot connect, so the injector retries after this time. */
 const retryDelayUs = 10_000;
@@ -42,7 +43,7 @@ export class ClientInjector {
     for (const id of targetIds) {
       const node = this.#context.node(id);
       const { incarnation } = node;
-      const durationId = aspectId(decisionId, 'lasts', action.target, node);
+      const durationId = parameterId(decisionId, 'lasts', action.target, node);
       this.#context.runAfter(drawInRange(simulator, durationId, action.durationUs), () => this.#undo(id, incarnation));
     }
     return targetIds.length > 0;

@@ -4,7 +4,7 @@ import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { uniformBelow } from '../../random/index.ts';
 import type { ClockAction } from '../../scenario/types.ts';
-import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors } from './context.ts';
+import { drawInRange, type FaultContext, type FaultTarget, type Injectors, parameterId } from './context.ts';
 
 export class ClockInjector {
   readonly #context: FaultContext;
@@ -21,8 +21,8 @@ export class ClockInjector {
   }
 
   /**
-   * Decision IDs: `target`, `by`, `direction` (default 0: back, or slow) and `lasts`. For a group,
-   * all but `target` end with the name of the node.
+   * The IDs of its random decisions end with `target`, `by` (the amount), `direction` (default 0: back, or slow) and
+   * `lasts` (the duration). For a group, all but `target` end with the name of the node.
    */
   #inject(action: ClockAction, decisionId: string): boolean {
     const { targets } = this.#context;
@@ -40,7 +40,7 @@ export class ClockInjector {
     const { simulator } = this.#context;
     const { clocks } = simulator;
     const { id } = node;
-    const idOf = (aspect: string) => aspectId(decisionId, aspect, action.target, node);
+    const idOf = (parameter: string) => parameterId(decisionId, parameter, action.target, node);
     if (action.verb === 'clock-step') {
       clocks.step(id, this.#sign(action, idOf('direction')) * drawInRange(simulator, idOf('by'), action.byUs));
       return;

@@ -76,7 +76,7 @@ export class FaultContext {
     }
   }
 
-  /** Decision ID: `lasts`. */
+  /** Draws the duration of a fault. The ID of this random decision ends with `lasts`. */
   drawDurationUs(decisionId: string, range: Range): number {
     return drawInRange(this.simulator, `${decisionId} lasts`, range);
   }
@@ -89,8 +89,8 @@ export class FaultContext {
 }
 
 /** The decision ID of one parameter of a fault: `… lasts` (its duration), or `… lasts c1` for each node of a group. */
-export function aspectId(decisionId: string, aspect: string, target: Target, { name }: FaultTarget): string {
-  return isSingle(target) ? `${decisionId} ${aspect}` : `${decisionId} ${aspect} ${name}`;
+export function parameterId(decisionId: string, parameter: string, target: Target, { name }: FaultTarget): string {
+  return isSingle(target) ? `${decisionId} ${parameter}` : `${decisionId} ${parameter} ${name}`;
 }
 
 /** Draws an integer of the range. Default: its middle. */
@@ -103,7 +103,10 @@ export function drawInRange(
   return decisions.decide(decisionId, Math.floor((min + max) / 2), (word) => min + uniformBelow(word, max - min + 1));
 }
 
-/** Whether the target means a single node. */
+/**
+ * Whether the target means a single node. `one`: any node of a role. `copy`: any copy of a program. `it`: the node of
+ * the triggering event.
+ */
 export function isSingle({ kind }: Target): boolean {
   return kind === 'one' || kind === 'copy' || kind === 'leader' || kind === 'it' || kind === 'gateway-of';
 }
@@ -167,7 +170,10 @@ export interface BadCopyBudget {
 
 export type IsEligible = (node: FaultTarget) => boolean;
 
-/** A node that the state of the cluster selects, such as the leader. `reason` is the suffix of the decision ID. */
+/**
+ * A node that the state of the cluster selects, such as the leader. `reason` is the suffix of the decision ID: `led`
+ * for a leader, `connected` for a client's gateway.
+ */
 interface Preferred {
   readonly id: NodeId | undefined;
   readonly reason: 'led' | 'connected';
@@ -185,6 +191,7 @@ class TargetResolver {
   constructor(simulator: SimulatorControl, cluster: ClusterView) {
     this.#simulator = simulator;
     this.#cluster = cluster;
+    // A spare is a client that boots only for the final read, so no fault hits it.
     this.#nodes = simulator.nodes.filter((node) => node !== undefined).filter(({ spec }) => !spec.isSpare);
   }
 
@@ -338,8 +345,11 @@ class TargetResolver {
   #votersOf(shard: number): readonly NodeId[] {
     const sets = this.#cluster.votersOf?.(shard) ?? [idsOf(this.#replicasOf(shard))];
     const [first = [], ...others] = sets;
-    const spareOf = (set: readonly NodeId[]) => set.length - majorityOf(set);
-    return others.reduce((tightest, set) => (spareOf(set) < spareOf(tightest) ? set : tightest), first);
+    const toleratedFailures = (set: readonly NodeId[]) => set.length - majorityOf(set);
+    return others.reduce(
+      (tightest, set) => (toleratedFailures(set) < toleratedFailures(tightest) ? set : tightest),
+      first,
+    );
   }
 
   #replicasOf(shard: number): readonly FaultTarget[] {

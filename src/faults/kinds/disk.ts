@@ -34,8 +34,8 @@ export class DiskInjector {
   }
 
   /**
-   * Decision IDs: `target`; for a single node `… lasts` and so on, for a group `… s1 lasts`. Rot
-   * draws `file` and `place` (from 0) and `bits`. A rollback draws `file` and `age`.
+   * The IDs of its random decisions end with `target`; for a single node `… lasts` (the duration) and so on, for a
+   * group `… s1 lasts`. Rot draws `file`, `place` (which byte) and `bits`. A rollback draws `file` and `age`.
    */
   #inject(action: DiskAction, decisionId: string): boolean {
     const { targets } = this.#context;
@@ -50,7 +50,7 @@ export class DiskInjector {
 
   #isEligible(action: DiskAction, { id, retired, spec }: FaultTarget): boolean {
     const { disks } = this.#context.simulator;
-    // Such a node does not use its disk.
+    // Skip removed nodes, and clients and gateways that have no files.
     if (retired || (!holdsRooms(spec.role) && disks.files(id).length === 0)) return false;
     switch (action.verb) {
       case 'disk-stall':

@@ -43,7 +43,10 @@ export class LinkInjector {
     this.#shapes = new PartitionShapes(context);
   }
 
-  /** Decision IDs: those of `PartitionShapes`, `lasts` (the duration), and those listed at the methods below. */
+  /**
+   * The IDs of its random decisions end with those of `PartitionShapes`, `lasts` (the duration), and those listed at
+   * the methods below.
+   */
   #inject(action: Exclude<LinkAction, SwizzleAction>, decisionId: string): boolean {
     const isInjected = this.#begin(action, decisionId);
     if (isInjected) this.#context.simulator.counters.count(action.verb);
@@ -138,13 +141,13 @@ export class LinkInjector {
     const oneWayLinks = this.#shapes.of(cut, decisionId);
     if (oneWayLinks.length === 0) return false;
     const clogs = oneWayLinks.map((ends) => this.#context.simulator.links.clog(...ends));
-    let isOpen = false;
-    const open = () => {
-      if (!isOpen) this.#endAll(clogs);
-      isOpen = true;
+    let isReleased = false;
+    const release = () => {
+      if (!isReleased) this.#endAll(clogs);
+      isReleased = true;
     };
-    this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), open);
-    this.#context.undoOnEvent(releaseOn, open);
+    this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), release);
+    this.#context.undoOnEvent(releaseOn, release);
     return true;
   }
 

@@ -7,12 +7,12 @@ import { getOrCreate } from '../../contract/maps.ts';
 import type { NodeAction, SlowdownAction, WipeAction } from '../../scenario/types.ts';
 import {
   anyNode,
-  aspectId,
   drawInRange,
   type FaultContext,
   type FaultTarget,
   type Injectors,
   isRunning,
+  parameterId,
 } from './context.ts';
 
 export class NodeInjector {
@@ -28,7 +28,10 @@ export class NodeInjector {
     this.#context = context;
   }
 
-  /** Decision IDs: `target`, and `lasts`, or `lasts s1` for each node of a group. */
+  /**
+   * The IDs of its random decisions end with `target`, and `lasts` (the duration), or `lasts s1` for each node of a
+   * group.
+   */
   #inject(action: NodeAction, decisionId: string): boolean {
     const { targets } = this.#context;
     const isEligible = (node: FaultTarget) => (action.verb === 'pause' ? node.state === 'up' : isRunning(node));
@@ -47,7 +50,7 @@ export class NodeInjector {
     for (const id of targetIds) {
       const node = this.#context.node(id);
       const { incarnation } = node;
-      const durationId = aspectId(decisionId, 'lasts', action.target, node);
+      const durationId = parameterId(decisionId, 'lasts', action.target, node);
       this.#context.runAfter(drawInRange(this.#context.simulator, durationId, action.durationUs), () =>
         this.#undo(action.verb, id, incarnation),
       );
@@ -55,7 +58,7 @@ export class NodeInjector {
     return true;
   }
 
-  /** Decision ID: `target`. Includes nodes that are down, but not retired ones. */
+  /** Decision ID: `target`. Includes nodes that are down, but not permanently removed ones. */
   #wipe({ target }: WipeAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(target, `${decisionId} target`, ({ retired }) => !retired);
@@ -98,8 +101,8 @@ export class SlowdownInjector {
   }
 
   /**
-   * Decision IDs: `target`, `cost` (not for `stop-reading`) and `lasts`. For a group, the last two
-   * end with the name of the node.
+   * Decision IDs: `target`, `cost` (the time per handler or packet; not for `stop-reading`) and `lasts`. For a group,
+   * the last two end with the name of the node.
    */
   #inject(action: SlowdownAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
@@ -112,7 +115,7 @@ export class SlowdownInjector {
     for (const id of targetIds) {
       const node = this.#context.node(id);
       const { incarnation } = node;
-      const idOf = (aspect: string) => aspectId(decisionId, aspect, action.target, node);
+      const idOf = (parameter: string) => parameterId(decisionId, parameter, action.target, node);
       slowed.set(id, incarnation);
       if (action.verb === 'stop-reading') simulator.nodeControl.slowDown(id, action.verb);
       else simulator.nodeControl.slowDown(id, action.verb, drawInRange(simulator, idOf('cost'), action.costUs));

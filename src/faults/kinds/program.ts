@@ -1,11 +1,11 @@
 /** Faults that apply only to programs: signals, and rolling deploys. */
 import type { NodeId } from '../../contract/index.ts';
 import type { DeployAction, SignalAction, Target } from '../../scenario/types.ts';
-import { aspectId, drawInRange, type FaultContext, type FaultTarget, type Injectors, isRunning } from './context.ts';
+import { drawInRange, type FaultContext, type FaultTarget, type Injectors, isRunning, parameterId } from './context.ts';
 
 const readinessPollUs = 10_000;
 
-/** A job that has finished leaves its node up. */
+/** A node can be up without a process: its program may be a one-off job that has finished. */
 function hasProcess(node: FaultTarget): boolean {
   return isRunning(node) && node.spec.program?.isRunning === true;
 }
@@ -23,12 +23,15 @@ export class ProgramInjector {
     this.#context = context;
   }
 
-  /** Decision IDs: `target`, and `lasts`, or `lasts s1` for each node of a group. */
+  /**
+   * The IDs of its random decisions end with `target`, and `lasts` (the time until the restart), or `lasts s1` for each
+   * node of a group.
+   */
   #signal(action: SignalAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, hasProcess);
     for (const id of targetIds) {
-      const durationId = aspectId(decisionId, 'lasts', action.target, this.#context.node(id));
+      const durationId = parameterId(decisionId, 'lasts', action.target, this.#context.node(id));
       simulator.nodeControl.signal(id, action.name, drawInRange(simulator, durationId, action.durationUs));
     }
     return targetIds.length > 0;

@@ -6,7 +6,7 @@ import { eventKinds } from '../engine/events.ts';
 import type { ClockName } from '../nodes/clock.ts';
 import { nodeWithId, type SimNode, type SimNodes } from '../nodes/node.ts';
 
-/** A clock fault in a trace: a jump, a freeze (`stands`), its end (`goes on`), or extra drift (`hurries`). */
+/** A clock fault in a trace: a jump (`steps`), a freeze (`stands`), its end (`goes on`), or extra drift (`hurries`). */
 export type ClockChange =
   | { readonly what: 'steps'; readonly byUs: number }
   | { readonly what: 'stands' | 'goes on'; readonly clock: ClockName }
@@ -68,7 +68,10 @@ export class ClockControl {
     node.timers?.reschedule();
   }
 
-  /** Ends freezes and extra drift, except on retired nodes. The offset that a clock has built up stays. */
+  /**
+   * Ends freezes and extra drift, except on retired (permanently removed) nodes. The offset that a clock has built up
+   * stays.
+   */
   heal(): void {
     for (const node of this.#nodes) {
       if (node === undefined || node.retired) continue;
@@ -82,8 +85,11 @@ export class ClockControl {
   }
 
   #recordChange(id: NodeId, change: ClockChange): void {
-    const how = 'clock' in change ? change.clock : change.what === 'steps' ? change.byUs : change.byPpm;
-    const content = hashAppend(hashString(change.what), typeof how === 'string' ? hashString(how) : hashNumber(how));
-    this.#log.recordEvent(eventKinds.clock, id, 0, content, 0, change);
+    const argument = 'clock' in change ? change.clock : change.what === 'steps' ? change.byUs : change.byPpm;
+    const contentHash = hashAppend(
+      hashString(change.what),
+      typeof argument === 'string' ? hashString(argument) : hashNumber(argument),
+    );
+    this.#log.recordEvent(eventKinds.clock, id, 0, contentHash, 0, change);
   }
 }

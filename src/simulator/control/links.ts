@@ -37,13 +37,14 @@ export class LinkControl {
     return this.#startFault(eventKinds.grey, { kind: 'grey', ...strength, ...linksBetween([from, to]) });
   }
 
+  /** Ends one fault. The trace calls this event `mend`. */
   end(fault: LinkFault): void {
     const { from, to } = fault;
     this.#log.recordEvent(eventKinds.mend, 0, 0, hashOfEnds(fault), 0, { from: [...from], to: [...to] });
     this.#endFault(fault);
   }
 
-  /** Ends all random packet faults, and all link faults except on links of retired nodes. */
+  /** Ends all random packet faults, and all link faults except on links of retired (permanently removed) nodes. */
   heal(retired: ReadonlySet<NodeId>): void {
     this.#network.disableRandomFaults();
     for (const fault of this.#network.linkFaults.all) {
@@ -76,7 +77,10 @@ function linksBetween([from, to]: LinkEnds): LinkOutage {
   return { from: new Set(from), to: new Set(to) };
 }
 
-/** The part of a fault on links from or to these nodes. A restricted clog inherits the held packets later. */
+/**
+ * The part of a fault on links from or to these nodes. A new clog starts empty, and takes over the held packets when
+ * the original clog ends.
+ */
 function restrictedTo(fault: LinkFault, nodes: ReadonlySet<NodeId>): readonly LinkFault[] {
   const { from, to } = fault;
   const fromThem = linksBetween([[...from].filter((id) => nodes.has(id)), [...to]]);

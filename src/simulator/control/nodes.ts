@@ -20,7 +20,8 @@ type Ending = 'exit' | 'SIGKILL';
 
 /**
  * Boots, crashes, pauses and slows down nodes, and records each change as an event. It also acts as the supervisor that
- * restarts programs. Pauses and slowdowns end with the process. A call that would change nothing is ignored.
+ * restarts programs. A node runs either a program (unmodified, on a simulated kernel) or a protocol (written for
+ * tutti). Pauses and slowdowns end with the process. A call that would change nothing is ignored.
  */
 export class NodeControl {
   readonly #nodes: SimNodes;
@@ -225,8 +226,9 @@ export class NodeControl {
   }
 
   /**
-   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones. A process that got a disk error is
-   * restarted, as an operator would do, because it is allowed to stop serving.
+   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and spares (clients that boot only
+   * for the final read). A process that got a disk error is restarted, as an operator would do, because it is allowed
+   * to stop serving.
    */
   heal(): void {
     this.#backoff.reset();

@@ -1,6 +1,6 @@
 /**
- * The supervisor's backoff for a program that fails right after each start, as in Docker and Kubernetes. Detecting a
- * crash loop takes a long time, and each start costs real time.
+ * The supervisor's backoff for a program that fails right after each start, as in Docker and Kubernetes. Without it a
+ * crash loop makes a run slow, because each start costs real time.
  */
 import type { NodeId } from '../../contract/index.ts';
 

@@ -4,7 +4,7 @@ import { mix32 } from '../../random/index.ts';
 import { eventKindOf } from '../engine/events.ts';
 import { DigestTag, hashAppend, hashNumber } from './value-hash.ts';
 
-/** The digest after an event; events count from 1. */
+/** The digest after an event, as its 32-bit halves `a` and `b`; events count from 1. */
 export interface Checkpoint {
   readonly event: number;
   readonly a: number;
@@ -71,15 +71,18 @@ export class RunDigest {
   }
 
   /** `timeUs` is an integer from 0 to 2^53 - 1; the others are 32-bit integers. */
-  addEvent(timeUs: number, kind: number, node: number, other: number, content: number): void {
+  addEvent(timeUs: number, kind: number, node: number, other: number, contentHash: number): void {
     if (this.events === this.#nextCheckpoint) this.#keepCheckpoint();
     this.events++;
-    this.#mix(timeUs | 0, (timeUs * 2 ** -32) | 0, kind, node, other, content);
+    this.#mix(timeUs | 0, (timeUs * 2 ** -32) | 0, kind, node, other, contentHash);
   }
 
-  /** Adds a detail of the last event, as 32-bit integers. `what` is a tag, greater than any event kind's number. */
-  addDetail(what: number, node: number, number: number, content: number): void {
-    this.#mix(0, 0, what, node, number, content);
+  /**
+   * Adds a detail of the last event, as 32-bit integers. `tag` identifies the kind of detail, and is greater than any
+   * event kind's number.
+   */
+  addDetail(tag: number, node: number, number: number, contentHash: number): void {
+    this.#mix(0, 0, tag, node, number, contentHash);
   }
 
   /** A process read a clock. Other events determine the result, so only `ProcessHistories` records it. */
@@ -100,7 +103,7 @@ export class RunDigest {
     return { every, items };
   }
 
-  #mix(low: number, high: number, kind: number, node: number, other: number, content: number): void {
+  #mix(low: number, high: number, kind: number, node: number, other: number, contentHash: number): void {
     // Distinct odd multipliers tell the fields apart. Mixing after each event makes the hash depend on the order.
     const forA =
       Math.imul(low, 0x9e3779b1) +
@@ -108,14 +111,14 @@ export class RunDigest {
       Math.imul(kind, 0xc2b2ae3d) +
       Math.imul(node, 0x27d4eb2f) +
       Math.imul(other, 0x165667b1) +
-      Math.imul(content, 0x2545f491);
+      Math.imul(contentHash, 0x2545f491);
     const forB =
       Math.imul(low, 0xd6e8feb9) +
       Math.imul(high, 0xa0761d65) +
       Math.imul(kind, 0xe7037ed1) +
       Math.imul(node, 0x8ebc6af1) +
       Math.imul(other, 0x589965cd) +
-      Math.imul(content, 0x1d8e4e27);
+      Math.imul(contentHash, 0x1d8e4e27);
     this.#a = mix32((this.#a ^ forA) + 0x3c6ef372);
     this.#b = mix32((this.#b ^ forB) + 0x5f356495);
   }
@@ -170,32 +173,33 @@ export function findDivergence(one: Checkpoints, other: Checkpoints): Divergence
  */
 export class ProcessHistories extends RunDigest {
   /** All inputs of the checker, in order. */
-  readonly checkerInput = new HashChain();
-  readonly #processes: HashChain[];
+  readonly checkerInput = new RunningHash();
+  readonly #processes: RunningHash[];
 
   constructor(nodes: number, checkpoints?: CheckpointOptions) {
     super(checkpoints);
-    this.#processes = Array.from({ length: nodes + 1 }, () => new HashChain());
+    this.#processes = Array.from({ length: nodes + 1 }, () => new RunningHash());
   }
 
   /** The history of a node's process, running or not. */
-  historyOf(node: NodeId): HashChain {
-    return this.#processes[node] as HashChain;
+  historyOf(node: NodeId): RunningHash {
+    return this.#processes[node] as RunningHash;
   }
 
-  override addEvent(timeUs: number, kind: number, node: number, other: number, content: number): void {
-    super.addEvent(timeUs, kind, node, other, content);
+  override addEvent(timeUs: number, kind: number, node: number, other: number, contentHash: number): void {
+    super.addEvent(timeUs, kind, node, other, contentHash);
     const { changesChecker, endsProcess } = eventKindOf(kind);
-    if (changesChecker) this.checkerInput.add(hashAppend(hashAppend(kind, node), content));
+    if (changesChecker) this.checkerInput.add(hashAppend(hashAppend(kind, node), contentHash));
     if (node === 0) return;
     const history = this.historyOf(node);
     if (endsProcess) history.reset();
-    else history.add(hashAppend(hashAppend(kind, other), content));
+    else history.add(hashAppend(hashAppend(kind, other), contentHash));
   }
 
-  override addDetail(what: number, node: number, number: number, content: number): void {
-    super.addDetail(what, node, number, content);
-    if (what !== DigestTag.disk) this.checkerInput.add(hashAppend(hashAppend(hashAppend(what, node), number), content));
+  override addDetail(tag: number, node: number, number: number, contentHash: number): void {
+    super.addDetail(tag, node, number, contentHash);
+    if (tag !== DigestTag.disk)
+      this.checkerInput.add(hashAppend(hashAppend(hashAppend(tag, node), number), contentHash));
   }
 
   override addClockReading(node: NodeId, us: number): void {
@@ -204,7 +208,7 @@ export class ProcessHistories extends RunDigest {
 }
 
 /** 64 bits that depend on all added words and their order. */
-export class HashChain {
+export class RunningHash {
   a = 0x2f6a4c11;
   b = 0x5c1d7e93;
 

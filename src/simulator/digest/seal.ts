@@ -35,7 +35,7 @@ export interface Sealable {
  */
 interface PropertyName {
   readonly text: string;
-  readonly content: number;
+  readonly contentHash: number;
   /** The property that came next in the last packet. */
   next: PropertyName | undefined;
   /** All properties that have ever come next. */
@@ -44,7 +44,7 @@ interface PropertyName {
   inner: PropertyName | undefined;
   /** The last string value of this property, and its hash. */
   lastText: string;
-  lastContent: number;
+  lastTextHash: number;
 }
 
 const MAX_NAMES = 4096;
@@ -69,7 +69,7 @@ const NO_PACKET: Sealable = { kind: '' };
 export class Sealer {
   /** The last sealed packets and their hashes, as a ring buffer. */
   readonly #recent: Sealable[] = new Array(RECENT).fill(NO_PACKET);
-  readonly #recentContents = new Int32Array(RECENT);
+  readonly #recentHashes = new Int32Array(RECENT);
   #recentAt = 0;
 
   /**
@@ -80,7 +80,7 @@ export class Sealer {
   seal(packet: Sealable): number {
     const recent = this.#recent;
     for (let i = 0; i < RECENT; i++) {
-      if (recent[i] === packet) return this.#recentContents[i] as number;
+      if (recent[i] === packet) return this.#recentHashes[i] as number;
     }
     return this.#sealNew(packet);
   }
@@ -98,19 +98,19 @@ export class Sealer {
   }
 
   #sealNew(packet: Sealable): number {
-    let content: number;
+    let contentHash: number;
     try {
       const { kind } = packet;
       if (typeof kind !== 'string') throw new SealError(NOT_PLAIN_DATA);
-      content = this.#record(packet as unknown as Record<string, unknown>, 1, nameAfter(kinds, kind));
+      contentHash = this.#record(packet as unknown as Record<string, unknown>, 1, nameAfter(kinds, kind));
     } catch (thrown) {
       const problem = findNonPlain(packet);
       throw problem === undefined ? thrown : new SealError(problem);
     }
     this.#recentAt = (this.#recentAt + 1) % RECENT;
     this.#recent[this.#recentAt] = packet;
-    this.#recentContents[this.#recentAt] = content;
-    return content;
+    this.#recentHashes[this.#recentAt] = contentHash;
+    return contentHash;
   }
 
   #record(record: Record<string, unknown>, depth: number, start: PropertyName): number {
@@ -123,46 +123,46 @@ export class Sealer {
     for (const key in record) {
       const value = record[key];
       name = nameAfter(name, key);
-      let content: number;
-      if (typeof value === 'number') content = hashNumber(value);
+      let contentHash: number;
+      if (typeof value === 'number') contentHash = hashNumber(value);
       else if (typeof value === 'string') {
         if (value !== name.lastText) {
           name.lastText = value;
-          name.lastContent = hashString(value);
+          name.lastTextHash = hashString(value);
         }
-        content = name.lastContent;
+        contentHash = name.lastTextHash;
       } else if (typeof value !== 'object' || value === null) {
-        content = primitiveContent(value);
+        contentHash = hashPrimitive(value);
       } else {
         const sealed = sealedHashOf(value);
-        if (sealed !== undefined) content = sealed;
+        if (sealed !== undefined) contentHash = sealed;
         else if (ArrayBuffer.isView(value)) {
           const copy = privateCopyOf(value);
           record[key] = copy;
-          content = sealBytes(copy);
+          contentHash = sealBytes(copy);
         } else {
           name.inner ??= propertyNameOf('');
-          content = Array.isArray(value)
+          contentHash = Array.isArray(value)
             ? this.#list(value, depth + 1, name.inner)
             : this.#record(value as Record<string, unknown>, depth + 1, name.inner);
         }
       }
-      sum = addPropertyHash(sum, name.content, content);
+      sum = addPropertyHash(sum, name.contentHash, contentHash);
       properties++;
     }
-    const content = finishRecordHash(sum, properties);
-    if (depth > 1) markSealed(record, content);
+    const contentHash = finishRecordHash(sum, properties);
+    if (depth > 1) markSealed(record, contentHash);
     Object.freeze(record);
-    return content;
+    return contentHash;
   }
 
   #list(list: unknown[], depth: number, start: PropertyName): number {
     if (list.constructor !== Array || depth > MAX_DEPTH) throw new SealError(NOT_PLAIN_DATA);
-    let content = beginListHash(list.length);
+    let contentHash = beginListHash(list.length);
     for (let i = 0; i < list.length; i++) {
       const value = list[i];
       let item: number;
-      if (typeof value !== 'object' || value === null) item = primitiveContent(value);
+      if (typeof value !== 'object' || value === null) item = hashPrimitive(value);
       else {
         const sealed = sealedHashOf(value);
         if (sealed !== undefined) item = sealed;
@@ -176,11 +176,11 @@ export class Sealer {
             : this.#record(value as Record<string, unknown>, depth + 1, start);
         }
       }
-      content = hashAppend(content, item);
+      contentHash = hashAppend(contentHash, item);
     }
-    markSealed(list, content);
+    markSealed(list, contentHash);
     Object.freeze(list);
-    return content;
+    return contentHash;
   }
 }
 
@@ -204,12 +204,12 @@ const NOT_PLAIN_DATA = 'not plain data';
 function propertyNameOf(text: string): PropertyName {
   return {
     text,
-    content: hashKey(text),
+    contentHash: hashKey(text),
     next: undefined,
     successors: new Map(),
     inner: undefined,
     lastText: '',
-    lastContent: hashString(''),
+    lastTextHash: hashString(''),
   };
 }
 
@@ -220,13 +220,13 @@ function privateCopyOf(view: ArrayBufferView): Uint8Array {
 
 /** Not extensible, so that nobody adds properties to shared bytes. */
 function sealBytes(copy: Uint8Array): number {
-  const content = hashBytes(copy);
-  markSealed(copy, content);
+  const contentHash = hashBytes(copy);
+  markSealed(copy, contentHash);
   Object.preventExtensions(copy);
-  return content;
+  return contentHash;
 }
 
-function primitiveContent(value: unknown): number {
+function hashPrimitive(value: unknown): number {
   switch (typeof value) {
     case 'number':
       return hashNumber(value);
@@ -252,9 +252,9 @@ function auditObject(object: object, depth: number): number {
   if (ArrayBuffer.isView(object)) return hashBytes(object as Uint8Array);
   if (depth > MAX_DEPTH) return sealedHashOf(object) as number;
   if (Array.isArray(object)) {
-    let content = beginListHash(object.length);
-    for (const item of object) content = hashAppend(content, auditValue(item, depth));
-    return content;
+    let contentHash = beginListHash(object.length);
+    for (const item of object) contentHash = hashAppend(contentHash, auditValue(item, depth));
+    return contentHash;
   }
   const keys = Object.keys(object);
   let sum = 0;
@@ -266,7 +266,7 @@ function auditObject(object: object, depth: number): number {
 }
 
 function auditValue(value: unknown, depth: number): number {
-  return typeof value === 'object' && value !== null ? auditObject(value, depth + 1) : primitiveContent(value);
+  return typeof value === 'object' && value !== null ? auditObject(value, depth + 1) : hashPrimitive(value);
 }
 
 /** The maximum nesting depth, including the packet itself. */
@@ -324,8 +324,8 @@ function findNonPlainIn(object: object, ancestors: object[]): string | undefined
 }
 
 /** Indices come before other keys. So an unexpected key means a missing index or a named property. */
-function holeOrName(due: number, length: number, key: string): string {
-  return due < length ? `[${due}]: a hole` : `.${key}: a named property of an array`;
+function holeOrName(expectedIndex: number, length: number, key: string): string {
+  return expectedIndex < length ? `[${expectedIndex}]: a hole` : `.${key}: a named property of an array`;
 }
 
 function findNonPlainProperty(object: object, key: string, ancestors: object[]): string | undefined {

@@ -85,15 +85,15 @@ export function finishRecordHash(sum: number, properties: number): number {
 /** Digest tags for details of an event. They differ from the numbers of event kinds and of `observations`. */
 export const DigestTag = { disk: 47, violation: 48 } as const;
 
-/** Hashes the message id and the bytes. Bytes from a packet were already hashed when it was sealed. */
+/** Hashes the message id and the bytes. Bytes from a packet were already hashed when it was sent. */
 export function hashMessage({ id: messageId, bytes }: Message): number {
   return hashAppend(hashString(messageId), sealedHashOf(bytes) ?? hashBytes(bytes));
 }
 
 export function hashMessages(messages: readonly Message[]): number {
-  let content = beginListHash(messages.length);
-  for (const message of messages) content = hashAppend(content, hashMessage(message));
-  return content;
+  let contentHash = beginListHash(messages.length);
+  for (const message of messages) contentHash = hashAppend(contentHash, hashMessage(message));
+  return contentHash;
 }
 
 /** Hashes an argument or a result of a disk operation: names, counts, bytes, or undefined. */
@@ -102,9 +102,9 @@ export function hashDiskValue(value: unknown): number {
   if (typeof value === 'number') return hashNumber(value);
   if (value instanceof Uint8Array) return hashBytes(value);
   if (!Array.isArray(value)) return UNDEFINED;
-  let content = beginListHash(value.length);
-  for (const item of value) content = hashAppend(content, hashDiskValue(item));
-  return content;
+  let contentHash = beginListHash(value.length);
+  for (const item of value) contentHash = hashAppend(contentHash, hashDiskValue(item));
+  return contentHash;
 }
 
 /** A constructor that returns its argument, so that a subclass adds its private field to that object. */
@@ -113,26 +113,26 @@ function returnObject(object: object): object {
 }
 
 /**
- * Marks an object as sealed, with its content hash in a private field of the object itself. No other code can see, copy
- * or remove the mark. It costs a few nanoseconds; a WeakMap costs hundreds.
+ * Marks an object as sealed (frozen, because it was sent in a packet), with its content hash in a private field of the
+ * object itself. No other code can see, copy or remove the mark. It costs a few nanoseconds; a WeakMap costs hundreds.
  */
 class SealMark extends (returnObject as unknown as new (object: object) => object) {
-  readonly #content: number;
+  readonly #contentHash: number;
 
-  constructor(object: object, content: number) {
+  constructor(object: object, contentHash: number) {
     super(object);
-    this.#content = content;
+    this.#contentHash = contentHash;
   }
 
   static of(object: object): number | undefined {
-    return #content in object ? object.#content : undefined;
+    return #contentHash in object ? object.#contentHash : undefined;
   }
 }
 
 /** Call it before the object is frozen. */
-export function markSealed(object: object, content: number): void {
+export function markSealed(object: object, contentHash: number): void {
   try {
-    new SealMark(object, content);
+    new SealMark(object, contentHash);
   } catch {
     // Some engines refuse this for a frozen object. It is then hashed again each time.
   }

@@ -18,15 +18,21 @@ export interface DiskContext {
 
 /** Is notified of all data that becomes durable, by a successful sync or by surviving a power loss. */
 export interface DurableChangeListener {
-  /** As `DiskReader.changed`. The listener may keep the bytes. */
+  /**
+   * The bytes `from` (inclusive) to `to` (exclusive) are now `bytes`. With fewer bytes, the file ends after them. The
+   * listener may keep the bytes.
+   */
   changed(node: NodeId, file: string, from: number, to: number, bytes: Uint8Array): void;
-  /** As `DiskReader.removed`. */
+  /** The file is durably removed. */
   removed(node: NodeId, file: string): void;
   /** All changes of one sync, or of one file at a power loss, have been reported. */
   synced(node: NodeId): void;
 }
 
-/** Damage that the process gets no error for. The last batch is the data of the last sync. */
+/**
+ * Damage that the process gets no error for. A lying sync reports success and makes nothing durable. `rot` is bit rot,
+ * and the last batch is the data of the last sync.
+ */
 export type DiskDamage = 'lying-sync' | 'misdirected-write' | 'rot' | 'rot-of-last-batch' | 'roll-back' | 'wipe';
 
 /** `create` makes a file without writing to it. Only the file system of programs uses it. */
@@ -38,7 +44,7 @@ export interface DiskOutcome {
   /** The arguments of the operation. */
   readonly inputs: readonly unknown[];
   /** Digest of the operation and of its outcome. */
-  readonly content: number;
+  readonly contentHash: number;
   /** Why the operation failed; undefined on success. */
   readonly failure: DiskError['code'] | undefined;
   /** Calls the process's callback. */
@@ -53,7 +59,9 @@ export interface DiskCompletion {
   readonly complete: () => DiskOutcome | undefined;
 }
 
-/** Disk operations that have been issued and are not complete, by slot. */
+/**
+ * Disk operations that have been issued and are not complete, by slot: the index that their event in the queue carries.
+ */
 export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: number }> {
   readonly #queue: EventQueue;
   readonly #log: EventLog;

@@ -54,7 +54,7 @@ export class DiskDirectory {
     return this.#changes.map(({ operationId }) => `${operationId} name kept`);
   }
 
-  /** Adds a file that is durable from the start. */
+  /** Adds a file that is durable from the start, as when the disk is formatted. */
   format(name: string, file: DiskFile): void {
     file.durableName = name;
     this.#current.set(name, file);

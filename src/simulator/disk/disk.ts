@@ -49,9 +49,9 @@ export interface UnsyncedChanges {
 
 /** The decisions that a power loss would make now. */
 export interface PowerLossDecisions {
-  /** Decisions `… kept`, as listed at `SimDisk`. */
+  /** The ids of the decisions `… kept`: whether an unsynced sector, truncation or name survives. */
   readonly kept: readonly string[];
-  /** Changes in flight, in order of issue. Each has a decision `… landed`. */
+  /** Changes in flight, in order of issue. Each has a decision `… landed`: whether it takes effect. */
   readonly inFlight: readonly { readonly operationId: string; readonly kind: OperationKind }[];
 }
 
@@ -83,7 +83,7 @@ export class SimDisk {
   /** Whether all data is permanently lost. */
   isWiped = false;
 
-  /** `initial` is durable, and is reported to the listener at once. */
+  /** `initial` is durable, and is reported to the `DurableChangeListener` at once. */
   constructor(options: {
     readonly node: DiskOwner;
     readonly model: DiskModel;

@@ -67,7 +67,7 @@ export class DiskFile {
   durableName: string | undefined;
   readonly #sectorBytes: number;
   readonly #durable: DiskContent;
-  /** The content as reported to the listener; the same object as `#durable` until a fault makes them differ. */
+  /** The content as reported to the checker; the same object as `#durable` until a fault makes them differ. */
   #reported: DiskContent;
   #current: DiskContent;
   /** Invariant: each sector begins below the current size. */
@@ -261,19 +261,19 @@ export class DiskFile {
 
   /** Changes the durable content, and the reported content as if no write were misdirected. */
   #writeBack(
-    transfer: Writeback,
+    writeback: Writeback,
     sectors: readonly number[],
     writes: readonly (CachedWrite | undefined)[],
   ): readonly DurableChange[] {
     const isMisdirected = writes.some((write) => write !== undefined && write.targetSector !== write.firstSector);
     if (isMisdirected) this.#separateReported();
-    const changes = applyWriteback(this.#reported, transfer);
+    const changes = applyWriteback(this.#reported, writeback);
     if (this.#reported === this.#durable) return changes;
     applyWriteback(
       this.#durable,
       isMisdirected
-        ? { ...transfer, sectorRanges: this.#misdirectedRanges(transfer.sectorRanges, sectors, writes) }
-        : transfer,
+        ? { ...writeback, sectorRanges: this.#misdirectedRanges(writeback.sectorRanges, sectors, writes) }
+        : writeback,
     );
     return changes;
   }
@@ -385,7 +385,7 @@ interface Writeback {
   readonly size: number;
 }
 
-/** The arguments of `DiskReader.changed` without the name. */
+/** The bytes `from` (inclusive) to `to` (exclusive) are now `bytes`. With fewer bytes, the file ends after them. */
 export interface DurableChange {
   readonly from: number;
   readonly to: number;
@@ -393,54 +393,58 @@ export interface DurableChange {
 }
 
 /** Applies the changes to `content`; returns the bytes that differ. Only truncations make it shorter. */
-function applyWriteback(content: DiskContent, transfer: Writeback): readonly DurableChange[] {
-  const { truncations, sectorRanges } = transfer;
+function applyWriteback(content: DiskContent, writeback: Writeback): readonly DurableChange[] {
+  const { truncations, sectorRanges } = writeback;
   const before = content.size;
-  const size = truncations.length === 0 ? Math.max(before, transfer.size) : transfer.size;
-  const low = truncations.reduce((least, truncation) => Math.min(least, truncation.size), before);
+  const size = truncations.length === 0 ? Math.max(before, writeback.size) : writeback.size;
+  const smallestSize = truncations.reduce((least, truncation) => Math.min(least, truncation.size), before);
   const changes: DurableChange[] = [];
-  const targets = changedRanges(sectorRanges, low, Math.max(before, size)).map(({ from, to }) => {
-    const bytes = newContentOf(content, sectorRanges, { from, to: Math.max(from, Math.min(to, size)) }, low);
+  const targets = changedRanges(sectorRanges, smallestSize, Math.max(before, size)).map(({ from, to }) => {
+    const bytes = newContentOf(content, sectorRanges, { from, to: Math.max(from, Math.min(to, size)) }, smallestSize);
     const change = difference(from, to, content.view(from, to), bytes);
     if (change !== undefined) changes.push(change);
     return { from, bytes };
   });
-  content.resize(low);
+  content.resize(smallestSize);
   content.resize(size);
   for (const { from, bytes } of targets) content.write(from, bytes);
   return changes;
 }
 
-/** The new bytes of a range: the sectors, around them the old bytes below `low`, and zeros elsewhere. */
+/** The new bytes of a range: the sectors, around them the old bytes below `smallestSize`, and zeros elsewhere. */
 function newContentOf(
   content: DiskContent,
   sectorRanges: readonly SectorRange[],
   { from, to }: { from: number; to: number },
-  low: number,
+  smallestSize: number,
 ): Uint8Array {
-  for (const run of sectorRanges) {
-    if (run.from <= from && to <= run.from + run.bytes.length)
-      return run.bytes.subarray(from - run.from, to - run.from);
+  for (const range of sectorRanges) {
+    if (range.from <= from && to <= range.from + range.bytes.length)
+      return range.bytes.subarray(from - range.from, to - range.from);
   }
   const bytes = newBytes(to - from);
-  bytes.set(content.view(from, Math.min(to, low)));
-  for (const run of sectorRanges) {
-    if (run.from < from || run.from >= to) continue;
-    bytes.set(run.bytes.subarray(0, to - run.from), run.from - from);
+  bytes.set(content.view(from, Math.min(to, smallestSize)));
+  for (const range of sectorRanges) {
+    if (range.from < from || range.from >= to) continue;
+    bytes.set(range.bytes.subarray(0, to - range.from), range.from - from);
   }
   return bytes;
 }
 
-/** The sectors and everything from `low` to `end`, as ascending ranges with gaps between them. */
-function changedRanges(sectorRanges: readonly SectorRange[], low: number, end: number): { from: number; to: number }[] {
+/** The sectors and everything from `smallestSize` to `end`, as ascending ranges with gaps between them. */
+function changedRanges(
+  sectorRanges: readonly SectorRange[],
+  smallestSize: number,
+  end: number,
+): { from: number; to: number }[] {
   const ranges: { from: number; to: number }[] = [];
   const add = (from: number, to: number) => {
     const last = ranges.at(-1);
     if (last !== undefined && from <= last.to) last.to = Math.max(last.to, to);
     else ranges.push({ from, to });
   };
-  for (const { from, bytes } of sectorRanges) if (from < low) add(from, Math.min(from + bytes.length, end));
-  if (low < end) add(low, end);
+  for (const { from, bytes } of sectorRanges) if (from < smallestSize) add(from, Math.min(from + bytes.length, end));
+  if (smallestSize < end) add(smallestSize, end);
   return ranges;
 }
 

@@ -20,7 +20,7 @@ export interface DiskOwner {
 }
 
 /** The operations of one kind on one class of files, over all incarnations. */
-interface Series {
+interface OperationSeries {
   /** `write s2 log-#`. */
   readonly name: string;
   readonly kindHash: number;
@@ -46,7 +46,10 @@ export interface DiskOperation<Value> {
   effect(operationId: string): DiskResult<Value>;
   /** The value that goes with an error. */
   readonly emptyValue: Value;
-  /** Applies a failure mode. By default, mode 1 has no effect and mode 2 has the full effect. */
+  /**
+   * Replaces `effect` when the device fails. Without this method, a failure has no effect (mode 1) or the full effect
+   * (mode 2).
+   */
   fail?(mode: 1 | 2): void;
 }
 
@@ -78,8 +81,8 @@ export class DiskOperations {
   readonly #faultInjector: DiskFaultInjector;
   /** Defined while the device stalls. */
   #stalled: DiskCompletion[] | undefined;
-  /** By subject, then kind. */
-  readonly #series = new Map<string, Map<OperationKind, Series>>();
+  /** By file class, then kind. */
+  readonly #series = new Map<string, Map<OperationKind, OperationSeries>>();
   /** In order of issue. */
   readonly #inFlight = new Set<InFlightOperation>();
 
@@ -109,8 +112,8 @@ export class DiskOperations {
       if (!this.#inFlight.delete(inFlight)) return undefined;
       const { error, value } = this.#perform(operation, operationId);
       const resultHash = hashAppend(hashDiskValue(error?.code), hashDiskValue(value));
-      const content = hashAppend(requestHash, resultHash);
-      return { kind, inputs: operation.inputs, content, failure: error?.code, done: () => done(error, value) };
+      const contentHash = hashAppend(requestHash, resultHash);
+      return { kind, inputs: operation.inputs, contentHash, failure: error?.code, done: () => done(error, value) };
     };
     const completion: DiskCompletion = { incarnation, requestHash, complete };
     this.#context.completions.schedule(this.#node.id, delayUs, completion, operationId);
@@ -185,8 +188,8 @@ export class DiskOperations {
     return { error: { code: 'io', message }, value: operation.emptyValue };
   }
 
-  #seriesOf(kind: OperationKind, subject: string): Series {
-    const kinds = getOrCreate(this.#series, subject, () => new Map<OperationKind, Series>());
+  #seriesOf(kind: OperationKind, subject: string): OperationSeries {
+    const kinds = getOrCreate(this.#series, subject, () => new Map<OperationKind, OperationSeries>());
     let series = kinds.get(kind);
     if (series === undefined) {
       const latency = this.#latency;
@@ -260,7 +263,7 @@ export class DiskFaultInjector {
     this.#faults = faults;
   }
 
-  /** 0 for success, or a failure mode: see `DiskOperation.fail`. */
+  /** 0 for success, or one of the two modes of `DiskOperation.fail`. */
   drawFailure(operation: OperationKind, operationId: string): 0 | 1 | 2 {
     const kind = faultClasses[operation];
     const { failReadPpm, failWritePpm, failSyncPpm } = this.#faults;

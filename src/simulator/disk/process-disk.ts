@@ -148,6 +148,7 @@ export class ProcessDisk implements Disk {
       }
       return succeeded(undefined);
     };
+    // After a failed sync the cache keeps the sectors (mode 1), or evicts them (mode 2).
     const fail = (mode: 1 | 2) => {
       if (snapshot !== undefined) found?.failSync(snapshot, mode === 2);
     };

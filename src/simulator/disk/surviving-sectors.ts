@@ -9,11 +9,14 @@ export interface CachedWrite {
   readonly targetSector: number;
 }
 
+/** The prefix of the ids of random decisions about a sector: `write s2 log-# #17 sector 2`. */
 export function sectorIdOf(sector: number, write: CachedWrite): string {
   return `${write.operationId} sector ${sector - write.firstSector + 1}`;
 }
 
-/** The unsynced sectors that survive. `torn` lists those with only one surviving half. */
+/**
+ * The unsynced sectors that survive. `torn` lists those with only one surviving half: the first (1) or the second (2).
+ */
 export function survivingSectors(
   unsynced: readonly (readonly [number, CachedWrite])[],
   sectorBytes: number,

@@ -14,6 +14,7 @@ export interface StoredFile {
   reportedBytes(): Uint8Array;
   /** The byte ranges of the durable sectors, ascending. */
   durableSectors(): readonly { readonly from: number; readonly length: number }[];
+  /** Bit rot: XORs one durable byte with `bits`. */
   rot(offset: number, bits: number): void;
   rollBack(bytes: Uint8Array): void;
 }
@@ -26,12 +27,14 @@ export interface StoredFiles {
   readonly powerLossDecisions: readonly string[];
 }
 
+/** A mounted file system. */
 export interface Volume extends StoredFiles {
   /** The sectors that the last sync of a durable file wrote. */
   lastBatch(name: string): readonly number[];
   losePower(loss: PowerLoss): void;
 }
 
+/** The parts of a simulated disk that a file system uses. */
 export interface Device {
   readonly sectorBytes: number;
   readonly operations: Pick<DiskOperations, 'issue' | 'crash' | 'nextId' | 'inBackground'>;

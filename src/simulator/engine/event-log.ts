@@ -9,7 +9,10 @@ import { DigestTag } from '../digest/value-hash.ts';
 import type { EventQueue } from './event-queue.ts';
 import { type EventKind, eventKinds, type TraceEntry, type Tracer } from './events.ts';
 
-/** Receives the observations of processes and the events of the environment. In a run, this is the checker. */
+/**
+ * Receives the observations of processes (reports such as `delivered`) and the events of the environment. In a run,
+ * this is the checker.
+ */
 export interface RunObserver extends Observations, EnvironmentEvents {
   /** Whether a violation was found that ends the run. */
   readonly isDecided: boolean;
@@ -18,7 +21,7 @@ export interface RunObserver extends Observations, EnvironmentEvents {
 export class EventLog {
   /** The number of the current event, which is also the count of events so far. */
   event = 0;
-  /** How many observations processes have reported, not counting `sometimes`. */
+  /** How many observations processes have reported, not counting coverage points (`sometimes`). */
   reports = 0;
   readonly observer: RunObserver;
   readonly digest: RunDigest;
@@ -36,19 +39,22 @@ export class EventLog {
     this.tracer = to.tracer;
   }
 
-  /** Begins a new event. `cause` is the number of the event that led to it. */
+  /**
+   * Begins a new event. `other` is the sender of a packet, or another number that the digest should cover. `cause` is
+   * the number of the event that led to it.
+   */
   recordEvent(
     kind: EventKind<TraceEntry['what']>,
     node: NodeId,
     other: number,
-    content: number,
+    contentHash: number,
     cause = 0,
     detail?: unknown,
     name?: string,
     inputs?: readonly unknown[],
   ): void {
     this.event++;
-    this.digest.addEvent(this.#queue.nowUs, kind.number, node, other, content);
+    this.digest.addEvent(this.#queue.nowUs, kind.number, node, other, contentHash);
     if (this.tracer === undefined) return;
     const sender = kind === eventKinds.receive || kind === eventKinds.corrupt ? other : 0;
     const atUs = this.#queue.nowUs;

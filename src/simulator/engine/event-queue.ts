@@ -43,7 +43,7 @@ export class TimingWheel {
 
   /** The overflow list: events beyond this rotation of the wheels, in insertion order. Record, and time / 2^30. */
   readonly #overflowEvents: number[] = [];
-  readonly #overflowRounds: number[] = [];
+  readonly #overflowRotations: number[] = [];
 
   /**
    * Adds an event. `timeUs` is an integer from `nowUs` to 2^53 - 1; `a` and `b` are signed 32-bit
@@ -72,7 +72,7 @@ export class TimingWheel {
       this.#insert(at, low);
     } else {
       this.#overflowEvents.push(at);
-      this.#overflowRounds.push(Math.floor(timeUs / ROUND_US));
+      this.#overflowRotations.push(Math.floor(timeUs / ROTATION_US));
     }
   }
 
@@ -126,7 +126,7 @@ export class TimingWheel {
       }
     }
     for (const [index, at] of this.#overflowEvents.entries())
-      visitRecord(at, (this.#overflowRounds[index] as number) * ROUND_US);
+      visitRecord(at, (this.#overflowRotations[index] as number) * ROTATION_US);
   }
 
   /** Appends a record to the list of its slot, relative to `#low`. */
@@ -156,7 +156,7 @@ export class TimingWheel {
   /** Refills the empty lowest wheel from the next occupied slot above. */
   #cascade(): void {
     if (this.#summary[1] === 0) {
-      if (this.#summary[2] === 0) this.#nextRound();
+      if (this.#summary[2] === 0) this.#nextRotation();
       if (this.#summary[0] !== 0) return;
       if (this.#summary[1] === 0) this.#cascadeSlot(2);
       if (this.#summary[0] !== 0) return;
@@ -187,26 +187,26 @@ export class TimingWheel {
   }
 
   /** Refills the empty wheels with the earliest rotation in the overflow list, in insertion order. */
-  #nextRound(): void {
+  #nextRotation(): void {
     const overflowEvents = this.#overflowEvents;
-    const overflowRounds = this.#overflowRounds;
-    let round = overflowRounds[0] as number;
-    for (const other of overflowRounds) round = Math.min(round, other);
-    this.#baseUs = round * ROUND_US;
+    const overflowRotations = this.#overflowRotations;
+    let rotation = overflowRotations[0] as number;
+    for (const other of overflowRotations) rotation = Math.min(rotation, other);
+    this.#baseUs = rotation * ROTATION_US;
     this.#low = 0;
     let kept = 0;
     for (let i = 0; i < overflowEvents.length; i++) {
       const at = overflowEvents[i] as number;
-      if (overflowRounds[i] === round) {
+      if (overflowRotations[i] === rotation) {
         this.#insert(at, this.#events[at + 1] as number);
       } else {
         overflowEvents[kept] = at;
-        overflowRounds[kept] = overflowRounds[i] as number;
+        overflowRotations[kept] = overflowRotations[i] as number;
         kept++;
       }
     }
     overflowEvents.length = kept;
-    overflowRounds.length = kept;
+    overflowRotations.length = kept;
   }
 
   #grow(): void {
@@ -217,8 +217,8 @@ export class TimingWheel {
 }
 
 const DIGIT_MASK = 1023;
-const ROUND_US = 2 ** 30;
-const LOW_MASK = ROUND_US - 1;
+const ROTATION_US = 2 ** 30;
+const LOW_MASK = ROTATION_US - 1;
 
 /** Kinds of queued events. An event's second word is a slot in a separate table that holds its details. */
 export const QueuedEvent = { packet: 0, timer: 1, disk: 2, callback: 3 } as const;

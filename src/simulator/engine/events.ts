@@ -42,7 +42,9 @@ function byName<Kinds extends { readonly [Name in keyof Kinds]: EventKind<Name &
 
 export const eventKinds = byName({
   receive: event(0, 'receive'),
+  /** A timer fires. */
   fire: event(1, 'fire'),
+  /** A disk operation completes. */
   disk: event(2, 'disk'),
   /** A process gets an operation of the workload. */
   perform: event(3, 'perform', { changesChecker: true }),
@@ -51,25 +53,33 @@ export const eventKinds = byName({
   'power-loss': event(6, 'power-loss', { fault: 'node', endsProcess: true, changesChecker: true }),
   pause: event(7, 'pause', { fault: 'node' }),
   resume: event(8, 'resume'),
+  /** Links begin to lose every packet. */
   cut: event(9, 'cut', { fault: 'link' }),
   /** The end of a link fault. */
   mend: event(10, 'mend'),
+  /** All faults end. */
   heal: event(11, 'heal', { changesChecker: true }),
   'disk-fault': event(12, 'disk-fault', { fault: 'node' }),
+  /** Links begin to hold their packets. */
   clog: event(13, 'clog', { fault: 'link' }),
+  /** Links become slow and lossy. */
   grey: event(14, 'grey', { fault: 'link' }),
   corrupt: event(15, 'corrupt', { fault: 'packet' }),
   /** A slowdown begins; `recover` ends it. */
   degrade: event(16, 'degrade', { fault: 'node' }),
   recover: event(17, 'recover'),
+  /** A node is lost with its disk. */
   wipe: event(18, 'wipe', { fault: 'node', endsProcess: true, changesChecker: true }),
   clock: event(19, 'clock', { fault: 'node' }),
+  /** A node is permanently removed: it is never restarted or healed. */
   retire: event(20, 'retire', { fault: 'node' }),
   signal: event(21, 'signal', { fault: 'node' }),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),
+  /** A copy of the packet will arrive much later. */
   straggler: duringEvent('straggler', { fault: 'packet' }),
+  /** A process reports to the checker, for example a delivery. */
   observe: duringEvent('observe'),
   /** Protocol code violates the contract of its host. */
   violation: duringEvent('violation'),
@@ -99,7 +109,7 @@ export interface TraceEntry {
   readonly inputs?: readonly unknown[] | undefined;
 }
 
-/** Whether a sync is complete and reported no error. A lying sync looks the same. */
+/** Whether a sync is complete and reported no error. It may still have lied, and made nothing durable. */
 export function isCompletedSync({ what, name, detail }: TraceEntry): boolean {
   return what === 'disk' && name === 'sync' && detail === undefined;
 }

@@ -13,9 +13,9 @@ export interface Quantiles {
 }
 
 export interface LatencyDistribution {
-  /** The median, which is the default of a decision. */
+  /** The median. A run without a seed uses it for every sample. */
   readonly medianUs: number;
-  /** A latency in integer microseconds for a 32-bit word; non-decreasing in the word as an unsigned one. */
+  /** Turns a random unsigned 32-bit word into a latency in integer microseconds. A larger word never gives less. */
   draw(word: number): number;
 }
 

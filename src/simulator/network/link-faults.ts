@@ -29,10 +29,11 @@ export interface GreyStrength {
 export interface HeldPacket {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Its slot in `InFlightPackets`. */
+  /** Its index in the table of packets in flight. */
   readonly slot: number;
   /** When it would have arrived without the clog. */
   readonly arrivalUs: number;
+  /** How often it moves behind the other events of the microsecond in which it arrives. */
   readonly deferrals: number;
 }
 

@@ -77,7 +77,7 @@ class FullBuffers {
   }
 }
 
-/** Why a packet was lost: at random, by a cut, by a grey link, by a full buffer. */
+/** Why a packet was lost: at random, by a partition, by a grey (slow and lossy) link, by a full buffer. */
 export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
 
 /** The fate of one packet. Arrival times are in microseconds from now; -1 is never. */
@@ -88,7 +88,7 @@ export interface Fate {
   copyArrivalUs: number;
   stragglerArrivalUs: number;
   lossReason: LossReason | undefined;
-  /** Holds the packet and its copies. */
+  /** The link fault that holds the packet and its copies until it ends. */
   clog: Clog | undefined;
   /** A word that selects the bits to flip; 0 for none. */
   flips: number;
@@ -100,8 +100,8 @@ export interface Fate {
 
 export class Network {
   readonly linkFaults = new LinkFaults();
-  /** Whether the sizes of packets matter: some link has a bandwidth limit. */
-  isMetered: boolean;
+  /** Whether any link has a limit. Only then do the sizes of packets matter. */
+  hasBandwidthLimit: boolean;
   readonly #links: LinkTable;
   readonly #stragglerUs: NetworkModel['stragglerUs'];
   readonly #packets: PacketDecisions;
@@ -142,13 +142,13 @@ export class Network {
     this.#counters = log.counters;
     this.#fullBuffers = new FullBuffers(queue, log, this.#linkQueues);
     this.#drawsOrder = queue.drawsOrder;
-    this.isMetered = this.#links.isMetered;
+    this.hasBandwidthLimit = this.#links.hasBandwidthLimit;
   }
 
   /** Ends random faults and bandwidth limits. Latency and link faults stay. */
   disableRandomFaults(): void {
     this.#hasNoRandomFaults = true;
-    this.isMetered = false;
+    this.hasBandwidthLimit = false;
   }
 
   /** Ends the outages of links whose buffer is full. */
@@ -156,7 +156,7 @@ export class Network {
     this.#fullBuffers.endAll();
   }
 
-  /** Sets the packet size for the next call of `decide`. Needed only if `isMetered`. */
+  /** Sets the packet size for the next call of `decide`. Needed only if `hasBandwidthLimit`. */
   setPacketSize(sizeBytes: number): void {
     this.#sizeBytes = sizeBytes;
   }
@@ -175,7 +175,7 @@ export class Network {
     if (hasLinkFaults && this.linkFaults.isCut(from, to)) return this.#lose('cut');
     const link = this.#links.modelOf(from, to);
     let waitsUs = 0;
-    if (this.isMetered && link.bandwidth !== undefined) {
+    if (this.hasBandwidthLimit && link.bandwidth !== undefined) {
       waitsUs = this.#queueDelayUs(from, to, link.bandwidth);
       if (waitsUs < 0) return this.#lose('tail-drop');
     }
@@ -239,12 +239,13 @@ export class Network {
     return packets.resolve(Aspect.greyDelay, 0, min + uniformBelow(packets.word(Aspect.greyDelay), max - min + 1));
   }
 
+  /** A Bernoulli trial. `aspect` selects one of the independent random decisions about the current packet. */
   #happens(aspect: number, ppm: number): boolean {
     const drawn = ppm > 0 && bernoulli(this.#packets.word(aspect), ppm) ? 1 : 0;
     return this.#packets.resolve(aspect, 0, drawn) !== 0;
   }
 
-  /** The decision is the delay of the straggler; 0 is none. */
+  /** The delay of the straggler; -1 if there is none. The random decision records none as 0. */
   #drawStragglerUs(ppm: number): number {
     const word = this.#packets.word(Aspect.straggle);
     const { min, max } = this.#stragglerUs;
@@ -256,7 +257,7 @@ export class Network {
     return lateUs;
   }
 
-  /** The decision is a word that selects the bits; 0 is none. */
+  /** A random word that selects the bits to flip; 0 for none. */
   #drawFlips(aspect: number, ppm: number): number {
     const word = this.#packets.word(aspect);
     const flips = this.#packets.resolve(aspect, 0, bernoulli(word, ppm) ? mix32(word) >>> 0 || 1 : 0);
@@ -340,8 +341,7 @@ const linkClasses = ['replica-replica', 'gateway-replica', 'client-gateway'] as 
 const roleRanks: Readonly<Record<Role, number>> = { server: 0, replica: 0, gateway: 1, client: 2 };
 
 export class LinkTable {
-  /** Whether any link has a bandwidth limit. */
-  readonly isMetered: boolean;
+  readonly hasBandwidthLimit: boolean;
   /** By node: its region (from 1; 0 is none) times the number of classes, plus the rank of its role. */
   readonly #kinds: Int32Array;
   readonly #kindCount: number;
@@ -364,7 +364,7 @@ export class LinkTable {
         return latency === undefined ? ofClass : { ...ofClass, latency };
       }),
     );
-    this.isMetered = this.#models.some(({ bandwidth }) => bandwidth !== undefined);
+    this.hasBandwidthLimit = this.#models.some(({ bandwidth }) => bandwidth !== undefined);
   }
 
   modelOf(from: NodeId, to: NodeId): LinkModel {

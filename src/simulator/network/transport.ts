@@ -34,14 +34,14 @@ export class InFlightPackets {
   #used = 0;
   readonly #packets: (AnyPacket | undefined)[] = [];
   /** Per packet index: content hash, and number of copies in flight. */
-  readonly #contents: number[] = [];
+  readonly #contentHashes: number[] = [];
   readonly #copies: number[] = [];
   readonly #freeIndices: number[] = [];
   /** The index of the packet that was sent last. */
   #latest = 0;
 
   /** Stores one copy of a packet; returns its slot. */
-  add(packet: AnyPacket, from: NodeId, content: number, cause: number): number {
+  add(packet: AnyPacket, from: NodeId, contentHash: number, cause: number): number {
     let slot = this.#free;
     if (slot === -1) {
       slot = this.#used++;
@@ -50,7 +50,7 @@ export class InFlightPackets {
       this.#free = this.#records[slot * 4 + 3] as number;
     }
     if (this.#packets[this.#latest] === packet) (this.#copies[this.#latest] as number)++;
-    else this.#store(packet, content);
+    else this.#store(packet, contentHash);
     const at = slot * 4;
     this.#records[at] = from;
     this.#records[at + 1] = this.#latest;
@@ -66,8 +66,8 @@ export class InFlightPackets {
     return this.#records[slot * 4] as number;
   }
 
-  content(slot: number): number {
-    return this.#contents[this.#records[slot * 4 + 1] as number] as number;
+  contentHash(slot: number): number {
+    return this.#contentHashes[this.#records[slot * 4 + 1] as number] as number;
   }
 
   cause(slot: number): number {
@@ -87,10 +87,10 @@ export class InFlightPackets {
     this.#freeIndices.push(index);
   }
 
-  #store(packet: AnyPacket, content: number): void {
+  #store(packet: AnyPacket, contentHash: number): void {
     const index = this.#freeIndices.pop() ?? this.#packets.length;
     this.#packets[index] = packet;
-    this.#contents[index] = content;
+    this.#contentHashes[index] = contentHash;
     this.#copies[index] = 1;
     this.#latest = index;
   }
@@ -153,21 +153,21 @@ export class Transport {
       this.#runner.reject('misused', `sends to node ${to}; there are nodes 1 to ${this.#nodeCount}`);
     }
     const strict = (this.#sent++ & sampleMask) === 0 || this.#isOneOfFirst(packet);
-    const content = strict ? this.sealer.sealStrictly(packet) : this.sealer.seal(packet);
+    const contentHash = strict ? this.sealer.sealStrictly(packet) : this.sealer.seal(packet);
     const network = this.#network;
     const wirePacket = this.wire === undefined ? packet : this.wire.encode(packet);
-    if (network.isMetered) network.setPacketSize(wireBytes(wirePacket));
+    if (network.hasBandwidthLimit) network.setPacketSize(wireBytes(wirePacket));
     const fate = network.decide(from, to, packet.kind, this.#codec?.key?.(packet));
     this.onSend?.(from, to, packet.kind);
     if (fate.isDefault) {
       this.#log.trace('send', from, to, this.#log.event, packet);
-      this.#transmit(from, to, wirePacket, content, fate.arrivalUs);
-    } else this.#sendWithFaults(from, to, packet, wirePacket, content, fate);
+      this.#transmit(from, to, wirePacket, contentHash, fate.arrivalUs);
+    } else this.#sendWithFaults(from, to, packet, wirePacket, contentHash, fate);
   }
 
   /**
-   * Releases the packets that a clog held, in order. Each arrives now, or at its original time if that is later. A
-   * packet whose link has another clog is held again.
+   * Releases the packets that a clog (a blocked link) held, in order. Each arrives now, or at its original time if that
+   * is later. A packet whose link has another clog is held again.
    */
   release(clog: Clog): void {
     const { nowUs } = this.#queue;
@@ -180,8 +180,8 @@ export class Transport {
   }
 
   /** Whether the packet's bytes were mutated after it was sent. Checks only one event in 64. */
-  isTampered(event: number, packet: AnyPacket, content: number): boolean {
-    return (event & sampleMask) === 0 && this.sealer.audit(packet) !== content;
+  isTampered(event: number, packet: AnyPacket, contentHash: number): boolean {
+    return (event & sampleMask) === 0 && this.sealer.audit(packet) !== contentHash;
   }
 
   /** Whether the packet is among the first of its kind. It is not validated yet, and may be any value. */
@@ -203,7 +203,7 @@ export class Transport {
     to: NodeId,
     packet: AnyPacket,
     wirePacket: AnyPacket,
-    content: number,
+    contentHash: number,
     {
       lossReason,
       clog,
@@ -222,14 +222,14 @@ export class Transport {
       return;
     }
     log.trace('send', from, to, log.event, packet);
-    this.#transmit(from, to, withFlips(wirePacket, flips), content, arrivalUs, deferrals, clog);
+    this.#transmit(from, to, withFlips(wirePacket, flips), contentHash, arrivalUs, deferrals, clog);
     if (copyArrivalUs >= 0) {
       log.trace('duplicate', from, to, log.event, packet);
-      this.#transmit(from, to, withFlips(wirePacket, copyFlips), content, copyArrivalUs, copyDeferrals, clog);
+      this.#transmit(from, to, withFlips(wirePacket, copyFlips), contentHash, copyArrivalUs, copyDeferrals, clog);
     }
     if (stragglerArrivalUs >= 0) {
       log.trace('straggler', from, to, log.event, packet);
-      this.#transmit(from, to, wirePacket, content, stragglerArrivalUs, 0, clog);
+      this.#transmit(from, to, wirePacket, contentHash, stragglerArrivalUs, 0, clog);
     }
   }
 
@@ -237,13 +237,13 @@ export class Transport {
     from: NodeId,
     to: NodeId,
     packet: AnyPacket,
-    content: number,
+    contentHash: number,
     inUs: number,
     deferrals = 0,
     clog?: Clog,
   ): void {
     const arrivalUs = this.#queue.nowUs + inUs;
-    const slot = this.inFlight.add(packet, from, content, this.#log.event);
+    const slot = this.inFlight.add(packet, from, contentHash, this.#log.event);
     if (clog === undefined) this.#enqueue(arrivalUs, to, slot, deferrals);
     else clog.held.push({ from, to, slot, arrivalUs, deferrals });
   }
@@ -318,13 +318,13 @@ class Wire {
 
   /**
    * The packet as the receiver decodes it; undefined when its codec rejects the bytes, or its process ends.
-   * `content` is the hash of the packet that was sent.
+   * `contentHash` is the hash of the packet that was sent.
    */
-  decode(node: SimNode, { kind, bytes, isCorrupt }: EncodedPacket, content: number): AnyPacket | undefined {
+  decode(node: SimNode, { kind, bytes, isCorrupt }: EncodedPacket, contentHash: number): AnyPacket | undefined {
     let read: AnyPacket | undefined;
     this.#runner.run(node, 'the encoded packet', kind, () => {
       const decoded = this.#codec.decode(bytes);
-      const isRight = decoded === undefined ? isCorrupt : this.#sealer.seal(decoded) === content;
+      const isRight = decoded === undefined ? isCorrupt : this.#sealer.seal(decoded) === contentHash;
       if (!isRight)
         this.#runner.recordMisread(
           isCorrupt ? `accepts a corrupted ${kind} as valid` : `cannot read the ${kind} that its codec wrote`,

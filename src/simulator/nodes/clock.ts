@@ -109,7 +109,7 @@ class LinearClock {
   }
 }
 
-/** A decision in [-bound, bound]; the default is 0. */
+/** A random integer in [-bound, bound]; 0 in a run without a seed. */
 function drawOffset(decisionId: string, bound: number, decisions: Decisions): number {
   return bound === 0 ? 0 : decisions.decide(decisionId, 0, (word) => uniformBelow(word, 2 * bound + 1) - bound);
 }

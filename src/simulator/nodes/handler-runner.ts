@@ -1,7 +1,8 @@
 /**
  * Runs the handlers of processes, one at a time. While a handler runs, the sandbox guard is on and only that process
- * may call its host. Afterwards every contract violation is reported, even if the process caught the
- * exception, and a process that threw is ended. The kernel of a program runs without the guard.
+ * may call its host (its API for packets, timers and disk). Afterwards every contract violation (a broken rule for
+ * protocol code, such as calling `Date.now`) is reported, even if the process caught the exception, and a process that
+ * threw is ended. The kernel of a program runs without the guard.
  */
 import type { AnyPacket, ContractViolation, Host, NodeId, Operation } from '../../contract/index.ts';
 import { SealError } from '../digest/seal.ts';

@@ -20,7 +20,10 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
 export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<Packet> {
   /** The raw device under `disk`, for the kernel to mount its file system on. */
   readonly device: Pick<SimDisk, 'mount'>;
-  /** A decision that is keyed like `random`. `draw` turns a random 32-bit word into its value; the default is 0. */
+  /**
+   * A random decision that depends on the name, and on how often the name was used in this incarnation. `draw` turns a
+   * random 32-bit word into its value; the default is 0.
+   */
   decide(name: string, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
@@ -35,7 +38,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
 }
 
 export interface ProcessTask {
-  /** `stop-reading` and `slow-reader` delay only these tasks. */
+  /** The faults `stop-reading` and `slow-reader` delay only tasks that read from the network. */
   readonly readsNetwork: boolean;
   run(): void;
 }

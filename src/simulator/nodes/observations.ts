@@ -21,10 +21,11 @@ import { describeThrown } from '../sandbox/stack-trace.ts';
 export interface DeclaredObservations {
   /** The observations that the protocol declares, including the required ones; undefined: all. */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
-  /** The names that it may report to `sometimes`; undefined: any. */
+  /** The names of the coverage points that it may report with `sometimes`; undefined: any. */
   readonly sometimes?: readonly string[] | undefined;
+  /** Whether the positions of a room's messages are 1, 2, 3 and so on, or may have gaps (`sparse`). */
   readonly positions?: 'consecutive' | 'sparse' | undefined;
-  /** In the order of their ids. */
+  /** The nodes, in the order of their ids. */
   readonly layout: readonly { readonly role: Role; readonly shard?: number | undefined }[];
 }
 

@@ -40,7 +40,8 @@ export interface HostParts {
  * unless a handler of this process is running.
  *
  * Protocols may destructure its methods. The hot ones (those of `Host`, `delivered` and `applied`) are arrow functions,
- * which cost no time but 650 bytes per process: 5% of a `rooms` client. The others are bound on each access.
+ * which cost no time but 650 bytes per process: 5% of a client of the built-in `rooms` protocol. The others are
+ * bound on each access.
  */
 export class ProcessHost implements Host<AnyPacket>, Observer {
   // First the fields that each delivery reads, so that they share a cache line.
@@ -141,8 +142,8 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
       this.#mayReportDelivered &&
       (isValidDelivery(room, position, message) || this.#parts.validator.isSparseDelivery(room, position, message));
     if (!this.#checkAndTrace('delivered', isValid, room, position, message)) return;
-    const content = hashAppend(hashString(room), hashMessage(message));
-    this.#digest.addDetail(observations.delivered.tag, this.id, position, content);
+    const contentHash = hashAppend(hashString(room), hashMessage(message));
+    this.#digest.addDetail(observations.delivered.tag, this.id, position, contentHash);
     this.#observer.delivered(this.id, room, position, message);
   };
 
@@ -190,16 +191,16 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   readReturned(read: number, from: number, items: readonly Message[], head: number, oldest: number): void {
     if (!this.#accepts('readReturned', read, from, items, head, oldest)) return;
-    const content = hashAppend(hashAppend(hashAppend(hashMessages(items), from), head), oldest);
-    this.#addToDigest('readReturned', read, content);
+    const contentHash = hashAppend(hashAppend(hashAppend(hashMessages(items), from), head), oldest);
+    this.#addToDigest('readReturned', read, contentHash);
     this.#observer.readReturned(this.id, read, from, items, head, oldest);
   }
 
   readonly applied = (room: RoomId, position: number, message: Message): void => {
     const isValid = this.#mayReportApplied && isValidDelivery(room, position, message);
     if (!this.#checkAndTrace('applied', isValid, room, position, message)) return;
-    const content = hashAppend(hashString(room), hashMessage(message));
-    this.#digest.addDetail(observations.applied.tag, this.id, position, content);
+    const contentHash = hashAppend(hashString(room), hashMessage(message));
+    this.#digest.addDetail(observations.applied.tag, this.id, position, contentHash);
     this.#observer.applied(this.id, room, position, message);
   };
 

@@ -1,6 +1,7 @@
 /**
  * The tasks that the kernel has queued for a program's process. They wait while the process is paused or slow. The
- * node's service queues stay empty here, and only say when the process is ready. A delayed task gets its own event.
+ * node's queues `work` (for all tasks) and `inbox` (for network reads) stay empty here, and only say when the process
+ * is ready. A delayed task gets its own event.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
@@ -10,13 +11,13 @@ import type { ServiceQueue } from './service-queue.ts';
 /** Further tasks get a new event, so that the run's event limit ends a busy loop. */
 const maxTasksPerEvent = 16;
 
-interface Gates {
+interface NodeQueues {
   readonly inbox: ServiceQueue | undefined;
   readonly work: ServiceQueue | undefined;
 }
 
 export class RunQueue {
-  readonly #node: Gates;
+  readonly #node: NodeQueues;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
   readonly #runEvent: (cause: number) => void;
@@ -24,7 +25,7 @@ export class RunQueue {
   #wakeUs = Number.POSITIVE_INFINITY;
 
   /** `runEvent` runs an empty kernel handler; like every kernel handler, it ends by calling `drain`. */
-  constructor(node: Gates, queue: EventQueue, log: EventLog, runEvent: (cause: number) => void) {
+  constructor(node: NodeQueues, queue: EventQueue, log: EventLog, runEvent: (cause: number) => void) {
     this.#node = node;
     this.#queue = queue;
     this.#log = log;
@@ -71,10 +72,10 @@ export class RunQueue {
 
   #readyUs({ readsNetwork }: ProcessTask): number {
     const { work, inbox } = this.#node;
-    return Math.max(this.#queue.nowUs, opensUs(work), readsNetwork ? opensUs(inbox) : 0);
+    return Math.max(this.#queue.nowUs, readyUsOf(work), readsNetwork ? readyUsOf(inbox) : 0);
   }
 }
 
-function opensUs(gate: ServiceQueue | undefined): number {
-  return gate?.isStopped ? Number.POSITIVE_INFINITY : (gate?.readyUs ?? 0);
+function readyUsOf(queue: ServiceQueue | undefined): number {
+  return queue?.isStopped ? Number.POSITIVE_INFINITY : (queue?.readyUs ?? 0);
 }

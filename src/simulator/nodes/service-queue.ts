@@ -9,7 +9,7 @@ export class ServiceQueue {
   readyUs = 0;
   /** The time of the scheduled wake-up callback; -1 if there is none. */
   wakeUs = -1;
-  /** Two words per event, from `#next` on. */
+  /** Two integers per event, from `#next` on: `word` (its kind and node) and `slot` (the index of its details). */
   #waiting: number[] = [];
   #next = 0;
 

@@ -1,7 +1,8 @@
 /**
  * Events for a paused or slow node wait in two queues. `inbox` holds packets that the process has not read yet, and
  * feeds `work`, which holds all events that the process has to handle. When the fault ends, the events are served at
- * once, in order. The queues end with the process. Programs use `RunQueue` instead.
+ * once, in order. The queues end with the process. Programs use `RunQueue` instead. An event is two integers: `word`
+ * (its kind and node) and `slot` (the index of its details).
  */
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';

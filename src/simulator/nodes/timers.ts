@@ -28,7 +28,10 @@ export class Timer {
   queuedUs = -1;
   /** Events in the queue that refer to it, stale ones included. */
   queuedEntries = 0;
-  /** Remaining deferrals if the event order is random (see `EventQueue`); -1 until that is decided. */
+  /**
+   * How often it will still move behind the other events of its microsecond, if their order is random; -1 until that is
+   * decided.
+   */
   deferrals = -1;
 
   constructor(node: NodeId, name: string, slot: number) {
@@ -41,7 +44,7 @@ export class Timer {
 
 function doNothing(): void {}
 
-/** The timers of all nodes, by slot. */
+/** The timers of all nodes, by slot: the index that a timer's events in the queue carry. */
 export class Timers {
   /** Once set, no timer fires. */
   areStopped = false;
@@ -198,7 +201,7 @@ export class ProcessTimers {
     if (this.#timers.release(timer) && this.#byName.get(timer.name) === timer) this.#byName.delete(timer.name);
   }
 
-  /** See `Timers.isDeferred`. */
+  /** Whether a due timer moves behind the other events of its microsecond. If so, it is queued again. */
   isDeferred(timer: Timer): boolean {
     return this.#timers.isDeferred(timer, () => {
       this.#dueCounts ??= new Map();

@@ -1,8 +1,8 @@
 /**
  * The guard stops protocol code from calling sources of nondeterminism: the time of day, randomness, timers, promises,
  * files, sockets, the locale. Each banned function is replaced once by a trap, which checks a flag and records a
- * contract violation (contract violation). Calls by Node itself, module loaders and test runners pass. Left out: calls
- * through a reference that was taken before the traps were installed.
+ * contract violation. Calls by Node itself, module loaders and test runners pass. Left out: calls through a reference
+ * that was taken before the traps were installed.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import type { ContractViolation } from '../../contract/index.ts';

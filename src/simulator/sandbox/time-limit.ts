@@ -27,7 +27,7 @@ let isLimitShared = false;
 /** Ends `watchPromises` for the running batch. */
 let stopWatchingPromises: (() => void) | undefined;
 
-/** Saved before the guard bans it. */
+/** Saved before the guard, which traps nondeterministic functions, replaces it. */
 const nowMs = performance.now.bind(performance);
 const processor = processorClock();
 

@@ -6,6 +6,7 @@ import { retryIfStarved, runWithTimeLimit } from './time-limit.ts';
 
 /** The result of protocol code that ran outside any handler. */
 export interface UserCodeResult<Value> {
+  /** `endless`: the time limit aborted the code. */
   readonly ended: 'returned' | 'threw' | 'endless';
   /** Defined when it returned. */
   readonly value: Value | undefined;
@@ -15,7 +16,10 @@ export interface UserCodeResult<Value> {
   readonly contractViolations: readonly ContractViolation[];
 }
 
-/** Runs protocol code under the guard, and aborts it after `limitMs` milliseconds of CPU time. */
+/**
+ * Runs protocol code under the guard, which bans clocks, randomness and I/O, and aborts it after `limitMs` milliseconds
+ * of CPU time.
+ */
 export function runUserCode<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
   return retryIfStarved(() => runOnce(callback, limitMs));
 }

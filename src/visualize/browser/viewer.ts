@@ -8,6 +8,7 @@ import type { Row, Timeline } from '../timeline.ts';
 interface Controls {
   readonly message: HTMLSelectElement;
   readonly node: HTMLSelectElement;
+  /** The rows to show: `main` (the few most important), `more` (all but idle timers and heartbeats), or `all`. */
   readonly level: HTMLSelectElement;
   readonly search: HTMLInputElement;
   readonly end: HTMLButtonElement;
@@ -35,7 +36,7 @@ class Viewer {
     this.#diagram = new Diagram(timeline, [], 0);
     this.#selected = rows.at(-1)?.kind === 'violation' ? rows.length - 1 : 0;
     this.#mainRows = new Set(section.dataset.main?.split(',').map(Number));
-    this.#controls.level.value = this.#selected === 0 ? 'news' : 'main';
+    this.#controls.level.value = this.#selected === 0 ? 'more' : 'main';
     for (const messageId of new Set(rows.flatMap(({ messageIds }) => messageIds)))
       this.#controls.message.add(new Option(messageId));
     for (const [node, name] of nodes.entries()) this.#controls.node.add(new Option(name, String(node)));
