@@ -7,7 +7,7 @@ import { hashText } from '../random/index.ts';
 import { type FaultClass, faultClasses } from '../scenario/index.ts';
 import { Draws } from './draws.ts';
 
-/** By their names in the catalogue. */
+/** The faults of each class, by their names in `faults/catalogue.ts`, which describes them. */
 const faultsOfClass: Readonly<Record<FaultClass, readonly string[]>> = {
   network: [
     'drop',
@@ -39,14 +39,15 @@ export function classOfFault(name: string): FaultClass | undefined {
   return faultClasses.find((each) => faultsOfClass[each].includes(name));
 }
 
-const round: readonly (FaultClass | 'none' | 'mixed')[] = [
+/** The class of each seed of a round. */
+const roundPlan: readonly (FaultClass | 'none' | 'mixed')[] = [
   'none',
   ...faultClasses,
   ...(['disconnects', 'mixed', 'power-loss', 'network', 'disconnects', 'mixed', 'crashes', 'disconnects'] as const),
   'mixed',
 ];
 
-export const seedsPerRound = round.length;
+export const seedsPerRound = roundPlan.length;
 
 /** The number of seeds at the start of a round: one without faults, and one for each class. */
 export const singleClassSeeds = 1 + faultClasses.length;
@@ -64,25 +65,28 @@ const relatedClasses: readonly (readonly FaultClass[])[] = [
 export interface SeedClasses {
   /** From mild to harsh. Empty for a run without faults. */
   readonly classes: readonly FaultClass[];
-  /** From 0. */
+  /** The number of the seed's round, from 0. */
   readonly round: number;
-  /** The number of earlier seeds with this class alone, or with any mix. */
-  readonly turn: number;
+  /** The number of earlier seeds with this class alone; for a mix, the number of earlier mixes. */
+  readonly seedsBefore: number;
 }
 
 /** Seed 1 is the first of round 0. A seed that is no positive number counts as its hash. */
 export function classesOfSeed(seed: string): SeedClasses {
   const index = /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) - 1 : hashText(seed) >>> 0;
   const [roundIndex, slot] = [Math.floor(index / seedsPerRound), index % seedsPerRound];
-  const name = round[slot]!;
-  const countIn = (slots: typeof round) => slots.filter((each) => each === name).length;
-  const turn = roundIndex * countIn(round) + countIn(round.slice(0, slot));
-  const classes = name === 'none' ? [] : name === 'mixed' ? mixOf(turn, Draws.ofSeed(seed).part('mix')) : [name];
-  return { classes, round: roundIndex, turn };
+  const name = roundPlan[slot]!;
+  const countIn = (slots: typeof roundPlan) => slots.filter((each) => each === name).length;
+  const seedsBefore = roundIndex * countIn(roundPlan) + countIn(roundPlan.slice(0, slot));
+  const classes = name === 'none' ? [] : name === 'mixed' ? mixOf(seedsBefore, Draws.ofSeed(seed).part('mix')) : [name];
+  return { classes, round: roundIndex, seedsBefore };
 }
 
-function mixOf(turn: number, draws: Draws): readonly FaultClass[] {
-  const chosen = new Set(turn % 4 === 3 ? [] : relatedClasses[(turn - Math.floor(turn / 4)) % relatedClasses.length]);
+/** Three of four mixes are pairs of related classes. The fourth is random. */
+function mixOf(seedsBefore: number, draws: Draws): readonly FaultClass[] {
+  const chosen = new Set(
+    seedsBefore % 4 === 3 ? [] : relatedClasses[(seedsBefore - Math.floor(seedsBefore / 4)) % relatedClasses.length],
+  );
   const size = chosen.size || draws.oneOf([2, 2, 2, 3, 3, 4, faultClasses.length]);
   while (chosen.size < size) chosen.add(draws.oneOf(faultClasses));
   return faultClasses.filter((name) => chosen.has(name));

@@ -1,4 +1,7 @@
-/** Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. */
+/**
+ * Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. The
+ * *subject* is the scenario as the user wrote it, with its protocol or programs.
+ */
 import { randomFaultShares } from '../faults/index.ts';
 import { allowedClasses, type FaultClass } from '../scenario/index.ts';
 import { allowedClassesOfSeed, classOfFault } from './classes.ts';
@@ -21,7 +24,7 @@ export function drawScenario(subject: ChaosSubject, seed: string): Section {
   return chaos === 'everything' ? drawn : withoutOtherClasses(drawn, subject.data, allowed);
 }
 
-/** Caches the profiles: a profiling run costs as much as a seed. */
+/** By scenario, the measured timing of its programs. Cached, because measuring costs as much as a seed. */
 const profiles = new WeakMap<Section, ProgramProfile>();
 
 function drawForPrograms(subject: ChaosSubject, seed: string, allowed: readonly FaultClass[]): Section {
@@ -30,7 +33,7 @@ function drawForPrograms(subject: ChaosSubject, seed: string, allowed: readonly 
   profiles.set(data, profile);
   const { chaos: _, ...stated } = data;
   const drawn = drawProgramRun(Draws.ofSeed(seed), { scenario, data, profile }, allowedClassesOfSeed(seed, allowed));
-  // A drawn fault need not happen.
+  // `atLeast: 0`: the run is valid even if a generated fault never happens.
   const optional = randomFaultShares(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
   return withDrawn(stated, { ...drawn, atLeast: Object.fromEntries(optional) });
 }
@@ -57,6 +60,7 @@ function withoutOtherClasses(drawn: Section, stated: Section, allowed: readonly 
   return kept;
 }
 
+/** The keys of a rule that name a fault, such as `crash`. */
 function verbsOf(rule: Section): readonly string[] {
   return Object.keys(rule)
     .sort()

@@ -11,7 +11,10 @@ export interface ChaosSubject
   parse(data: Section): Scenario | undefined;
 }
 
-/** Stated keys win. Drawn entries follow those of a stated list, unless the list is empty. */
+/**
+ * Merges generated values (`drawn`) into those that the user wrote (`stated`). Stated keys win. Drawn entries are
+ * appended to a stated list, unless that list is empty.
+ */
 export function withDrawn(stated: Section, drawn: Section): Section {
   const merged = { ...stated };
   for (const key of Object.keys(drawn).sort()) {

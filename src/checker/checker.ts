@@ -1,7 +1,7 @@
 /**
- * Checks all properties during one run. Each event goes first to the history, then to every
- * property that listens for it, in their order. Violations are kept with the number and time of
- * their event.
+ * Checks all properties during one run. Each event goes first to the history, then to every property that listens for
+ * it, in their order. Violations are kept with the number and time of their event. A *clause* is one rule of a
+ * property. A *finding* is what the report shows: a root cause, without its follow-up violations.
  */
 import type {
   ContractViolation,
@@ -42,7 +42,7 @@ const maxPerClause = 16;
 /** The violations of a run, in order. A run that goes on after its first violation may have very many. */
 class ViolationLog {
   readonly #violations: Violation[] = [];
-  /** By clause, the keys of its violations (see `subjectKey`). */
+  /** By clause, what its violations are about: room, position or message, and node. */
   readonly #subjects = new Map<string, Set<string>>();
   /** By clause, all messages that violate it. */
   readonly #messages = new Map<string, Set<MessageId>>();
@@ -95,9 +95,9 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   /** Set if the first violation is that a message is missing. */
   #missing: MissingMessage | undefined;
   /** The text of the expired deadline, appended to the next description. */
-  #limit = '';
+  #deadlineText = '';
   /** The same text, kept for messages that were still missing at the deadline. */
-  #expiredLimit = '';
+  #expiredDeadlineText = '';
   readonly #history: HistoryRecorder;
   /**
    * In the order in which they get events. `ClusterHealth` is last, so that the others see its state before the event.
@@ -133,11 +133,11 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
             ...name,
             ...(kind !== undefined && { kind }),
             ...finding,
-            description: `${finding.description}${this.#limit}`,
+            description: `${finding.description}${this.#deadlineText}`,
             event: options.event(),
             atUs: history.context.nowUs(),
           });
-          this.#limit = '';
+          this.#deadlineText = '';
         },
       };
       for (const description of factory.notChecked?.(context) ?? []) notChecked.push(`${factory.name}: ${description}`);
@@ -159,12 +159,12 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     const first = this.violations[0]!;
     if (first !== violation && this.isDecided) return;
     if (isSameMoment(first, violation) && isAboutMissingMessage(first)) {
-      this.#missing = this.#follow(rootViolation(this.violations)!);
+      this.#missing = this.#trackIfMissing(rootViolation(this.violations)!);
     }
     this.#missing?.violated(violation);
   }
 
-  #follow(root: Violation): MissingMessage | undefined {
+  #trackIfMissing(root: Violation): MissingMessage | undefined {
     if (!isAboutMissingMessage(root)) return undefined;
     const findingsById = () => this.#verdictById(false)?.violations ?? [];
     return new MissingMessage(root, {
@@ -181,7 +181,10 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     this.#updateListeners();
   }
 
-  /** Most properties ignore the most frequent events, so each of these events has a list of its own. */
+  /**
+   * Most properties ignore the most frequent events, so each of these events has a list of its own. A *routine* event
+   * is in order, in time, and not the first for its message. The built-in properties skip those.
+   */
   #updateListeners(): void {
     const listeners = (name: keyof Property) => this.#properties.filter((property) => property[name] !== undefined);
     const getsRoutineEvents = (property: Property) => !(property instanceof CommonProperty);
@@ -235,6 +238,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     };
   }
 
+  /** The verdict of the message checker, which follows each message by its id. */
   #verdictById(isFinished: boolean): RunFindings | undefined {
     const { messages } = this;
     if (messages === undefined) return undefined;
@@ -247,12 +251,13 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
       .map(({ at, ...finding }) => ({
         ...finding,
         ...(at === undefined
-          ? { ...end, description: finding.description + this.#expiredLimit }
+          ? { ...end, description: finding.description + this.#expiredDeadlineText }
           : messages.momentOf(at)),
       }));
     return { ...verdict, violations };
   }
 
+  /** Only counts: the properties have already reported what the cursors show. */
   #verdictOfCursors(): RunFindings {
     const { broadcasts, durability, context } = this.#history;
     const countsProbes = isProbe(this.violations[0]?.messageId ?? '');
@@ -277,10 +282,10 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
    * description.
    */
   onDeadline(limit?: string): void {
-    this.#limit = limit === undefined ? '' : `; ${limit}`;
-    if (this.usesCursors) this.#expiredLimit = this.#limit;
+    this.#deadlineText = limit === undefined ? '' : `; ${limit}`;
+    if (this.usesCursors) this.#expiredDeadlineText = this.#deadlineText;
     for (const property of this.#properties) property.onDeadline?.();
-    this.#limit = '';
+    this.#deadlineText = '';
   }
 
   /**
@@ -291,7 +296,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     return this.#history.isNextMessageDue(room, client);
   }
 
-  /** The disk reader of the node has every change of the latest sync or power loss. */
+  /** Called after a sync or power loss, once the parser of the node's disk (its disk reader) has got the changes. */
   synced(node: NodeId): void {
     this.#history.durability.synced(node);
   }

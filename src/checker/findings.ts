@@ -2,30 +2,41 @@
  * Turns the violations of a run into its findings: one for each root cause, without follow-up errors. In a room with
  * positions, the cursor of each client only detects that deliveries are wrong. `missing-message.ts` then finds out what
  * happened.
+ *
+ * A *clause* is one rule of a property, written `property/clause`. The files in `properties/` state each rule.
  */
 import type { FindingKind, Violation } from '../contract/index.ts';
 import { messageClauses } from './messages/anomalies.ts';
 import type { MessageVerdict } from './messages/events.ts';
 
-/** Clauses about positions that clients deliver or read. The message checker may replace their kind later. */
+/**
+ * The kind of finding for each clause about positions that clients deliver or read. The message checker may replace the
+ * kind later.
+ */
 const cursorClauses: Readonly<Record<string, FindingKind>> = {
   'ordered/gap': 'not-delivered',
+  // Two clients got different messages at one position.
   'ordered/differs': 'out-of-order',
+  // The read at the end of the run returns other messages, or too few.
   'persisted/read-back-differs': 'lost',
   'persisted/read-back-short': 'lost',
+  // A client lacks an overdue message when its session or the run ends.
   'bounded-latency/uncovered': 'not-delivered',
+  // A test message after the faults is accepted, and never delivered.
   'liveness/probe-undelivered': 'lost',
 };
 
 /** Clauses about logs and disks of replicas. */
 const replicaClauses: Readonly<Record<string, FindingKind>> = {
   'ordered/applied-gap': 'out-of-order',
+  // A client got a message that no replica has applied.
   'ordered/unplaced': 'unexpected',
   'ordered/applied-differs': 'lost',
   'exactly-once/twice-in-log': 'duplicated',
   'all-or-nothing/applied-before-durable': 'not-durable',
   'all-or-nothing/delivered-before-durable': 'not-durable',
   'all-or-nothing/refused-yet-applied': 'unexpected',
+  // A replica never applies a message that a client got.
   'all-or-nothing/unapplied': 'stuck',
   'persisted/accepted-before-durable': 'not-durable',
   'persisted/overwritten': 'lost',
@@ -41,7 +52,7 @@ function kindOfDeliveryClause({ property, clause }: ClauseName): FindingKind | u
   return owner === property ? kind : cursorClauses[`${property}/${clause}`];
 }
 
-/** The kind of finding of a common clause, if it has one. */
+/** The kind of finding of a built-in clause, if it has one. */
 export function kindOfClause(name: ClauseName): FindingKind | undefined {
   const { property, clause } = name;
   const kind = kindOfDeliveryClause(name) ?? replicaClauses[`${property}/${clause}`];

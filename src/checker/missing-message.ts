@@ -2,6 +2,9 @@
  * A client's cursor (its last position in a room) shows that a message is missing, but not whether it is lost or late.
  * This file follows the first missing message of a run until that is known. The findings of the message checker take
  * precedence. Rooms that are too large for the message checker get their finding from the deliveries of the one client.
+ *
+ * The clause `gap` means that the client skipped a position, and `differs` that two clients got different messages at
+ * one position.
  */
 import { messageIdOf } from '../bytes/index.ts';
 import type { FindingKind, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
@@ -21,9 +24,9 @@ export class MissingMessage {
   readonly #options: MissingMessageOptions;
   /** Set once the rest of the run cannot change the finding. */
   #decided: Violation | undefined;
-  /** Reported by a property at the deadline after heal. */
+  /** The loss of the message, if a property reports it at the last deadline of the run. */
   #loss: Violation | undefined;
-  /** False if an earlier incarnation of the client may have got the message. */
+  /** False if the client may have got the message before a restart. */
   readonly #wasLacking: boolean;
   #hasArrived = false;
 

@@ -1,7 +1,8 @@
 /**
  * The current state of the cluster: the gateway of each client, the leaders, which replicas are healthy, whether some
  * replicas are a quorum, and why a room makes no progress. Derived from events of the simulator and from disks. Nothing
- * here is checked.
+ * here is checked. A *slot* is the epoch and index of a log entry, and the *head* is the last slot on a disk. A
+ * *retired* node never restarts.
  */
 import type { DiskReader, MessageId, NodeId, NodeInfo, Outcome, RoomId, Slot } from '../contract/index.ts';
 import { holdsRooms } from '../contract/values.ts';
@@ -109,8 +110,8 @@ export class ClusterStatus {
   }
 
   /** When a message last reached the log of another shard. */
-  get copiedUs(): number {
-    return this.#history.durability.copiedUs;
+  get lastCopyUs(): number {
+    return this.#history.durability.lastCopyUs;
   }
 
   /** The last index of the node's log; 0 without one. */
@@ -197,8 +198,8 @@ export class ClusterStatus {
     const outagesSinceUs = voters.flatMap((other) =>
       other === node ? [] : (connectivity.disconnectedSinceUs(node, other) ?? []),
     );
-    const spare = Math.ceil(voters.length / 2) - 1;
-    return outagesSinceUs.sort((a, b) => a - b)[spare];
+    const toleratedOutages = Math.ceil(voters.length / 2) - 1;
+    return outagesSinceUs.sort((a, b) => a - b)[toleratedOutages];
   }
 
   #votersOfShard(shard: number): readonly NodeId[] {

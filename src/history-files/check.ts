@@ -7,7 +7,7 @@ import { findNotChecked } from './not-checked.ts';
 import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
 
-/** A line `options` in the log gives the defaults. */
+/** An `options` line in the log sets the defaults for these. */
 export interface CheckOptions {
   readonly guarantees?: StatedGuarantees | undefined;
   readonly latencyMs?: number | undefined;
@@ -28,6 +28,7 @@ export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'at'> {
 }
 
 export interface CheckResult {
+  /** `vacuous`: no violation, but nothing was delivered either. */
   readonly verdict: 'held' | 'violated' | 'vacuous';
   readonly guarantees: Guarantees;
   readonly nodes: number;
@@ -64,11 +65,11 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     nameOfMessage,
   });
   for (const event of eventsOf(recording, { isComplete, hasStart })) checker.record(event);
-  const openEnds = [
+  const whyUnfinished = [
     ...(isUnfinished ? ['the recording is unfinished'] : []),
     ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
   ];
-  const { findings, counts, hasDelivered, persistence } = checker.verdict(openEnds.length === 0);
+  const { findings, counts, hasDelivered, persistence } = checker.verdict(whyUnfinished.length === 0);
   return {
     verdict: findings.length > 0 ? 'violated' : hasDelivered ? 'held' : 'vacuous',
     guarantees,
@@ -80,7 +81,9 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     notChecked: [
       ...findNotChecked(recording, { guarantees, checksLatency, isComplete }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
-      ...openEnds.map((why) => `whether the ${hasStart ? 'last' : 'first and last'} messages reach everyone: ${why}`),
+      ...whyUnfinished.map(
+        (why) => `whether the ${hasStart ? 'last' : 'first and last'} messages reach everyone: ${why}`,
+      ),
     ],
   };
 }

@@ -6,7 +6,7 @@ import type { HistoryEvent } from '../checker/index.ts';
 import type { EventKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
-/** The `at` of events that the log implies, and that happened before its first line. */
+/** The event number (`at`) of events that the log implies, and that happened before its first line. */
 export const beforeLog = -1;
 
 export interface Coverage {
@@ -31,7 +31,7 @@ const memberKinds: readonly EventKind[] = [
 export function* eventsOf(recording: Recording, { isComplete, hasStart }: Coverage): Iterable<HistoryEvent> {
   const isOneFile = recording.files.length === 1;
   yield* earlierMessages(recording, isComplete);
-  // A restart ends the order of a sender here, and the incarnation of a receiver below.
+  // Restarts are passed twice: here they end a sender's FIFO order, and below they let a receiver get messages again.
   if (!isOneFile) yield* linesOf(recording, (kind) => kind === 'broadcast' || kind === 'restarted');
   // An outcome may be in an earlier file than its broadcast.
   if (!isOneFile) yield* linesOf(recording, (kind) => outcomeKinds.includes(kind));

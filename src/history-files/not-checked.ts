@@ -17,8 +17,8 @@ export function findNotChecked(
   const isSplit = recording.files.length > 1;
   const noOrder = 'several files have no common order';
   const lacksFaults = !isComplete || isSplit;
-  const excusesAll = lacksFaults && !persisted && (to !== 'connected' || delivery === 'at-most-once');
-  const isPubSub = to === 'connected' && !excusesAll;
+  const excusesEveryLoss = lacksFaults && !persisted && (to !== 'connected' || delivery === 'at-most-once');
+  const isPubSub = to === 'connected' && !excusesEveryLoss;
   const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
   const { isCompared, idle, unlinked } = surveySessions(recording);
@@ -32,7 +32,7 @@ export function findNotChecked(
       `anything is missing before ${listNames(unlinked)}`,
       'no node was there before and after',
     ],
-    [excusesAll, 'messages are lost without a fault', isSplit ? noOrder : 'log all faults, and use --complete'],
+    [excusesEveryLoss, 'messages are lost without a fault', isSplit ? noOrder : 'log all faults, and use --complete'],
     [
       isPubSub && (isSplit || (lacksFaults && recording.countOf('subscribed') === 0)),
       'subscribers get every message',
@@ -55,8 +55,9 @@ export function findNotChecked(
 }
 
 /**
- * A session is one node's time in a room since its join. `idle`: nodes without a delivery since their last join.
- * `unlinked`: messages that begin a session and follow no other.
+ * A session is one node's time in a room since its join. `isCompared`: some room has deliveries at two nodes. `idle`:
+ * nodes without a delivery since their last join. `unlinked`: messages that are first in some session, and that no
+ * session has after another message.
  */
 function surveySessions(recording: Recording) {
   const { nodes, messages } = recording;

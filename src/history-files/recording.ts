@@ -117,7 +117,7 @@ export class Recording {
   length = 0;
   hasBodies = false;
   hasTimes = false;
-  /** The last line of this kind. */
+  /** The last `options` line of the log. */
   options: LineOf<'options'> | undefined;
   readonly #counts = new Map<EventKind, number>();
   readonly #kinds = integers();
@@ -212,8 +212,8 @@ export class Recording {
 
   /** The room in which the message was broadcast, or else first delivered. */
   roomOfMessage(message: number): number {
-    const home = this.#messageRooms.get(message);
-    return home === none ? this.rooms.numberOf(defaultRoom) : home;
+    const room = this.#messageRooms.get(message);
+    return room === none ? this.rooms.numberOf(defaultRoom) : room;
   }
 
   /** Whether the message has another body here than where it was broadcast, or first delivered. */

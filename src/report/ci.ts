@@ -1,4 +1,8 @@
-/** Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. */
+/**
+ * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. A *mutant* is a
+ * protocol with a deliberate bug, and a *canary* is a mutant that the checks must catch. A *batch* is the runs of one
+ * scenario.
+ */
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { colorsAt, pluralize } from './format.ts';
@@ -135,8 +139,8 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
 }
 
 function documentOf(cases: readonly TestCase[], wallMs: number): string {
-  const errors = cases.filter(({ problems }) => problems.some(isLostRun)).length;
-  const failures = cases.filter(({ problems }) => problems.length > 0 && !problems.some(isLostRun)).length;
+  const errors = cases.filter(({ problems }) => problems.some(hasNoResult)).length;
+  const failures = cases.filter(({ problems }) => problems.length > 0 && !problems.some(hasNoResult)).length;
   const counts = `tests="${cases.length}" failures="${failures}" errors="${errors}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
@@ -151,9 +155,9 @@ function documentOf(cases: readonly TestCase[], wallMs: number): string {
 
 function caseLines({ name, classname, wallMs, problems }: TestCase): string[] {
   const head = `    <testcase name="${escapeXml(name)}" classname="${escapeXml(classname)}" time="${seconds(wallMs)}"`;
-  const first = problems.find(isLostRun) ?? problems[0];
+  const first = problems.find(hasNoResult) ?? problems[0];
   if (first === undefined) return [`${head}/>`];
-  const element = isLostRun(first) ? 'error' : 'failure';
+  const element = hasNoResult(first) ? 'error' : 'failure';
   const text = problems.map(({ title, description, details }) => [`${title}: ${description}`, ...details].join('\n'));
   return [
     `${head}>`,
@@ -162,7 +166,7 @@ function caseLines({ name, classname, wallMs, problems }: TestCase): string[] {
   ];
 }
 
-function isLostRun({ title }: Problem): boolean {
+function hasNoResult({ title }: Problem): boolean {
   return title === 'no result';
 }
 
@@ -185,7 +189,7 @@ interface Problem {
   /** The scenario or regression; undefined for a canary (a known bug that the checks must catch). */
   readonly file: string | undefined;
   readonly scenario: string;
-  /** `rooms+mutant` */
+  /** The name of the protocol, and `+` and its mutant if there is one. */
   readonly protocol: string;
   /** The title of a finding, or the kind of problem: `vacuous`, `self-check`, `no result`, `canary`. */
   readonly title: string;

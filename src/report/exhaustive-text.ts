@@ -1,4 +1,7 @@
-/** The result of `tutti explore --exhaustive`, as text and as JSON. */
+/**
+ * The result of `tutti explore --exhaustive`, as text and as JSON. The search tries every run that deviates from the
+ * default order of events at most a given number of times.
+ */
 
 import type { SearchResult } from '../explore/exhaustive/index.ts';
 import type { Replay } from '../failures/replay.ts';
@@ -70,6 +73,7 @@ export function exhaustiveJson(
         ...of,
         signature,
         description,
+        // The run has no seed: every decision has its default value, except the deviations.
         seed: 'defaults',
         seeds: ['defaults'],
         file,

@@ -1,4 +1,7 @@
-/** Explanations of failures, and differences between runs, as text. */
+/**
+ * Explanations of failures, and differences between runs, as text. An *element* is one fault, operation or random value
+ * that a failure needs. The *contrast* compares the failing run with one that passes (holds) without one element.
+ */
 import type { Contrast, Explanation } from '../explore/explain/index.ts';
 import type { Difference, EventText } from '../failures/difference.ts';
 import type { PathStep } from '../run/index.ts';
@@ -15,8 +18,8 @@ export interface ExplainTextOptions {
   readonly changes: FailureFileChanges;
 }
 
-/** The width of each of two columns. */
-const sideColumns = 62;
+/** The width of each side of the comparison, in characters. */
+const sideWidth = 62;
 
 /** Without a final line end. */
 export function explainText(explanation: Explanation, { colors, file, protocol, changes }: ExplainTextOptions): string {
@@ -81,15 +84,15 @@ function contrastLines(contrast: Contrast | undefined, { failure }: Explanation,
       colors.strong,
     ),
     '',
-    `${indent}${colors.strong('  the run that fails'.padEnd(sideColumns))} ${colors.faint('│')} ${colors.strong('  without this element')}`,
+    `${indent}${colors.strong('  the run that fails'.padEnd(sideWidth))} ${colors.faint('│')} ${colors.strong('  without this element')}`,
     ...lines,
   ];
 }
 
 /** One cell of the comparison. A long text is shortened so that its difference from the other column stays visible. */
 function sideCell(step: PathStep | undefined, others: readonly string[], colors: Colors): string {
-  if (step === undefined) return ' '.repeat(sideColumns);
-  const width = sideColumns - 2;
+  if (step === undefined) return ' '.repeat(sideWidth);
+  const width = sideWidth - 2;
   const text = excerpt(step.text, others, width).padEnd(width);
   if (step.mark === 'fault') return `${colors.warn('!')} ${colors.warn(text)}`;
   return `${step.mark === 'violation' ? colors.bad('✗') : ' '} ${text}`;

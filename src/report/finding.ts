@@ -14,6 +14,7 @@ export interface ReportedFinding {
   readonly missedBy?: string | undefined;
 }
 
+/** Titles for rules (`property/clause`) that the kind of finding would describe too vaguely. */
 const titlesOfClauses = new Map([
   ['all-or-nothing/applied-before-durable', 'applied before it was durable'],
   ['all-or-nothing/delivered-before-durable', 'delivered before it was durable'],

@@ -1,6 +1,10 @@
 /**
  * The report that `--json` prints, and its schema. Commands print one such object even if they fail. Fields may be
  * added; renaming one or changing its meaning needs a new major version.
+ *
+ * A *clause* is one rule of a property. A *mutant* is a protocol with a deliberate bug. `sometimes` names are coverage
+ * points. A run is `vacuous` if too little happened to prove anything. An *element* is one fault, operation or random
+ * value that a failure needs.
  */
 import { z } from 'zod';
 import { findingKinds, guaranteeValues, type Violation } from '../contract/index.ts';

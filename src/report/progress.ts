@@ -35,7 +35,7 @@ export class ExplorationProgress {
     this.#files.add(file);
   }
 
-  /** Called before each run that shrinks a failure. */
+  /** Called before each run that shrinks a failure. `elements` counts the faults, operations and random values left. */
   setShrinkStatus(elements: number | undefined, runs: number): void {
     const left = elements === undefined ? '' : `, ${pluralize(elements, 'element')} left`;
     this.#shrinking = `shrinking: ${pluralize(runs, 'run')}${left}`;

@@ -1,4 +1,7 @@
-/** Replays and shrunk failures as text. */
+/**
+ * Replays and shrunk failures as text. The *digest* is a hash of all events of a run, and *checkpoints* are its values
+ * along the way.
+ */
 import type { Replay } from '../failures/replay.ts';
 import type { PathStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
@@ -93,7 +96,7 @@ function hasDifference(replay: Replay): boolean {
   return replay.outcome !== 'reproduced' && !holds(replay);
 }
 
-/** Whether changed code passes. Without a fingerprint, the code is not known to be the same. */
+/** Whether changed code passes. If the file has no hash of the code (`fingerprint`), the code counts as changed. */
 export function isRepaired({ outcome, violation, isChanged, failure }: Replay): boolean {
   return outcome === 'not-reproduced' && violation === undefined && (isChanged || failure.fingerprint === '');
 }

@@ -182,7 +182,7 @@ function caughtLines({ asExpected, runs }: Batch, colors: Colors): string[] {
   return [colors.faint(`   ${findingTitle(violation)}: ${violation.description}`)];
 }
 
-/** `rooms`, `rooms+ack-before-sync` */
+/** The protocol, and its mutant (a deliberate bug) if there is one: `rooms`, `rooms+ack-before-sync`. */
 export function protocolLabel({
   protocol,
   mutant,
@@ -208,6 +208,7 @@ export function runTitle(
 
 function describeSeeds(seeds: readonly string[], each: BatchUnit = 'seed'): string {
   if (seeds.length > 1) return `${seeds.length} ${each}s`;
+  // `defaults` stands for a run that replays recorded decisions, and so has no seed.
   return seeds[0] === 'defaults' ? 'recorded' : `seed ${seeds[0]}`;
 }
 

@@ -12,9 +12,9 @@ const maxColumns = 88;
 const labelWidth = 11;
 
 /**
- * Lists the activity of the runs, the `sometimes` events that they never reached, and skipped checks. Counts of several
- * runs are added up; latencies are those of the slowest. `isComplete` adds the checks that were skipped because the
- * protocol does not report the events that they need.
+ * Lists the activity of the runs, the coverage points (`sometimes`) that they never reached, and skipped checks. Counts
+ * of several runs are added up; latencies are those of the slowest. `isComplete` adds the checks that were skipped
+ * because the protocol does not report the events that they need.
  */
 export function exercisedSections(runs: readonly RunResult[], colors: Colors, isComplete: boolean): string[] {
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);

@@ -4,6 +4,7 @@ import type { Survival } from '../explore/survival.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { type Colors, formatCount, pluralize } from './format.ts';
 
+/** A cell without findings. */
 export const greenCell = '·';
 
 export function survivalTitle({ subject }: Survival): string {
@@ -46,7 +47,7 @@ export function survivalNotes(survival: Survival): readonly string[] {
   return notes.filter((note) => typeof note === 'string');
 }
 
-/** One sentence, and the lines for the scenario file. */
+/** The settings under which the programs pass: one sentence, and the lines for the scenario file. */
 export function passingAdvice({ subject, rows, passing }: Survival): { sentence: string; lines: readonly string[] } {
   if (passing === undefined) {
     const failsAlways = rows.some(({ faults, findings }) => faults === 'no faults' && findings.length > 0);
@@ -54,7 +55,7 @@ export function passingAdvice({ subject, rows, passing }: Survival): { sentence:
     return { sentence: `${reason}, so there are no settings for CI yet.`, lines: [] };
   }
   const { chaos, guarantees, firstSeed, seeds } = passing;
-  // These would override the lines.
+  // Leave out the `--set` options that would override the suggested lines.
   const set = subject.sets.filter((setting) => !/^(chaos|guarantees)\b/.test(setting));
   const options = { ...(firstSeed > 1 && { seed: String(firstSeed) }), seeds: String(seeds), set };
   const command = commandLine({ command: 'explore', file: subject.file, options });

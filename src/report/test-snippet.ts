@@ -1,5 +1,6 @@
 /**
  * A failure as the source of a vitest test that fails until the bug is fixed. It contains everything but the protocol.
+ * The *schedule* lists the faults, operations and random decisions of the run.
  */
 import type { Operation } from '../contract/index.ts';
 import type { Failure } from '../failures/failure.ts';

@@ -1,4 +1,8 @@
-/** A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. */
+/**
+ * A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. An *element*
+ * is one fault, operation or random value that a failure needs. A run is *vacuous* if too little happened to prove
+ * anything.
+ */
 
 import type { Failure, NodeCounts } from '../failures/failure.ts';
 import type { DecisiveMoment, FailureReport } from '../run/index.ts';
@@ -87,6 +91,7 @@ function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
   return [needed, ...elementLines, ...(rest === 0 ? [] : [`and ${formatCount(rest)} more`])];
 }
 
+/** The timeline: the events that led to the violation. */
 export function pathLines({ path: steps }: FailureReport, colors: Colors): string[] {
   if (steps.length === 0) return [];
   const times = steps.map(({ atUs }) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`);
@@ -99,6 +104,7 @@ export function pathLines({ path: steps }: FailureReport, colors: Colors): strin
   return ['', ...stepLines];
 }
 
+/** Where the copies of a message were at the moment that lost it. */
 function decisiveMomentLines({ moment }: FailureReport, colors: Colors): string[] {
   return moment === null ? [] : ['', ...section('on disk', describeMoment(moment), colors.warn)];
 }

@@ -1,7 +1,7 @@
 /**
- * Evaluates the runs of one scenario with many seeds against what the scenario expects. Random
- * events (deliveries, faults, `sometimes`) may show up in any of the runs, and so may an expected
- * violation. Forbidden events must show up in none.
+ * Evaluates a batch (the runs of one scenario with many seeds) against what the scenario expects. Random events
+ * (deliveries, faults, coverage points) may show up in any of the runs, and so may an expected violation. Forbidden
+ * events must show up in none.
  */
 import type { Expectation, Scenario } from '../scenario/index.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expectation.ts';
@@ -30,7 +30,7 @@ export interface Batch {
   readonly asExpected: boolean;
   /** Empty if everything is as expected. */
   readonly problems: readonly BatchProblem[];
-  /** One for each run that was executed again, in order of execution. */
+  /** Checks of determinism: one for each run that was executed again, in order of execution. */
   readonly selfChecks: readonly SelfCheck[];
   readonly unit: BatchUnit;
   /** At least one, in order of execution. */
@@ -193,24 +193,25 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchUnit): string[] {
     }
   }
   const descriptions: string[] = [];
-  for (const { expectation: lack, seeds } of seedsByExpectation.values()) {
-    if (lack.kind !== 'at-least') {
+  for (const { expectation, seeds } of seedsByExpectation.values()) {
+    if (expectation.kind !== 'at-least') {
       // A run without a restart does not make up for one in which persistence could not be tested.
       const isUnmet =
-        lack.kind === 'persistence'
+        expectation.kind === 'persistence'
           ? runs.every(({ persistence }) => persistence !== 'tested')
           : seeds.length === runs.length;
-      if (isUnmet) descriptions.push(describeUnmet(lack));
+      if (isUnmet) descriptions.push(describeUnmet(expectation));
       continue;
     }
+    const { name, wanted } = expectation;
     const reached = runs.length - seeds.length;
     // With one run per sync, the additional power loss may prevent something.
-    const needed = unit === 'sync' ? 1 : Math.ceil((runs.length * lack.ofPpm) / 1_000_000);
+    const needed = unit === 'sync' ? 1 : Math.ceil((runs.length * expectation.ofPpm) / 1_000_000);
     if (reached >= needed) continue;
     descriptions.push(
       runs.length === 1
-        ? describeUnmet(lack)
-        : `"${lack.name}" reached ${lack.wanted} with ${reached} of ${runs.length} ${unit}s, ${needed} required`,
+        ? describeUnmet(expectation)
+        : `"${name}" reached ${wanted} with ${reached} of ${runs.length} ${unit}s, ${needed} required`,
     );
   }
   return descriptions;

@@ -1,6 +1,6 @@
 /**
- * Sets up the checker of a run with the protocol's properties and disk readers, and protects the
- * run from errors in them.
+ * Sets up the checker of a run with the protocol's properties and disk readers, and protects the run from errors in
+ * them. A *disk reader* is code of the protocol that parses the synced files of a node.
  */
 
 import {
@@ -44,7 +44,10 @@ export interface CheckerOptions {
   readonly topology: Topology;
   readonly deadlines: Deadlines;
   readonly guarantees: Guarantees;
-  /** Whether the scenario states its latency limit. Rooms that are checked by cursors also get the default limit. */
+  /**
+   * Whether the scenario states its latency limit. Atomic broadcast with consecutive positions is also checked against
+   * the default limit.
+   */
   readonly checksLatency: boolean;
   readonly clock: { nowUs(): number; event(): number };
 }
@@ -77,8 +80,8 @@ class ContractViolationBuffer {
 }
 
 /**
- * With more clients, rooms with positions keep only a cursor per client: a history by message id grows with each
- * delivery.
+ * With more clients, the checker keeps only each client's last position (its cursor), because a history by message id
+ * grows with each delivery.
  */
 const maxClientsByMessage = 500;
 

@@ -1,6 +1,6 @@
 /**
  * Finds out which replicas had a message on disk when it was lost: its decisive moment. Needs the disk readers of the
- * protocol.
+ * protocol, which parse the synced files of a node.
  */
 import type { DiskReader, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
@@ -101,7 +101,7 @@ function decisiveEventOf(
 ): DecisiveEvent {
   const shards = new Map(replicas.map(({ id, spec }) => [id, spec.shard]));
   const holders = new Set<NodeId>();
-  const concerned = new Set<number | undefined>();
+  const affected = new Set<number | undefined>();
   let latest: { readonly losses: TraceEntry[]; readonly holders: ReadonlySet<NodeId> } | undefined;
   for (const entry of entries) {
     const { node, what, event, atUs } = entry;
@@ -111,13 +111,13 @@ function decisiveEventOf(
       const first = latest?.losses[0];
       const isSimultaneous = first?.atUs === atUs && first.what === what;
       if (isSimultaneous) latest?.losses.push(entry);
-      else if (concerned.has(shards.get(node))) latest = { losses: [entry], holders: new Set(holders) };
+      else if (affected.has(shards.get(node))) latest = { losses: [entry], holders: new Set(holders) };
       holders.delete(node);
     } else if (what === 'boot') {
       holders.delete(node);
     } else if (!holders.has(node) && showsMessage(entry, subject)) {
       holders.add(node);
-      concerned.add(shards.get(node));
+      affected.add(shards.get(node));
     }
   }
   const [firstLoss] = latest?.losses ?? [];
@@ -142,8 +142,8 @@ function replicasConcerned(
   holders: ReadonlySet<NodeId>,
   lostNodes: ReadonlySet<NodeId>,
 ): readonly SimNode[] {
-  const concerned = replicas.filter(({ id }) => holders.has(id) || lostNodes.has(id));
-  const shards = new Set(concerned.map(({ spec }) => spec.shard));
+  const affected = replicas.filter(({ id }) => holders.has(id) || lostNodes.has(id));
+  const shards = new Set(affected.map(({ spec }) => spec.shard));
   return shards.size === 0 ? replicas : replicas.filter(({ spec }) => shards.has(spec.shard));
 }
 

@@ -17,7 +17,10 @@ import type { ClockChange, DiskEvent, TraceEntry } from '../simulator/index.ts';
 /** Names a node. Node 0 stands for the environment. */
 export type NameOf = (node: NodeId) => string;
 
-/** Describes one trace entry, without its time. */
+/**
+ * Describes one trace entry, without its time. Kinds and names of entries are data of traces: the texts here say what
+ * each means.
+ */
 export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
   const node = nameOf(entry.node);
   const other = nameOf(entry.other);

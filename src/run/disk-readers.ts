@@ -1,3 +1,7 @@
+/**
+ * Guards and checks disk readers: code of the protocol that parses the synced files of a node for the checker. A *slot*
+ * is the epoch and index of a log entry, and the *head* is the last slot on a disk.
+ */
 import type {
   ContractViolation,
   DiskReader,

@@ -1,6 +1,10 @@
 /**
  * One execution of a run, from scenario and schedule to its end. This file builds the simulator and everything around
  * it, in one direction. `run.ts` decides the verdict.
+ *
+ * The *schedule* is a seed, or a list of decisions to replay. The *nemesis* injects the faults, as in Jepsen. The
+ * *chaos* phase has the operations and faults, and *heal* ends all faults. A *disk reader* is code of the protocol that
+ * parses the synced files of a node.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -74,7 +78,9 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly onResult?: ((result: RunResult) => void) | undefined;
   /** If the run has several findings, the one of this kind comes first. Files and timelines are about the first one. */
   readonly leadingKind?: FindingKind | undefined;
-  /** Leaves `path` and `moment` empty, and saves the executions that find them. */
+  /**
+   * Leaves the result's timeline (`path`) and disk states (`moment`) empty, and saves the executions that find them.
+   */
   readonly skipsCauses?: boolean | undefined;
   /** A clock in milliseconds, which fills `wallMs`. Without one `wallMs` is 0. */
   readonly stopwatch?: (() => number) | undefined;
@@ -116,7 +122,7 @@ export interface ExecutionOptions {
   readonly recordDecisions?: boolean;
   /** Called before the first event. */
   readonly onStart?: ((execution: Pick<Execution, 'simulator' | 'diskReaders'>) => void) | undefined;
-  /** Keeps the input history of each process, for `StateHasher`. */
+  /** Keeps the inputs of each process, so that an exhaustive search can recognize equal states. */
   readonly histories?: boolean;
   /** Evaluates the protocol's code again for every process, unless there are too many. */
   readonly isolateProcesses?: boolean;
@@ -167,6 +173,7 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
   });
 }
 
+/** `repeatsRead` makes this a baseline: a run without faults that repeats the final read of another run. */
 function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, repeatsRead?: FinalReadPlan): Execution {
   const { scenario: given, schedule } = options;
   // A run that is expected to fail continues after its first violation to find the others, unless it is large.
@@ -285,7 +292,7 @@ function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): Run
   }
   const protocol = instantiateProtocol(options);
   const topology = topologyOf(scenario, protocol);
-  const layout = layOut(protocol, topology, { atLoad: options.contractViolations ?? [], boundMs: setupMs });
+  const layout = layOut(protocol, topology, { atLoad: options.contractViolations ?? [], timeLimitMs: setupMs });
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs });
   checkNodeNames(scenario, layout);
@@ -327,7 +334,7 @@ function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): Run
 function chaosEndOf(operations: readonly TimedOperation[], faults: readonly FaultRule[], layout: Layout): number {
   let endUs = operations.at(-1)?.atUs ?? 0;
   for (const rule of faults) {
-    if (rule.timing.kind === 'at') endUs = Math.max(endUs, rule.timing.atUs + longestUs(rule, layout));
+    if (rule.timing.kind === 'at') endUs = Math.max(endUs, rule.timing.atUs + longestFaultUs(rule, layout));
   }
   return endUs;
 }
@@ -335,7 +342,7 @@ function chaosEndOf(operations: readonly TimedOperation[], faults: readonly Faul
 /** The time that a deploy allows each new process until it listens. Heal ends a slower deploy. */
 const deployStartupUs = 2_000_000;
 
-function longestUs(rule: FaultRule, { nodes }: Layout): number {
+function longestFaultUs(rule: FaultRule, { nodes }: Layout): number {
   if (rule.verb === 'roll-back') return rule.ageUs.max + rule.durationUs.max;
   if (rule.verb !== 'deploy') return rule.durationUs.max;
   const { target } = rule;

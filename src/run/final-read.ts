@@ -25,7 +25,7 @@ export interface FinalReadPlan {
 /** A spare client that is receiving history. */
 interface Replay {
   readonly node: NodeId;
-  shownCount: number;
+  deliveredCount: number;
   advancedUs: number;
 }
 
@@ -78,7 +78,7 @@ export class FinalRead implements Property {
       return;
     }
     simulator.nodeControl.restart(spare);
-    this.#replay = { node: spare, shownCount: 0, advancedUs: simulator.nowUs };
+    this.#replay = { node: spare, deliveredCount: 0, advancedUs: simulator.nowUs };
   }
 
   /** Returns whether a spare client was still receiving history. The time limit for the read starts after that. */
@@ -89,17 +89,19 @@ export class FinalRead implements Property {
     const { readers } = this.plan!;
     const { shown, handles } = simulator.node(replay.node).spec.program!;
     const owed = readers.flatMap(({ room }) => checker.messages!.checker.committed(room).map((id) => ({ room, id })));
-    const shownCount = owed.filter(({ room, id }) => shown.get(room)?.has(id)).length;
-    if (shownCount > replay.shownCount) Object.assign(replay, { shownCount, advancedUs: simulator.nowUs });
+    const deliveredCount = owed.filter(({ room, id }) => shown.get(room)?.has(id)).length;
+    if (deliveredCount > replay.deliveredCount) Object.assign(replay, { deliveredCount, advancedUs: simulator.nowUs });
     const isQuiet = simulator.nowUs - replay.advancedUs >= Math.min(replayQuietUs, heal.withinUs);
-    if (shownCount < owed.length && !isQuiet) return true;
+    if (deliveredCount < owed.length && !isQuiet) return true;
     this.#replay = undefined;
     // The silence of a stuck system says nothing about its history.
     this.#read(readers.filter(({ room }) => !this.#isStuck || shown.has(room) || handles.has('read')));
     return true;
   }
 
-  /** Stops waiting. Returns a symptom if the fault budget does not excuse an unanswered read. */
+  /**
+   * Stops waiting. Describes an unanswered read, unless the run had more damage than the protocol claims to survive.
+   */
   giveUp(): Symptom | undefined {
     const { simulator, requests, budget } = this.#context;
     const pending = new Set(this.#pending.keys());
@@ -113,6 +115,7 @@ export class FinalRead implements Property {
       if (!pending.has(read) || blockedReaders.has(node)) continue;
       const stall = describeStall(this.#context, room);
       const { name } = simulator.node(node);
+      // `read-back-short`: the final read is incomplete. `read-unanswered`: a read of the workload is.
       return read < firstReadNumber
         ? { cause: 'read-unanswered', nodes: [node], reason: `${name} got no answer to a read of ${room} ${stall}` }
         : {

@@ -1,6 +1,7 @@
 /**
- * Calls and checks everything that a run needs from protocol code before it starts: the protocol
- * itself, its nodes, and their names in scenario and schedule.
+ * Calls and checks everything that a run needs from protocol code before it starts: the protocol itself, its nodes, and
+ * their names in scenario and schedule. The *layout* is the list of nodes that a protocol creates for a topology. A
+ * *mutant* is the protocol with a deliberate bug.
  */
 
 import {
@@ -46,7 +47,7 @@ export interface Layout {
   /** By node: the initial files and the disk reader, if the protocol has them. */
   readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
-  /** In order of client numbers. */
+  /** In order of client numbers. Without spare clients, which boot only to read the history at the end. */
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
   /** Contract violations by the protocol's module and by `layout`. */
@@ -57,17 +58,20 @@ const emptyLayout = { nodes: [], initialFiles: [], readers: [] };
 
 /**
  * If the protocol broke its contract, the layout has no nodes. `atLoad` are contract violations by its module,
- * `boundMs` is the limit of processor time.
+ * `timeLimitMs` is the limit of processor time.
  *
  * @throws SetupError when the protocol rejects the topology, or the layout is invalid.
  */
 export function layOut(
   protocol: SystemUnderTest,
   topology: Topology,
-  { atLoad = [], boundMs = 10_000 }: { readonly atLoad?: readonly ContractViolation[]; readonly boundMs?: number } = {},
+  {
+    atLoad = [],
+    timeLimitMs = 10_000,
+  }: { readonly atLoad?: readonly ContractViolation[]; readonly timeLimitMs?: number } = {},
 ): Layout {
   const raw =
-    atLoad.length > 0 ? { ...emptyLayout, contractViolations: atLoad } : callLayout(protocol, topology, boundMs);
+    atLoad.length > 0 ? { ...emptyLayout, contractViolations: atLoad } : callLayout(protocol, topology, timeLimitMs);
   const { nodes, contractViolations } = raw;
   if (contractViolations.length > 0)
     return { ...emptyLayout, clients: [], nodeId: () => undefined, contractViolations };
@@ -136,7 +140,7 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
 type RawLayout = Pick<Layout, 'nodes' | 'initialFiles' | 'readers' | 'contractViolations'>;
 
 /** Calls the protocol for its nodes, their initial files and their disk readers. */
-function callLayout(protocol: SystemUnderTest, topology: Topology, boundMs: number): RawLayout {
+function callLayout(protocol: SystemUnderTest, topology: Topology, timeLimitMs: number): RawLayout {
   try {
     const { value, contractViolations } = callUserCode(() => {
       const nodes = protocol.layout(topology);
@@ -144,7 +148,7 @@ function callLayout(protocol: SystemUnderTest, topology: Topology, boundMs: numb
       for (const node of nodes) checkNode(node);
       const initialFiles = nodes.map((node) => node.initialFiles?.());
       return { nodes, initialFiles, readers: nodes.map((node) => diskReaderOf(protocol, node)) };
-    }, boundMs);
+    }, timeLimitMs);
     return { ...(value ?? emptyLayout), contractViolations };
   } catch (error) {
     if (!(error instanceof UserCodeError)) throw error;
@@ -191,21 +195,21 @@ export class UserCodeError extends Error {
 /**
  * Calls user code outside handlers. The value is undefined if a banned call ended the code.
  *
- * @throws UserCodeError when the code throws for another reason, or takes longer than `boundMs`.
+ * @throws UserCodeError when the code throws for another reason, or takes longer than `timeLimitMs`.
  */
 export function callUserCode<Value>(
   code: () => Value,
-  boundMs: number,
+  timeLimitMs: number,
 ): Pick<UserCodeResult<Value>, 'value' | 'contractViolations'> {
-  const { ended, thrown, ...result } = runUserCode(code, boundMs);
-  if (ended === 'endless') throw new UserCodeError(`it did not end within ${boundMs} ms`);
+  const { ended, thrown, ...result } = runUserCode(code, timeLimitMs);
+  if (ended === 'endless') throw new UserCodeError(`it did not end within ${timeLimitMs} ms`);
   if (ended === 'returned' || result.contractViolations.length > 0) return result;
   throw new UserCodeError(`it throws ${describeThrown(thrown)}`, callSite(thrown), thrown);
 }
 
 /** Like `callUserCode`, but a contract violation is an error too. */
-export function requireUserValue<Value>(code: () => Value, boundMs: number): Value {
-  const { value, contractViolations } = callUserCode(code, boundMs);
+export function requireUserValue<Value>(code: () => Value, timeLimitMs: number): Value {
+  const { value, contractViolations } = callUserCode(code, timeLimitMs);
   const [violation] = contractViolations;
   if (violation !== undefined) throw new UserCodeError(`it ${violation.description}`, violation.where);
   return value as Value;
@@ -301,7 +305,7 @@ export interface ProtocolUnderTest {
 }
 
 /** Milliseconds of processor time for instantiating a protocol. */
-const boundMs = 10_000;
+const timeLimitMs = 10_000;
 
 /** @throws SetupError when the protocol cannot be instantiated. */
 export function instantiateProtocol(subject: ProtocolUnderTest): SystemUnderTest {
@@ -315,7 +319,7 @@ export function instantiateProtocol(subject: ProtocolUnderTest): SystemUnderTest
       ? `${protocol.name} cannot be evaluated again`
       : `${protocol.name}'s mutant "${mutant}" cannot be made`;
   try {
-    return requireUserValue(() => instantiate(subject), boundMs);
+    return requireUserValue(() => instantiate(subject), timeLimitMs);
   } catch (error) {
     throw error instanceof UserCodeError ? SetupError.of(what, error) : error;
   }

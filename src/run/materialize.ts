@@ -1,4 +1,7 @@
-/** Turns the run of a seed into a schedule that lists every decision, so that it can be edited. */
+/**
+ * Turns the run of a seed into a schedule that lists every decision, so that it can be edited. A *decision* is one
+ * random choice of the run, such as the latency of a packet.
+ */
 import type { Schedule, ScheduledOperation } from '../random/index.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
 
@@ -19,7 +22,7 @@ export function materialize(options: RunOptions): Schedule {
 /** Like `materialize`, for an execution that has recorded its decisions. */
 export function materializeExecution({ simulator, nemesis, operations, chaosEndUs }: Execution): Schedule {
   const { recorded = [], determined = [] } = simulator.decisions;
-  // A decision for a pattern is listed once for each match.
+  // An override with a pattern is recorded once for each decision that it matches. Keep one.
   const values = new Map(
     [...recorded, ...determined].map(({ decisionId, pattern = decisionId, value }) => [pattern, value]),
   );

@@ -21,7 +21,7 @@ export interface PostHealContext {
   readonly simulator: Simulator;
   readonly checker: Checker;
   readonly status: ClusterStatus;
-  /** Damage beyond the fault budget excuses missing answers. */
+  /** Missing answers are excused if the run has more damage than the protocol claims to survive. */
   readonly budget: FaultBudgetTracker;
   readonly heal: Scenario['heal'];
   readonly guarantees: Guarantees;
@@ -43,7 +43,7 @@ export class SingleProbes implements Probes {
   readonly #pending = new Map<MessageId, RoomId>();
   /** The sender of each pending probe that was refused. */
   readonly #refused = new Map<MessageId, NodeId>();
-  readonly #repeatedWhen = new Set<string>();
+  readonly #usedRetries = new Set<string>();
   readonly #workingRooms = new Set<RoomId>();
 
   constructor(context: PostHealContext) {
@@ -76,8 +76,8 @@ export class SingleProbes implements Probes {
     const { checker, heal, requests } = this.#context;
     const isStalled = stalledUs * 2 >= heal.withinUs;
     const when = isStalled ? 'stalled' : 'nothing due';
-    if (this.#repeatedWhen.has(when) || (!isStalled && checker.pending() !== undefined)) return;
-    this.#repeatedWhen.add(when);
+    if (this.#usedRetries.has(when) || (!isStalled && checker.pending() !== undefined)) return;
+    this.#usedRetries.add(when);
     for (const [messageId, node] of [...this.#refused]) {
       const room = this.#pending.get(messageId);
       this.#refused.delete(messageId);

@@ -38,7 +38,7 @@ export class ProgressWatch implements Property {
   /** The time of the latest progress, rounded up to a call of this method. */
   poll(): number {
     // Repeated test messages (probes) are copied to disks too.
-    const isNew = this.#hasNewReport || (this.#checker.usesCursors && this.#status.copiedUs > this.#latestUs);
+    const isNew = this.#hasNewReport || (this.#checker.usesCursors && this.#status.lastCopyUs > this.#latestUs);
     this.#hasNewReport = false;
     if (isNew) this.#targetSlots = this.#status.newestSlots();
     if (isNew || this.#isAnyCatchingUp()) this.#latestUs = this.#simulator.nowUs;

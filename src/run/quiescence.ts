@@ -20,7 +20,7 @@ export interface Activity {
 const [eventsDivisor, minEvents, maxEvents] = [25, 250, 20_000];
 
 /** Without timers, only a disk operation can end a silence. This is longer than nearly all of them. */
-const lastQuietUs = 100_000;
+const finalSilenceUs = 100_000;
 
 export interface QuiescenceOptions {
   readonly simulator: Simulator;
@@ -84,7 +84,7 @@ export class QuiescenceWatch {
 
   get isQuiescent(): boolean {
     const { nowUs, lastArrivalUs } = this.#options.simulator;
-    return this.#areTimersStopped && nowUs > Math.max(lastArrivalUs, this.#quietSince.atUs + lastQuietUs);
+    return this.#areTimersStopped && nowUs > Math.max(lastArrivalUs, this.#quietSince.atUs + finalSilenceUs);
   }
 
   #onPacket(from: NodeId, to: NodeId, kind: string): void {

@@ -56,7 +56,7 @@ export class RepeatedProbes implements Probes {
   }
 
   get isPending(): boolean {
-    return this.#unprovenRooms().length > 0;
+    return this.#pendingRooms().length > 0;
   }
 
   start(): void {
@@ -80,7 +80,7 @@ export class RepeatedProbes implements Probes {
     if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > heal.withinUs * 3) return;
     const round = ++this.#round;
     this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(heal.withinUs / 8));
-    for (const { senders, cannotSend, cannotReceive } of this.#unprovenRooms()) {
+    for (const { senders, cannotSend, cannotReceive } of this.#pendingRooms()) {
       for (const [index, sender] of (cannotReceive.length > 0 ? senders : cannotSend).entries()) {
         simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#send(sender, round));
       }
@@ -90,7 +90,7 @@ export class RepeatedProbes implements Probes {
   /** A stuck client might still get its last messages, so their absence is no violation. */
   giveUp(): Symptom | undefined {
     const { messages } = this.#context.checker;
-    const rooms = this.#unprovenRooms();
+    const rooms = this.#pendingRooms();
     this.#rooms.clear();
     for (const state of rooms) {
       const stuck = acceptsNothing(state)
@@ -144,13 +144,14 @@ export class RepeatedProbes implements Probes {
   #send(sender: Member, round: number): void {
     const { simulator, requests } = this.#context;
     const { node, room } = sender;
-    if (!this.#unprovenRooms().some((state) => state.room === room)) return;
+    if (!this.#pendingRooms().some((state) => state.room === room)) return;
     const messageId = `probe-${room}-${simulator.node(node).name}${round === 1 ? '' : `.${round}`}`;
     this.#sent.set(messageId, { sender, atUs: simulator.nowUs });
     requests.perform(node, { kind: 'broadcast', room, message: makeMessage(messageId, 'still there?') });
   }
 
-  #unprovenRooms(): readonly RoomState[] {
+  /** The rooms in which some member has not yet shown that it can send or receive. */
+  #pendingRooms(): readonly RoomState[] {
     const { checker, budget } = this.#context;
     return [...this.#rooms].flatMap(([room, all]) => {
       const members = all.filter(

@@ -2,7 +2,10 @@
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, Violation } from '../contract/index.ts';
 
-/** `violated` wins over `stuck`, and `stuck` over `vacuous`. */
+/**
+ * `stuck`: the system makes no progress. `vacuous`: too little happened to prove anything. `violated` wins over
+ * `stuck`, and `stuck` over `vacuous`.
+ */
 export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
 
 /**
@@ -11,6 +14,7 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  * - `fault`: a rule of the fault plan never happened.
  * - `random-fault`: a fault of another section never happened, such as `network.loss`.
  * - `trigger`: the event that a `hold` waits for never happened.
+ * - `sometimes`: a coverage point of the protocol was never reached.
  * - `refused`: too many messages were refused.
  * - `at-least`: a count that each seed must reach, or a share of seeds if `ofPpm` is below 1,000,000.
  *
@@ -55,7 +59,7 @@ export interface ReplicaCopy {
   readonly pendingOperations: number;
 }
 
-/** The last fault that could have lost the message; see `decisiveMomentOf`. */
+/** The last fault that could have lost the message, and where the copies of the message were just before. */
 export interface DecisiveMoment {
   readonly atUs: number;
   readonly event: number;
@@ -100,8 +104,10 @@ export type StuckCause =
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'
+  // A room accepts no test message after the faults are healed.
   | 'probe-unaccepted'
   | 'read-unanswered'
+  // The read at the end of the run does not complete.
   | 'read-back-short';
 
 export interface Stuck {
@@ -116,6 +122,7 @@ export interface Stuck {
 export interface RunResult {
   readonly scenario: string;
   readonly protocol: string;
+  /** The deliberate bug that the protocol ran with, if any. */
   readonly mutant: string | null;
   readonly seed: string;
   readonly verdict: Verdict;
@@ -135,7 +142,7 @@ export interface RunResult {
   readonly asExpected: boolean;
   /** In order of events; empty unless violated. */
   readonly violations: readonly RunViolation[];
-  /** 16 hex digits. */
+  /** A hash of all events: 16 hex digits. */
   readonly digest: string;
   readonly events: number;
   readonly virtualUs: number;
@@ -147,12 +154,12 @@ export interface RunResult {
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
-  /** The protocol's `sometimes` assertions that were never reached. */
+  /** The protocol's coverage points (`sometimes`) that were never reached. */
   readonly neverReached: readonly string[];
   readonly unmet: readonly UnmetExpectation[];
   /** Whether a violation ended the run early, so that unmet expectations might still have been met. */
   readonly endedEarly: boolean;
-  /** Faults that exceeded the protocol's fault budget. They excuse late and missing messages. */
+  /** Faults beyond what the protocol claims to survive. They excuse late and missing messages. */
   readonly beyondBudget: readonly string[];
   /** Virtual time from the request for a message to each of its deliveries; zeros without deliveries. */
   readonly latencyUs: Percentiles;
@@ -226,7 +233,7 @@ function upperEdgeOf(bucket: number): number {
 
 /**
  * The kind of a failure, without nodes or times: the first violated property and clause
- * (`persisted/missing-after-restart`), the clause that a stuck run leaves undecided, or
+ * (`persisted/accepted-lost`), the clause that a stuck run leaves undecided, or
  * `stuck/bound` if a limit ended the run. Undefined for a run that did not fail.
  */
 export function signatureOf({

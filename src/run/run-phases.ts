@@ -25,12 +25,13 @@ const pollIntervalUs = 50_000;
 const quiescencePollIntervalUs = 10_000;
 
 /** The wait for a skipped message ends after this time, even if `heal.within` is longer. */
-const settledUs = 30_000_000;
+const skippedWaitUs = 30_000_000;
 
 /** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
 const minQuietPeriods = 4;
 
 export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
+  /** Injects the faults. */
   readonly nemesis: Nemesis;
   readonly operations: readonly TimedOperation[];
   readonly probing: Omit<PostHealOptions, 'performed' | 'isNextMessageDue'>;
@@ -44,9 +45,9 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
 
 /**
  * 1. Chaos: operations and faults. Begins when all nodes have started.
- * 2. Heal: all faults end, except on retired nodes, which stay broken. In core mode only a quorum of each shard is
- * healed. When the last packet in flight has arrived, clients send probe messages. Every pending delivery and answer
- * must then arrive. The phase times out after `heal.within` without progress.
+ * 2. Heal: all faults end, except on retired nodes, which stay broken. In core mode only a quorum of each shard (the
+ * core) is healed. When the last packet in flight has arrived, clients send test messages (probes). Every pending
+ * delivery and answer must then arrive. The phase times out after `heal.within` without progress.
  * 3. Final read: every room is read once, from its oldest message.
  * 4. Quiescence: if nothing is broken, disks must stop growing, and only heartbeats may be sent.
  */
@@ -65,7 +66,7 @@ export class RunPhases {
   readonly #diagnosis: StuckDiagnosis;
   #isOverdue = false;
   /** The start of the phase, or the latest progress in it. */
-  #advancedUs = 0;
+  #progressUs = 0;
 
   constructor(options: RunPhasesOptions) {
     this.#options = options;
@@ -197,7 +198,7 @@ export class RunPhases {
       return;
     }
     this.#probes.start();
-    this.#advanceTo(simulator.nowUs + probeGapUs);
+    this.#markProgress(simulator.nowUs + probeGapUs);
     this.#poll();
   }
 
@@ -205,7 +206,7 @@ export class RunPhases {
     const { simulator, heal } = this.#options;
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
       if (heal.mode === 'core') this.#crashPartlyCutOff();
-      if (this.#finalRead.pollReplay()) this.#advanceTo(simulator.nowUs);
+      if (this.#finalRead.pollReplay()) this.#markProgress(simulator.nowUs);
       if (!this.#isPending()) {
         this.#nextPhase();
         return;
@@ -214,7 +215,7 @@ export class RunPhases {
       this.#probes.repeat(stalledUs);
       const crashLoop = this.#diagnosis.findCrashLoop(stalledUs);
       if (crashLoop !== undefined) this.#endStuck(crashLoop);
-      else if (stalledUs >= heal.withinUs || this.#isSettled(stalledUs)) this.#onDeadline();
+      else if (stalledUs >= heal.withinUs || this.#isVerdictFinal(stalledUs)) this.#onDeadline();
       else this.#poll();
     });
   }
@@ -223,9 +224,9 @@ export class RunPhases {
    * Whether more waiting cannot change the verdict: everything works again, and each message that is still owed has
    * been skipped. If such a message came later, it would be out of order.
    */
-  #isSettled(stalledUs: number): boolean {
+  #isVerdictFinal(stalledUs: number): boolean {
     const { messages, usesCursors } = this.#options.checker;
-    const isDue = stalledUs >= settledUs && stalledUs - pollIntervalUs < settledUs;
+    const isDue = stalledUs >= skippedWaitUs && stalledUs - pollIntervalUs < skippedWaitUs;
     if (!isDue || usesCursors || messages === undefined || this.#probes.isPending || this.#finalRead.isPending)
       return false;
     const missingCount = (isFinished: boolean) => {
@@ -236,17 +237,17 @@ export class RunPhases {
     return skippedCount > 0 && skippedCount === missingCount(true);
   }
 
-  #advanceTo(timeUs: number): void {
-    if (timeUs <= this.#advancedUs) return;
-    this.#advancedUs = timeUs;
+  #markProgress(timeUs: number): void {
+    if (timeUs <= this.#progressUs) return;
+    this.#progressUs = timeUs;
     this.#diagnosis.onProgress();
   }
 
   /** The time since the last progress. */
   #stalledUs(): number {
     const { simulator } = this.#options;
-    this.#advanceTo(this.#progress.poll());
-    return simulator.nowUs - this.#advancedUs;
+    this.#markProgress(this.#progress.poll());
+    return simulator.nowUs - this.#progressUs;
   }
 
   #isPending(): boolean {
@@ -290,7 +291,7 @@ export class RunPhases {
     const { simulator, checker } = this.#options;
     checker.settled();
     this.#finalRead.start(readers, this.stuck !== undefined);
-    this.#advanceTo(simulator.nowUs);
+    this.#markProgress(simulator.nowUs);
     this.#poll();
   }
 
@@ -306,7 +307,7 @@ export class RunPhases {
       simulator.stop();
       return;
     }
-    this.#advancedUs = simulator.nowUs;
+    this.#progressUs = simulator.nowUs;
     this.#pollQuiescence(
       new QuiescenceWatch({
         simulator,
@@ -340,7 +341,7 @@ export class RunPhases {
     if (watch.areTimersStopped || !watch.isQuiet) return false;
     if (checker.pending() === undefined) {
       watch.stopTimers();
-      this.#advancedUs = this.#options.simulator.nowUs;
+      this.#progressUs = this.#options.simulator.nowUs;
       return false;
     }
     if (isOverdue) this.#reportOverdue();

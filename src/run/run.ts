@@ -1,4 +1,8 @@
-/** Runs a scenario with a protocol, and explains its first violation. */
+/**
+ * Runs a scenario with a protocol, and explains its first violation. A *schedule* is a seed, or a list of decisions to
+ * replay (base `defaults`). The *causes* of a violation are its timeline (`path`), and the state of the disks when its
+ * message was lost (`moment`).
+ */
 import type { Violation } from '../contract/index.ts';
 import type { RecordedDecision } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
@@ -117,8 +121,8 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   };
 }
 
-function quantilesOf(lengths: Histogram): Percentiles {
-  return { p50: lengths.quantile(500_000), p99: lengths.quantile(990_000), max: lengths.max };
+function quantilesOf(durations: Histogram): Percentiles {
+  return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
 
 /** The limit for a handler that is already known not to end. */

@@ -1,8 +1,8 @@
 /**
- * Checks that a run is a pure function of code, scenario and schedule. The run is executed again,
- * with the protocol's code evaluated for each process, and must have the same digest. If not,
- * bisection finds the first event that differs. A run with an endless handler is not checked: real
- * time decides where it stops.
+ * Checks that a run is a pure function of code, scenario and schedule. The run is executed again, with the protocol's
+ * code evaluated for each process, and must have the same digest. If not, bisection finds the first event that differs.
+ * A run with an endless handler is not checked: real time decides where it stops. The *digest* is a hash of all events,
+ * and a *checkpoint* is its value after one event.
  */
 import type { Violation } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
@@ -198,15 +198,15 @@ function divergingWindow(
   if (divergence !== undefined) return { after: Math.max(after, divergence.after), by: divergence.by };
   if (one.events === other.events && one.digest === other.digest) return undefined;
   const shorter = Math.min(one.events, other.events);
-  const alike = [one, other].map(
+  const lastCommon = [one, other].map(
     ({ checkpoints }) => checkpoints.items.findLast(({ event }) => event <= shorter)?.event,
   );
   return {
-    after: Math.max(after, Math.min(...alike.map((event) => event ?? 0))),
+    after: Math.max(after, Math.min(...lastCommon.map((event) => event ?? 0))),
     by: one.events === other.events ? shorter : shorter + 1,
   };
 }
 
-function descriptionsNear(happened: EventDescriptions, event: number, around: number): EventDescriptions {
-  return new Map([...happened].filter(([at]) => Math.abs(at - event) <= around));
+function descriptionsNear(descriptions: EventDescriptions, event: number, around: number): EventDescriptions {
+  return new Map([...descriptions].filter(([at]) => Math.abs(at - event) <= around));
 }

@@ -1,6 +1,6 @@
 /**
- * Names the cause of a stuck run. An unanswered probe message or read is the symptom; the status of programs often
- * shows the reason.
+ * Names the cause of a stuck run. An unanswered test message (probe) or read is the symptom; the status of programs
+ * often shows the reason.
  */
 import type { NodeId } from '../contract/index.ts';
 import type { ProgramStatus, Simulator } from '../simulator/index.ts';
@@ -12,7 +12,7 @@ export interface Symptom {
   readonly reason: string;
 }
 
-/** Why the run cannot go on, and the clause that stays undecided. */
+/** Why the run cannot go on, and the rule (clause) of a property that it therefore neither passes nor violates. */
 export interface StuckReason {
   readonly reason: string;
   readonly undecidedClause: { readonly property: string; readonly clause: string };
@@ -66,6 +66,7 @@ export class StuckDiagnosis {
       .map(({ name, status }) => ({ node: name, lines: status.output }));
     return {
       reason: deeper === undefined ? symptom.reason : `${deeper.reason}; ${symptom.reason}`,
+      // `read-back-short`: the read at the end of the run did not complete.
       undecidedClause: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', clause: cause },
       details: { cause, nodes: nodes.map((id) => this.#simulator.node(id).name), output },
     };

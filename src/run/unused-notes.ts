@@ -1,3 +1,4 @@
+/** Finds the parts of a scenario that have no effect with its protocol. */
 import type { Role } from '../contract/index.ts';
 import { holdsRooms } from '../contract/values.ts';
 import { type LinkClass, linkClasses, perLinkKeys, type Scenario, triggerEventsOf } from '../scenario/index.ts';
@@ -7,7 +8,7 @@ import { observationsOf } from './checker.ts';
 /** By node id. Empty if the layout broke the contract. */
 type Nodes = readonly ({ readonly spec: Pick<SimNodeSpec, 'role'> } | undefined)[];
 
-/** Warnings about parts of the scenario that have no effect with this protocol. */
+/** One note for the report about each such part. */
 export function unusedNotes(scenario: Scenario, protocol: SystemUnderTest, nodes: Nodes): readonly string[] {
   return [
     ...unusedTopology(scenario, protocol),

@@ -1,4 +1,7 @@
-/** The verdict of a single run, and the expectations that it did not meet. */
+/**
+ * The verdict of a single run, and the expectations that it did not meet. A run is `vacuous` if it has no violation,
+ * but too little happened to prove anything. The *nemesis* injects the faults.
+ */
 import type { Violation } from '../contract/index.ts';
 import { catalogue, type Nemesis, randomFaultShares } from '../faults/index.ts';
 import type { Expectation, Scenario } from '../scenario/index.ts';
@@ -43,7 +46,7 @@ function isExpected(verdict: Verdict, run: VerdictInput): boolean {
 }
 
 const allSeedsPpm = 1_000_000;
-/** One seed of a batch is enough. */
+/** The share of seeds that must meet an expectation, if one seed is enough. */
 const anySeedPpm = 0;
 
 /** The counts of a run that are compared with the scenario's expectations. */

@@ -66,18 +66,20 @@ export class Episodes {
     this.#clients = nodesHitBy({ hits: 'client' }, options.profile).map(({ name }) => name);
     this.#victim = draws.oneOf(this.#clients);
     const others = options.senders.filter(({ client }) => client !== this.#victim);
+    // With `lurker`, the victim never sends.
     this.#senders = options.focus.has('lurker') && others.length > 0 ? others : options.senders;
   }
 
-  /** A restart counts as two episodes. */
+  /** Adds `count` episodes. If the seed has one fault class, an episode with a restart counts as two. */
   addAll(count: number): void {
     const { kinds, horizonUs } = this.#options;
     for (let done = 0; done < count && this.nowUs < horizonUs; done++) {
       this.#addMessages();
       if (this.#has('silences', 60)) this.nowUs += this.#drawSilence();
       if (kinds.length === 0) continue;
-      const own = kinds[done % kinds.length]!;
-      const kind = done < kinds.length ? own[0]! : this.#draws.oneOf(own);
+      const ofClass = kinds[done % kinds.length]!;
+      const kind = done < kinds.length ? ofClass[0]! : this.#draws.oneOf(ofClass);
+      // With `again`, a second fault hits the recovery from this one.
       this.#addOutage(kind, this.#has('again', 80));
       if (kind.restarts) done += kinds.length === 1 ? 1 : 0;
     }
@@ -97,6 +99,7 @@ export class Episodes {
     this.#addFault(durationUs, { at: '0s', disconnect: this.#victim, for: formatLength(durationUs) });
   }
 
+  /** Whether the seed boosts the feature, and a draw with this chance succeeds. */
   #has(feature: Feature, percent = 100): boolean {
     return this.#options.focus.has(feature) && this.#draws.chance(percent);
   }
@@ -113,7 +116,7 @@ export class Episodes {
     this.nowUs += count * everyUs + 4 * this.#messageLatencyUs + draws.logUniform(20_000, secondUs);
   }
 
-  #addOutage(kind: OutageKind, hasSecond: boolean): void {
+  #addOutage(kind: OutageKind, hasSecondFault: boolean): void {
     const draws = this.#draws;
     const { profile, roundTripUs, kinds } = this.#options;
     const client = draws.chance(80) ? this.#victim : draws.oneOf(this.#clients);
@@ -132,11 +135,11 @@ export class Episodes {
     // Clients back off, so a longer outage takes longer to recover from.
     const recoveryUs = 2 * profile.reconnectUs + 20 * roundTripUs + Math.min(durationUs, 5 * secondUs) + secondUs / 2;
     const second = draws.oneOf(draws.oneOf(kinds));
-    if (hasSecond && draws.chance(this.#has('at-reconnect') ? 80 : 25)) {
+    if (hasSecondFault && draws.chance(this.#has('at-reconnect') ? 80 : 25)) {
       const secondRule = this.#ruleOf(second, this.#drawTarget(second, client), draws.logUniform(10_000, secondUs));
       this.#addFault(this.nowUs, { ...reconnect, wait: `0s..${duration(handshakeUs)}`, ...secondRule });
       this.nowUs += 2 * recoveryUs;
-    } else if (hasSecond) {
+    } else if (hasSecondFault) {
       this.nowUs += draws.chance(second.restarts ? 50 : 15) ? draws.logUniform(1_000, recoveryUs) : recoveryUs;
       this.#addOutage(second, false);
     } else this.nowUs += recoveryUs;
@@ -145,7 +148,7 @@ export class Episodes {
   /** A short fault of another class begins during the outage, and after the client has sent a message. */
   #addOverlap(first: OutageKind, client: string | undefined, durationUs: number): void {
     const draws = this.#draws;
-    const kind = draws.oneOf(draws.oneOf(this.#options.kinds.filter((own) => !own.includes(first))));
+    const kind = draws.oneOf(draws.oneOf(this.#options.kinds.filter((ofClass) => !ofClass.includes(first))));
     const afterUs = draws.integer(0, Math.floor(durationUs / 2));
     this.#send(this.#drawSender(client), this.nowUs + Math.floor(afterUs / 2), 1, 0);
     const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), draws.logUniform(2_000, durationUs));

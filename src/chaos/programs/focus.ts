@@ -20,15 +20,18 @@ const extraPercent = {
   timers: 15,
   /** Many messages in one tick, and from several clients at once. */
   bursts: 15,
+  /** Messages contain characters of several bytes. */
   unicode: 40,
   /** Sizes go up to the limit. */
   large: 5,
   /** Slow links and slow disks widen every race. */
   'slow-links': 25,
   'slow-disks': 15,
+  /** Messages go to several rooms. */
   rooms: 10,
   /** The client that most faults hit never sends, so only a heartbeat shows it a dead connection. */
   lurker: 25,
+  /** One client joins or connects after the first messages. */
   'late-joiner': 10,
 } as const;
 
@@ -55,11 +58,11 @@ const withoutFaults: readonly (readonly Feature[])[] = [
   ['bursts', 'rooms', 'late-joiner', 'slow-links'],
 ];
 
-/** `turn` counts the earlier seeds of the same fault class, so consecutive turns cycle through all sets. */
-export function drawFocus(draws: Draws, turn: number, hasFaults: boolean): Focus {
+/** `seedsBefore` counts the earlier seeds of the same fault class, so the seeds of a class cycle through all sets. */
+export function drawFocus(draws: Draws, seedsBefore: number, hasFaults: boolean): Focus {
   const sets = hasFaults ? withFaults : withoutFaults;
   const features = Object.keys(extraPercent).sort() as Feature[];
-  const set = sets[turn % sets.length]!;
+  const set = sets[seedsBefore % sets.length]!;
   const extras = features.filter((feature) => draws.part(feature).chance(extraPercent[feature]));
   // A lurker has no messages in flight.
   return new Set([...set, ...extras.filter((feature) => feature !== 'lurker' || !set.includes('in-flight'))]);

@@ -19,9 +19,9 @@ export interface Outage {
 
 export interface OutageKind {
   readonly weight: number;
-  /** `disk`: a server that writes files. */
+  /** The target of the fault. `disk` is a server that writes files. */
   readonly hits: 'client' | 'server' | 'disk';
-  /** Each start of a process costs as much as a hundred messages. */
+  /** The fault restarts a process, which costs as much real time as a hundred messages. */
   readonly restarts?: true;
   /** The fault matters only once buffers are full. */
   readonly needsBacklog?: true;
@@ -30,7 +30,7 @@ export interface OutageKind {
 
 const isolate = ({ target, length }: Outage) => ({ partition: { isolate: target }, for: length });
 
-/** A round trip then takes about as long as the timer. */
+/** A `grey` link is slow and lossy. A round trip on it takes about as long as the timer. */
 const delay = ({ draws, target, length, timerUs }: Outage) => ({
   grey: target,
   loss: draws.oneOf(['0%', '0%', '20%']),
@@ -41,7 +41,7 @@ const delay = ({ draws, target, length, timerUs }: Outage) => ({
 const crash = ({ target, length }: Outage) => ({ crash: target, restart: length });
 const pause = ({ target, length }: Outage) => ({ pause: target, for: length });
 
-const step = ({ draws, target, timerUs }: Outage) => ({
+const clockStep = ({ draws, target, timerUs }: Outage) => ({
   'clock-step': target,
   by: draws.chance(70) ? duration(2 * timerUs) : duration(draws.logUniform(1_000, 3_600_000_000)),
 });
@@ -98,8 +98,8 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
     { weight: 1, hits: 'disk', rule: ({ target, length }) => ({ 'disk-full': target, for: length }) },
   ],
   clocks: [
-    { weight: 3, hits: 'server', rule: step },
-    { weight: 1, hits: 'client', rule: step },
+    { weight: 3, hits: 'server', rule: clockStep },
+    { weight: 1, hits: 'client', rule: clockStep },
     { weight: 3, hits: 'server', rule: pause },
     { weight: 2, hits: 'client', rule: pause },
     {
@@ -118,18 +118,19 @@ export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: Progra
 }
 
 /**
- * One or two kinds of the class, for the whole run. None if the class has nothing to hit. The first kind follows the
- * golden ratio, so that a few consecutive seeds of the class (`turn`) cover the kinds in proportion to their weights.
+ * One or two kinds of the class, for the whole run. None if the class has nothing to hit. `seedsBefore` counts the
+ * earlier seeds of the class. It steps through the kinds by the golden ratio, so that a few seeds cover them in
+ * proportion to their weights.
  */
 export function drawOutageKinds(
   draws: Draws,
   faultClass: FaultClass,
-  turn: number,
+  seedsBefore: number,
   profile: ProgramProfile,
 ): readonly OutageKind[] {
   const possible = kinds[faultClass].filter((kind) => nodesHitBy(kind, profile).length > 0);
   const weighted = possible.flatMap((kind) => Array<OutageKind>(kind.weight).fill(kind));
-  const first = weighted[Math.floor(((((turn % 1_000) * 618) % 1_000) * weighted.length) / 1_000)];
+  const first = weighted[Math.floor(((((seedsBefore % 1_000) * 618) % 1_000) * weighted.length) / 1_000)];
   return first === undefined ? [] : [first, draws.oneOf(weighted)];
 }
 

@@ -12,6 +12,7 @@ export interface ProfiledNode {
   readonly name: string;
   readonly program: string;
   readonly isClient: boolean;
+  /** Generated outages never hit it, and its disk has no random faults. */
   readonly isReliable: boolean;
   /** It has written a file. */
   readonly usesDisk: boolean;
@@ -20,7 +21,7 @@ export interface ProfiledNode {
 }
 
 export interface ProgramProfile {
-  /** Without spare clients, and without jobs that have finished. */
+  /** Without the clients that boot only to read the history at the end, and without jobs that have finished. */
   readonly nodes: readonly ProfiledNode[];
   /** The rooms in which a message was delivered. */
   readonly rooms: ReadonlySet<string>;
@@ -35,6 +36,7 @@ export interface ProgramProfile {
 }
 
 const secondUs = 1_000_000;
+/** The part of the profiling run in which nobody sends. */
 const idle = { fromUs: 2 * secondUs, untilUs: 4 * secondUs };
 const offlineUs = 300_000;
 const endUs = 8 * secondUs;
@@ -66,7 +68,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
   const programs = simulator.nodes.flatMap((node) => (node?.spec.program && !node.spec.isSpare ? [node] : []));
-  const timersUs = roundest(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
+  const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
   return {
     nodes: programs.flatMap(({ id, name, spec: { role, program, isReliable = false } }) => {
       const { handles, name: programName } = program!;
@@ -82,15 +84,17 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   };
 }
 
+/** A fixed seed. Its name has no meaning. */
 const profilingSchedule = scheduleOfSeed('calm');
 
+/** A job is a server program that does its work and exits, such as a migration. */
 function finishedJobs({ nodes }: Simulator): ReadonlySet<string> {
   const isJob = ({ role, program }: SimNodeSpec) => role === 'server' && program?.isReady && !program.isRunning;
   return new Set(nodes.flatMap((node) => (node !== undefined && isJob(node.spec) ? node.name : [])));
 }
 
 /** People write round durations. The others come from jitter, or are the rest of a longer timer. */
-function roundest(durationsUs: readonly number[]): readonly number[] {
+function roundestDurations(durationsUs: readonly number[]): readonly number[] {
   const digits = (us: number) => String(us).replace(/0+$/, '').length;
   return [...new Set(durationsUs)].sort((a, b) => digits(a) - digits(b) || b - a).slice(0, maxTimers);
 }

@@ -1,6 +1,7 @@
 /**
  * Generates a random scenario for programs. The seed's number decides the fault classes and the size; the measured
- * profile decides the times.
+ * profile decides the times. The *focus* is the few features that the seed boosts. An *episode* is one outage with the
+ * messages around it.
  */
 import { type FaultClass, formatDuration, type Scenario } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
@@ -23,17 +24,24 @@ const secondUs = 1_000_000;
 /** Unless the scenario states `workload.size`. Common frameworks accept 100 KiB. */
 const defaultSizeBytes = { min: 0, max: 100_000 };
 
-/** Runs begin small again after this many rounds, so a search may start at any multiple. */
+/**
+ * Seeds come in rounds, and the first two rounds have few episodes. That repeats after this many rounds, so a search
+ * may start at any multiple.
+ */
 const roundsPerCycle = 100;
 
 /** Bounds the events of all silences and long outages of a run, for each episode. */
 const idleEventsPerEpisode = 800;
 
 /** The sections to add to the scenario file. */
-export function drawProgramRun(draws: Draws, subject: ProgramSubject, { classes, round, turn }: SeedClasses): Section {
+export function drawProgramRun(
+  draws: Draws,
+  subject: ProgramSubject,
+  { classes, round, seedsBefore }: SeedClasses,
+): Section {
   const { scenario, profile, data } = subject;
-  const focus = drawFocus(draws.part('focus'), turn, classes.length > 0);
-  const count = [3, 5][round % roundsPerCycle] ?? draws.part('size').logUniform(4, 12);
+  const focus = drawFocus(draws.part('focus'), seedsBefore, classes.length > 0);
+  const episodeCount = [3, 5][round % roundsPerCycle] ?? draws.part('size').logUniform(4, 12);
   const { network, roundTripUs } = drawNetwork(draws.part('network'), subject, classes, focus);
   const rooms = roomsOf(subject, focus);
   const connectedUs = secondUs + 20 * roundTripUs;
@@ -42,16 +50,16 @@ export function drawProgramRun(draws: Draws, subject: ProgramSubject, { classes,
   const joiner = focus.has('late-joiner') && 2 * connectedUs < endUs ? lateJoinerOf(subject, rooms) : undefined;
   const senders = sendersOf(subject, rooms).filter(({ client }) => client !== joiner);
   const kinds = classes
-    .map((name) => drawOutageKinds(draws.part(name), name, turn, profile))
-    .filter((own) => own.length > 0);
+    .map((name) => drawOutageKinds(draws.part(name), name, seedsBefore, profile))
+    .filter((ofClass) => ofClass.length > 0);
   const sizeBytes = isStated(data, 'workload', 'size') ? scenario.workload.sizeBytes : defaultSizeBytes;
   const startUs = joiner === undefined ? connectedUs : 2 * connectedUs;
-  const affordableUs = count * Math.max(3 * secondUs, idleEventsPerEpisode * profile.idleEventGapUs);
+  const affordableUs = episodeCount * Math.max(3 * secondUs, idleEventsPerEpisode * profile.idleEventGapUs);
   const horizonUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
   const options = { profile, focus, kinds, senders, sizeBytes, roundTripUs, startUs, horizonUs, endUs };
   const episodes = new Episodes(draws.part('episodes'), options);
   if (focus.has('late-joiner') && joiner === undefined && classes.includes('disconnects')) episodes.addLateStart();
-  episodes.addAll(count);
+  episodes.addAll(episodeCount);
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
   if (restart && scenario.guarantees.persisted && draws.part('restart').chance(60)) episodes.addFinalRestart(restart);
   const durationUs = Math.min(episodes.nowUs, endUs);
@@ -68,6 +76,7 @@ export function drawProgramRun(draws: Draws, subject: ProgramSubject, { classes,
     topology: { rooms: rooms.length },
     network,
     disk: drawDisk(draws.part('disk'), profile, classes, focus),
+    // Events of the same microsecond run in random order.
     order: 'drawn',
     workload: workloadOf(data, focus, senders.length > 0, durationUs),
     operations: [...(joiner === undefined ? [] : membership), ...episodes.operations],
@@ -121,7 +130,7 @@ function workloadOf(data: Section, focus: Focus, hasSenders: boolean, durationUs
   };
 }
 
-/** Between `zone` and `wan`. */
+/** A latency between the presets `zone` and `wan`. */
 const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 
 function drawNetwork(draws: Draws, { scenario, data }: ProgramSubject, classes: readonly FaultClass[], focus: Focus) {

@@ -14,7 +14,7 @@ export function drawLatencies(draws: Draws): Section {
   };
 }
 
-/** Between `zone` and `wan`. */
+/** A latency between the presets `zone` and `wan`. */
 const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 
 /** Between `ssd` and `hdd`, with a long tail. */
@@ -33,7 +33,7 @@ export function drawNetwork(draws: Draws, profile: Profile, { features }: Focus,
   const loss = shareOf('loss', 100, 150_000);
   const duplicate = shareOf('late-packets', 40, 200_000);
   const reorder = shareOf('late-packets', 60, 400_000);
-  // These copies arrive when their term, session or operation is over.
+  // A straggler is a late copy of a packet. It arrives when its term, session or operation is over.
   const straggle = shareOf('late-packets', 90, 400_000);
   const straggler = `${duration(failoverUs / 20)}..${duration(draws.logUniform(failoverUs / 2, failoverUs * 10))}`;
   return {

@@ -6,6 +6,7 @@ import type { Draws, Section } from '../draws.ts';
 import type { Feature } from './focus.ts';
 import { type RuleContext, RuleDraws } from './rules.ts';
 
+/** By feature, the rules that it adds. The other features change only the workload or the environment. */
 const rulesOf: Partial<Record<Feature, (rules: RuleDraws) => readonly Section[]>> = {
   restarts: (rules) => rules.restarts(),
   cuts: (rules) => rules.cuts(),

@@ -9,24 +9,31 @@ import type { Draws } from '../draws.ts';
 
 export type FocusRole = (typeof roles)[number];
 
-/** How often each feature is drawn against replicas, gateways and clients. */
+/** The weight of each feature if the role is replica, gateway or client. */
 const weights = {
   restarts: [3, 12, 12],
+  /** Partitions and disconnects. */
   cuts: [4, 3, 3],
+  /** Paused processes, stalled disks, and clients that stop reading. */
   stalls: [2, 2, 3],
   clocks: [1, 1, 5],
   failovers: [6, 1, 1],
+  /** Each new leader is cut off soon after its election. */
   'short-terms': [10, 0, 0],
+  /** A fault hits the recovery from another one. */
   'second-fault': [6, 3, 3],
   'slow-links': [4, 3, 3],
   'late-packets': [3, 9, 9],
   loss: [1, 3, 3],
   'disk-errors': [6, 0, 1],
+  /** Bits flip on disks. */
   rot: [5, 0, 0],
   'lost-nodes': [2, 0, 1],
+  /** Commands of operators, with faults that interrupt them. */
   commands: [8, 6, 1],
   reads: [2, 2, 2],
   membership: [1, 4, 4],
+  /** Small values for the protocol's settings, and a short retention. */
   'small-limits': [4, 5, 5],
 } as const;
 
@@ -93,7 +100,7 @@ function isPossible(feature: Feature, protocol: SystemUnderTest): boolean {
   }
 }
 
-/** One or two, mostly for the role. Arguments allow more conflicts. */
+/** One or two commands, mostly for the role. Commands with arguments are preferred, because they can conflict. */
 function drawCommands(draws: Draws, protocol: SystemUnderTest, role: FocusRole): readonly CommandSpec[] {
   const weighted = roles.flatMap((owner) =>
     commandsOf(protocol, owner).map((spec) => {

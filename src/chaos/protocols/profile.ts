@@ -29,24 +29,24 @@ export interface Profile {
   readonly usesDisks: boolean;
   /** How many packets of each kind arrived. */
   readonly packets: ReadonlyMap<string, number>;
-  /** Sending and receiving the kinds of packets that only start and recovery need. */
+  /** The sending and the receipt of each kind of packet that only startup and recovery use. */
   readonly recoveryEvents: readonly RecoveryEvent[];
-  /** The names of the protocol's `sometimes` assertions. */
+  /** The names of the protocol's coverage points: rare code that some runs should reach. */
   readonly sometimes: readonly string[];
 }
 
 interface RecoveryEvent {
-  /** As `after` in a fault plan. */
+  /** A trigger for a fault rule: the value of its key `after`. */
   readonly event: Section;
   /** The roles of the node at which the event happens, and of the other end. */
   readonly role: Role | undefined;
   readonly peer: Role | undefined;
 }
 
-const gapUs = 250_000;
+const broadcastGapUs = 250_000;
 
 /** Just before the fifth broadcast. */
-const crashAtUs = 5 * gapUs - 1_000;
+const crashAtUs = 5 * broadcastGapUs - 1_000;
 
 /** Faults of links last a millisecond or more, so shorter scales make no sense. */
 const minFailoverUs = 20_000;
@@ -62,11 +62,12 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     profiling.record(entry);
     if (profiling.failoverUs !== undefined) running?.stop();
   };
+  // The seed is fixed, and its name has no meaning.
   const { simulator } = execute(
     { ...options, scenario: profilingScenarioOf(scenario, downUs), schedule: scheduleOfSeed('calm'), keepGoing: true },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
-  const { broadcastUs = gapUs, failoverUs = gapUs, usesDisks, packets } = profiling;
+  const { broadcastUs = broadcastGapUs, failoverUs = broadcastGapUs, usesDisks, packets } = profiling;
   return {
     protocol,
     scenario,
@@ -107,7 +108,12 @@ function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
   return {
     ...scenario,
     chaos: undefined,
-    workload: { ...workload, ...others, broadcasts: topology.clients > 0 ? 8 : 0, everyUs: { min: gapUs, max: gapUs } },
+    workload: {
+      ...workload,
+      ...others,
+      broadcasts: topology.clients > 0 ? 8 : 0,
+      everyUs: { min: broadcastGapUs, max: broadcastGapUs },
+    },
     operations: [],
     faults: shards.map(crash),
     limits: { ...limits, events: 20_000 + 100 * topology.clients },

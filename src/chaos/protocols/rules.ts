@@ -1,6 +1,10 @@
 /**
  * Draws single rules of a fault plan, mostly aimed at one role of nodes (the seed's focus). All times are multiples of
  * the protocol's failover time.
+ *
+ * A rule is an entry of `faults:` in a scenario file; `faults/catalogue.ts` describes each key. The target `it` is the
+ * node at which the triggering event (`after`) happened. A *cut* is the set of links that a fault blocks. `sometimes`
+ * names a coverage point of the protocol.
  */
 import { type Draws, duration, type Section } from '../draws.ts';
 import type { Focus, FocusRole } from './focus.ts';
@@ -22,6 +26,7 @@ function isReplicated({ nodes }: Profile): boolean {
   return nodes.filter(({ role }) => role === 'replica').length > 1;
 }
 
+/** A range from half to one and a half times the duration. */
 function around(us: number): string {
   return `${duration(us / 2)}..${duration((3 * us) / 2)}`;
 }
@@ -235,6 +240,7 @@ export class RuleDraws {
     return faults.map((fault) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...fault }));
   }
 
+  /** Any fault, triggered by an event instead of a time. */
   #afterEvent(): Section {
     const draws = this.#draws;
     const { broadcastUs, failoverUs } = this.#profile;
@@ -269,7 +275,7 @@ export class RuleDraws {
     return this.#profile.usesDisks && this.#draws.chance(this.#powerLossPercent) ? 'power-loss' : 'crash';
   }
 
-  /** Some nodes of the role in the focus. */
+  /** Selects one or more nodes of the role that the seed aims at. */
   #target(): string {
     if (this.#role !== 'replica') return this.#draws.chance(70) ? this.#role : this.#allOfRole();
     if (!this.#isReplicated) return this.#allOfRole();

@@ -35,21 +35,23 @@ export function drawProtocolRun(subject: ChaosSubject, seed: string): Section {
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
   const longestUs = 2 * durationUs + 10 * deadlineUs;
-  // A drawn fault need not happen.
+  // These get `atLeast: 0`: the run is valid even if they never happen.
   const optional = [...randomFaultShares(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
-  const healsCore = draws.part('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && canSpareReplicas(profile);
+  const healsOnlyQuorum =
+    draws.part('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && canSpareReplicas(profile);
   return withDrawn(data, {
     network,
     disk: drawDisk(draws.part('disk'), profile, focus),
     clocks: drawClocks(draws.part('clocks'), focus),
+    // Events of the same microsecond run in random order.
     order: 'drawn',
     workload,
     operations,
     faults: drawFaults(draws.part('faults'), { profile, focus, durationUs, commands }),
     deadlines: { response: within, delivery: within },
-    heal: { within, ...(healsCore && { mode: 'core' }) },
+    heal: { within, ...(healsOnlyQuorum && { mode: 'core' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
-    atLeast: Object.fromEntries([...optional, ...(healsCore ? ['retire'] : [])].map((name) => [name, 0])),
+    atLeast: Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),
   });
 }
 
@@ -61,7 +63,7 @@ function canSpareReplicas({ protocol, scenario }: Profile): boolean {
 const deadlineFailovers = 40;
 const minDeadlineUs = 20_000_000;
 
-/** How often sizes and settings are drawn until they fit, and then settings alone. */
+/** Sizes and settings are drawn up to this many times until they fit. Then settings alone get as many tries. */
 const attempts = 6;
 
 interface Cluster {
@@ -86,7 +88,7 @@ function drawCluster(draws: Draws, subject: ChaosSubject, focus: Focus): Cluster
   return { data: stated, profile: measureProfile(subject) };
 }
 
-/** A scenario that states its cluster has only a few, so their profiles are cached. */
+/** A scenario that fixes its topology and settings yields few different clusters, so their profiles are cached. */
 const knownClusters = new WeakMap<Section, Map<string, Cluster>>();
 const maxKnownClusters = 200;
 

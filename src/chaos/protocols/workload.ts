@@ -89,7 +89,7 @@ export function drawOperations(
   return { operations, commands: commands.sort((one, other) => one.atUs - other.atUs) };
 }
 
-/** A command that another must follow takes something out of service, so it is rare. */
+/** A command with `followedBy` takes something out of service until the next command, so it is rare. */
 function drawCount(draws: Draws, spec: CommandSpec, { commands }: Focus): number {
   const isFocused = commands.includes(spec);
   if (!isFocused && !draws.chance(spec.followedBy === undefined ? 8 : 3)) return 0;
@@ -112,6 +112,7 @@ function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): Ti
     const kind = spec.arguments?.[name] as CommandArgument;
     // By name, so that the following command gets the same value.
     values[name] = drawArgument(kind, { ...context, draws: draws.part(name) });
+    // A `next room` is a new generation of a room, such as `general~2`.
     if (kind !== 'next room' || profile.scenario.topology.clients === 0) continue;
     uses.push([atUs + profile.failoverUs, { client: 'c1', join: values[name] }]);
     uses.push([atUs + 2 * profile.failoverUs, { client: 'c1', broadcast: values[name] }]);

@@ -1,7 +1,8 @@
 /**
  * Tracks which nodes run at normal speed, which links work, and since when. Derived from events of the simulator, not
  * from reports of the protocol. Times are virtual microseconds, and `Infinity` if the condition does not hold now.
- * Single lost packets do not matter: deadlines allow for retries.
+ * Single lost packets do not matter: deadlines allow for retries. A node is *degraded* while it runs, but too slowly or
+ * with a faulty disk or clock.
  */
 import type { LinkOutage, NodeId, NodeInfo } from '../../contract/index.ts';
 import { holdsRooms } from '../../contract/values.ts';
@@ -23,21 +24,21 @@ export class Connectivity {
   /** Nodes whose process runs and is not paused, and how many reasons degrade each of them. */
   readonly #isRunning: Uint8Array;
   readonly #degradations: Uint16Array;
-  readonly #memoryUs: number;
+  readonly #forgetAfterUs: number;
   /** Servers that do not run or are degraded, and outages between servers. */
   #failureCount: number;
   #serversHealthySinceUs = Number.POSITIVE_INFINITY;
   #outages: OutageRecord[] = [];
 
-  /** Failures that ended more than `memoryUs` ago are forgotten. */
-  constructor(nodes: readonly (NodeInfo | undefined)[], memoryUs: number) {
+  /** Failures that ended more than `forgetAfterUs` ago are forgotten. */
+  constructor(nodes: readonly (NodeInfo | undefined)[], forgetAfterUs: number) {
     this.#isClient = nodes.map((node) => node?.role === 'client');
     this.#servers = nodes.flatMap((node) => (node === undefined || node.role === 'client' ? [] : [node.id]));
     this.#runningSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
     this.#failingSinceUs = new Float64Array(nodes.length);
     this.#isRunning = new Uint8Array(nodes.length);
     this.#degradations = new Uint16Array(nodes.length);
-    this.#memoryUs = memoryUs;
+    this.#forgetAfterUs = forgetAfterUs;
     this.#failureCount = this.#servers.length;
   }
 
@@ -79,7 +80,7 @@ export class Connectivity {
     const record = this.#outages.find((each) => each.outage === outage);
     if (record === undefined) return;
     record.endedUs = nowUs;
-    this.#outages = this.#outages.filter(({ endedUs }) => endedUs + this.#memoryUs >= nowUs);
+    this.#outages = this.#outages.filter(({ endedUs }) => endedUs + this.#forgetAfterUs >= nowUs);
     if (this.#isBetweenServers(outage)) this.#removeFailure(nowUs);
   }
 

@@ -185,7 +185,7 @@ class Sessions {
   }
 }
 
-/** The current incarnation of each node. */
+/** The current incarnation of each node: the number of its process, which each boot increments. */
 export class Incarnations {
   readonly #latest: Int32Array;
   readonly #up: Uint8Array;

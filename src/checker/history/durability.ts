@@ -5,7 +5,8 @@
  *
  * Each sync updates the highest slot that a quorum agrees on. Only the ends of the logs are compared. Slots in between
  * only matter while ends diverge, and are checked only when a node uses a message that does not seem durable. A message
- * stays durable, whatever happens to the disks later.
+ * stays durable, whatever happens to the disks later. A `DiskReader` is code of the protocol that parses the synced
+ * files of one replica.
  */
 import type { DiskReader, NodeId, NodeInfo, RoomId, Slot } from '../../contract/index.ts';
 import { holdsRooms } from '../../contract/values.ts';
@@ -29,7 +30,7 @@ interface Agreement {
 
 export class QuorumDurability {
   /** When a message of any room last became durable in another log than before. */
-  copiedUs = 0;
+  lastCopyUs = 0;
   readonly #nowUs: () => number;
   readonly #broadcasts: Broadcasts;
   readonly #logs = new Map<NodeId, DiskLog>();
@@ -141,8 +142,8 @@ export class QuorumDurability {
     const isCopy = broadcast.durableIn !== undefined && broadcast.durableIn !== log;
     broadcast.durableIn = log;
     if (!isCopy || broadcast.request === undefined) return;
-    this.copiedUs = this.#nowUs();
-    broadcast.request.room.copiedUs = this.copiedUs;
+    this.lastCopyUs = this.#nowUs();
+    broadcast.request.room.lastCopyUs = this.lastCopyUs;
   }
 
   /** Whether a majority of each set of voters at this slot holds it. */

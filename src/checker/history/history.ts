@@ -2,6 +2,9 @@
  * The history of a run, recorded once and read by all properties: the log of each room (the agreed order of its
  * messages), the broadcasts and their outcomes, the members, and the progress of every node. Gets each event before the
  * properties do, and keeps its analysis of the latest `applied` or `delivered` for them. Nothing is checked here.
+ *
+ * A replica *applies* a message at a position of the log, and a client *delivers* it to its user. An *incarnation* is
+ * one process of a node, from boot to crash.
  */
 
 import { digest, messageIdOf } from '../../bytes/index.ts';
@@ -92,7 +95,7 @@ export class HistoryRecorder implements History, Property {
   readonly context: HistoryContext;
   readonly #rooms = new Map<RoomId, RoomRecord>();
   readonly #incarnations: Incarnations;
-  /** Clients that have reported `resumed` at least once. */
+  /** Clients that remember their deliveries across restarts. They show this by reporting `resumed`. */
   readonly #durableClients = new Set<NodeId>();
   readonly #appliedIsReported: boolean;
   #isSettled = false;
@@ -109,7 +112,7 @@ export class HistoryRecorder implements History, Property {
     const clients = context.nodes.filter((node) => node?.role === 'client');
     for (const { name, members } of context.rooms) {
       const room = this.room(name);
-      room.isOriginal = true;
+      room.existsFromStart = true;
       for (const number of members) {
         const client = clients[number - 1];
         if (client !== undefined) room.members.addInitialMember(client.id);

@@ -2,7 +2,8 @@
  * The members of one room, and the cursor of each: its highest delivered position. A position is *due* to a member that
  * must deliver it. Rooms may have 100,000 members that deliver every message. So a client with a single membership
  * interval and deliveries in order is just a record of four integers, and its next delivery touches nothing else. All
- * other clients have a `MembershipHistory` and no record.
+ * other clients have a `MembershipHistory` and no record. An *incarnation* is one process of a client, from boot to
+ * crash.
  */
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import {
@@ -119,7 +120,7 @@ export class RoomMembers {
   readonly #startCursors = new Map<NodeId, number>();
   /** Clients without a record that delivered something in this incarnation. */
   readonly #activeClients = new Set<NodeId>();
-  /** The order of each client's latest request to leave. */
+  /** The sequence number of each client's latest request to leave. */
   readonly #leaveRequests = new Map<NodeId, number>();
   /** How many records are due, and how many of those have reached `highestDelivered`. */
   #dueCount = 0;
@@ -185,7 +186,7 @@ export class RoomMembers {
     return { step: membership.deliver(position, messageId, matchesLog), isRepeat, expected };
   }
 
-  /** A join takes effect. `order` is that of its request. */
+  /** A join takes effect. `order` is the sequence number of its request, among all joins and leaves. */
   join(client: NodeId, position: number, order: number): void {
     const due = order > (this.#leaveRequests.get(client) ?? 0);
     this.#changedAt.set(client, position);

@@ -1,7 +1,7 @@
 /**
- * The full history of one client in one room: membership intervals, skipped positions, and
- * deliveries at wrong positions. Most clients have a single interval and deliver in order; for them
- * `members.ts` keeps four integers instead.
+ * The full history of one client in one room: membership intervals, skipped positions, and deliveries at wrong
+ * positions. Most clients have a single interval and deliver in order; for them `members.ts` keeps four integers
+ * instead. An *incarnation* is one process of the client, from boot to crash.
  */
 import type { MessageId } from '../../contract/index.ts';
 
@@ -79,7 +79,7 @@ export type DeliveryStep = 'next' | 'ahead' | 'behind' | 'again' | 'non-member';
 /** How a report relates to earlier reports of the same node. */
 export interface DeliveryOrder {
   readonly step: DeliveryStep;
-  /** Whether the client delivered this message before, in an incarnation that counts. */
+  /** Whether the client delivered this message before: in this incarnation, or in any if the client is durable. */
   readonly isRepeat: boolean;
   /** The position that should have come next. */
   readonly expected: number;

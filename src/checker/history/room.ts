@@ -1,6 +1,6 @@
 /**
  * One room as the checker knows it: its log (the agreed order of its messages), the progress of its replicas, and the
- * state of each broadcast.
+ * state of each broadcast. An *incarnation* is one process of a node, from boot to crash.
  */
 
 import { digest, messageIdOf } from '../../bytes/index.ts';
@@ -52,11 +52,11 @@ export class RoomRecord {
   highestRead = 0;
   /** The room is deleted after this position; undefined if it is not deleted. */
   end: number | undefined;
-  /** Whether the room exists from the start. Others exist once a node reports something in them. */
-  isOriginal = false;
+  /** Other rooms exist once a node reports something in them. */
+  existsFromStart = false;
   acceptedCount = 0;
   /** When one of its messages last became durable in another log than before: the progress of a move. */
-  copiedUs = 0;
+  lastCopyUs = 0;
   /** The time of each client's last progress in this room. */
   readonly advanceTimes = new ClientTimes();
   /** Accepted messages without a position in the log yet. */
@@ -73,7 +73,7 @@ export class RoomRecord {
   }
 
   get exists(): boolean {
-    return this.isOriginal || this.length > 0 || this.members.haveChanged;
+    return this.existsFromStart || this.length > 0 || this.members.haveChanged;
   }
 
   /** A replica applies a message at this position. Returns the position that should have come next. */
@@ -331,7 +331,9 @@ export class Broadcasts {
     this.latestRequested.request ??= request;
   }
 
-  /** Only the sender's first report counts, and only if the message was requested. */
+  /**
+   * Records that the sender begins to broadcast. Only its first report counts, and only if the message was requested.
+   */
   start(messageId: MessageId, room: RoomRecord, sender: NodeId, incarnation: number): void {
     const record = this.of(messageId);
     if (record.start !== undefined || record.request?.room !== room || record.request.sender !== sender) return;

@@ -6,7 +6,7 @@ import { getOrCreate } from '../../contract/maps.ts';
 import type { AnomalyCounts, MessageFinding } from './events.ts';
 import { never } from './records.ts';
 
-/** The property and the kind of finding of each clause. The properties describe the clauses. */
+/** For each rule (clause) that a message can break: the property that has the rule, and the kind of finding. */
 export const messageClauses = {
   'total-order': ['ordered', 'out-of-order'],
   'sender-order': ['ordered', 'out-of-order'],
@@ -14,14 +14,18 @@ export const messageClauses = {
   'delivered-twice': ['exactly-once', 'duplicated'],
   'never-broadcast': ['exactly-once', 'unexpected'],
   'bytes-changed': ['exactly-once', 'altered'],
+  // A message that was confirmed, or that no fault can have hit, reached nobody.
   validity: ['all-or-nothing', 'lost'],
   undelivered: ['all-or-nothing', 'not-delivered'],
   'delivered-to-non-member': ['all-or-nothing', 'unexpected'],
   'refused-yet-delivered': ['all-or-nothing', 'unexpected'],
   'outcome-changed': ['all-or-nothing', 'unexpected'],
+  // The same after a crash, or the message is gone from the room's history.
   'accepted-lost': ['persisted', 'lost'],
+  // A read lacks a message that was confirmed or delivered before the read began.
   stale: ['no-stale-reads', 'not-delivered'],
   late: ['bounded-latency', 'late'],
+  // The sender never learns the outcome.
   unresolved: ['liveness', 'stuck'],
 } as const satisfies Record<string, readonly [string, FindingKind]>;
 
@@ -30,7 +34,7 @@ export interface Anomaly {
   readonly messageId: MessageId;
   readonly related?: MessageId | undefined;
   readonly room: RoomId;
-  /** Undefined for the end of the history. */
+  /** The number of the event; undefined for the end of the history. */
   readonly at: number | undefined;
   /** Called only for the first anomaly of a finding. */
   describe(): { readonly description: string; readonly nodes: readonly (NodeId | undefined)[] };

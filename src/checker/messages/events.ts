@@ -1,4 +1,7 @@
-/** The input and the output of the message checker. Simulated runs and recorded logs both translate to these events. */
+/**
+ * The input and the output of the message checker. Simulated runs and recorded logs both translate to these events. A
+ * message is *owed* to a client that must get it. An *incarnation* is one process of a client, from boot to crash.
+ */
 import type { Finding, FindingKind, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
 export interface Moment {
@@ -100,6 +103,8 @@ export interface MessageVerdict {
   readonly findings: readonly MessageFinding[];
   readonly counts: MessageCounts;
   readonly persistence: Persistence;
-  /** Whether any message other than a probe reached a client through the system, and not as a local echo. */
+  /**
+   * Whether any message other than a probe reached a client through the system. A sender's local echo does not count.
+   */
   readonly hasDelivered: boolean;
 }

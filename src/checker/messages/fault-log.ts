@@ -1,6 +1,7 @@
 /**
  * The faults of a history, and whether one can explain that a message is missing or late. A fault has effects after its
  * end: clients reconnect with a backoff. So it counts until a later message has been delivered along the same path.
+ * Names that end in `At` are event numbers.
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { FaultScope, Moment } from './events.ts';
@@ -49,17 +50,17 @@ export class FaultLog {
     const { sender, sentUs = 0 } = message;
     let senderWorkedAt: number | undefined;
     let receiverWorkedAt: number | undefined;
-    // Late faults first: they need no search for a message that passed.
+    // Latest faults first: they need no search for a message that got through after them.
     const cause = this.all.findLast((fault) => {
       const { scope, node, endAt, endUs = never } = fault;
       if ((scope === 'client' && node !== sender && node !== receiver.node) || !filter(fault)) return false;
       if (endAt > message.sentAt) return true;
       if (scope === 'client' && node !== sender) {
-        receiverWorkedAt ??= lastPassedAt(message, receiver, ({ room, index }) => room.messages[index - 1]);
+        receiverWorkedAt ??= lastDeliveredSentAt(message, receiver, ({ room, index }) => room.messages[index - 1]);
         return endAt > receiverWorkedAt;
       }
-      senderWorkedAt ??= lastPassedAt(message, receiver, ({ previousOfSender }) => previousOfSender);
-      // Messages may take different paths through the servers, so one that passed proves less.
+      senderWorkedAt ??= lastDeliveredSentAt(message, receiver, ({ previousOfSender }) => previousOfSender);
+      // Messages may take different paths through the servers, so one that got through proves less.
       return endAt > senderWorkedAt || (scope !== 'client' && sentUs - endUs < this.#options.latencyLimitUs);
     });
     return cause !== undefined;
@@ -67,7 +68,7 @@ export class FaultLog {
 }
 
 /** The `sentAt` of the latest message that the receiver got before `message` was sent; -1 without one. */
-function lastPassedAt(
+function lastDeliveredSentAt(
   message: MessageRecord,
   { deliveries, node, mayEcho }: Receiver,
   previousOf: (message: MessageRecord) => MessageRecord | undefined,

@@ -1,4 +1,8 @@
-/** The messages of a membership that the receiver never got, and the delivery that skipped each of them. */
+/**
+ * Finds the messages that a client never got while it was a member of a room, and the delivery that skipped each of
+ * them. Names that end in `At` are event numbers. A message is *committed* once it is confirmed or delivered. Its
+ * `rank` is its place in an order that agrees with all deliveries.
+ */
 import { descendantsOf } from './order.ts';
 import {
   type MessageCheckerOptions,

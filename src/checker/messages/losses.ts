@@ -1,7 +1,7 @@
 /**
  * Decides which missing messages are owed under the guarantees, and names each: *lost* if nothing shows that it still
  * exists, else *not delivered*. A message is owed once it is confirmed or delivered anywhere, and always if no fault
- * can have hit it.
+ * can have hit it. Names that end in `At` are event numbers.
  */
 import { isLossy, isProbe, type NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -83,6 +83,7 @@ export class LossCheck {
     return guarantees.persisted || knowsFaults ? undefined : new Set();
   }
 
+  /** In a queue (`to: one`), each message is owed to any one consumer. */
   #checkQueue({ messages, receivers }: Room, anomalies: Anomalies): void {
     const consumers = receivers.filter(({ state, joinedAt }) => state === 'member' && joinedAt !== never);
     for (const message of consumers.length === 0 ? [] : messages) {
@@ -114,6 +115,7 @@ export class LossCheck {
       return;
     }
     const hasCrashed = knowsFaults && this.#faults.mayHaveCrashed(message.sentAt, skippedAt);
+    // Both clauses mean *lost*. `accepted-lost` blames persistence, and `validity` blames delivery.
     const lostClause = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
       clause: isLost ? lostClause : 'undelivered',

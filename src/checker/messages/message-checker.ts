@@ -3,6 +3,10 @@
  * protocols, programs and recorded logs. Duplicates, altered messages and contradictions in order are found at their
  * event. A missing message is reported only in the verdict, when it can no longer arrive, with the time of the delivery
  * that skipped it.
+ *
+ * A message is *committed* once it is confirmed or delivered, and *owed* to each client that must get it. An
+ * *incarnation* is one process of a client. *Probes* are test messages at the end of a run. Names that end in `At` are
+ * event numbers.
  */
 import { isLossy, isProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -199,8 +203,8 @@ export class MessageChecker {
     }
     const { firstReceiver } = message;
     const isRepeat = (receiver.incarnation ?? receiver).deliveries.has(message);
-    const isTaken = this.#options.guarantees.to === 'one' && firstReceiver !== undefined;
-    if (isRepeat || isTaken) this.#reportDuplicate(message, event, isRepeat ? node : firstReceiver);
+    const isConsumed = this.#options.guarantees.to === 'one' && firstReceiver !== undefined;
+    if (isRepeat || isConsumed) this.#reportDuplicate(message, event, isRepeat ? node : firstReceiver);
     if (isRepeat || !this.#isLocalEcho(message, event)) this.#arrived(message, receiver, event);
     else receiver.mayEcho = true;
     if (isRepeat) return;

@@ -1,21 +1,22 @@
 /**
  * Checks the order of first deliveries. Two consecutive deliveries of a receiver are an edge of a graph, and a total
  * order exists as long as this graph has no cycle. Ranks keep the graph sorted topologically, so an edge that agrees
- * with them needs no search.
+ * with them needs no search. A *sequence* is the deliveries of one client, or the items of one read.
  */
 import type { Anomalies } from './anomalies.ts';
 import type { FaultLog } from './fault-log.ts';
 import { type MessageCheckerOptions, type MessageRecord, type Sequence, unranked } from './records.ts';
 
-/** Leaves room for messages that the first receiver skipped. */
+/** The distance between new ranks. Leaves space for messages that the first receiver skipped. */
 const rankGap = 1024;
 
 /**
- * Each cycle costs a search. After this many displaced messages the graph stops growing, and ranks estimate the rest.
+ * Each cycle costs a search. After this many messages out of order the graph stops growing, and only ranks are
+ * compared.
  */
 const maxDisplaced = 1_000;
 
-/** `earlier` was delivered first, and belongs after the new message. */
+/** `earlier` was delivered first, but belongs after the new message. `by` names the evidence for that. */
 interface Inversion {
   readonly by: 'sender-order' | 'real-time' | 'positions' | 'receivers';
   readonly earlier: MessageRecord;

@@ -1,6 +1,7 @@
 /**
  * The history by message id: the sender, the outcome and the deliveries of each message. Fields that end in `At` are
- * event numbers. A message is *owed* to a client that must get it. Nothing is checked here.
+ * event numbers. A message is *owed* to a client that must get it. Nothing is checked here. An *incarnation* is one
+ * process of a client, from boot to crash.
  */
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
@@ -47,7 +48,10 @@ export class MessageRecord {
   confirmedAt = never;
   /** A local echo (the sender shows its own message without the system) does not count. */
   firstReceiver: NodeId | undefined;
-  /** For the order graph. Invariant: a successor has a higher rank. */
+  /**
+   * The order graph has an edge between two consecutive deliveries of a receiver. Ranks sort it topologically: a
+   * successor has a higher rank.
+   */
   rank = unranked;
   predecessors: readonly MessageRecord[] = noMessages;
   successors: readonly MessageRecord[] = noMessages;
@@ -87,7 +91,7 @@ export interface Interval {
 
 /** One membership of a client in a room, over all incarnations of the client. */
 export class Receiver extends Sequence {
-  /** Undefined in the first incarnation. */
+  /** The deliveries since the latest restart; undefined before the first restart. */
   incarnation: Sequence | undefined;
   /** Messages that are sent after this event are owed. */
   joinedAt = never;

@@ -1,6 +1,7 @@
 /**
  * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
- * The checker reads the events lazily, so a run whose positions show no anomaly costs only one object per event.
+ * The checker reads the events lazily, so a run whose positions show no anomaly costs only one object per event. A
+ * message is *owed* to a client that must get it, unless it is *excused*.
  */
 import { digest, messageIdOf } from '../../bytes/index.ts';
 import type {
@@ -35,10 +36,10 @@ const instantFaults: ReadonlyMap<string, FaultScope> = new Map([
   ),
 ]);
 
-/** An instant fault stands for those of its scope that follow within this time. */
+/** After a fault without a duration, further ones of the same scope are not recorded for this long. */
 const instantFaultUs = 100_000;
 
-/** The simulator's event and time of a fact. */
+/** A fact of the history, with the simulator's event number and time. */
 interface Entry {
   readonly fact: HistoryFact;
   readonly event: number;
@@ -52,7 +53,7 @@ export class RunHistory implements Property {
   readonly #history: HistoryRecorder;
   readonly #event: () => number;
   readonly #checker: MessageChecker;
-  /** The index is the `at` of the checker. */
+  /** The index of an entry is its event number (`at`) in the checker. */
   readonly #entries: Entry[] = [];
   #checkedCount = 0;
   #pending: { readonly entryCount: number; readonly description: string | undefined } | undefined;
@@ -201,10 +202,10 @@ export class RunHistory implements Property {
         this.#reads.set(operation.read, { startedAt: this.length, limit: operation.limit });
         break;
       case 'disconnect':
-        this.#begin(this.#disconnected, node);
+        this.#beginFault(this.#disconnected, node);
         break;
       case 'connect':
-        this.#end(this.#disconnected, node);
+        this.#endFault(this.#disconnected, node);
         break;
     }
   }
@@ -271,8 +272,8 @@ export class RunHistory implements Property {
 
   crashed(node: NodeId): void {
     this.add({ type: 'fault', scope: this.#isClient(node) ? 'client' : 'crash', node });
-    this.#end(this.#paused, node);
-    this.#end(this.#disconnected, node);
+    this.#endFault(this.#paused, node);
+    this.#endFault(this.#disconnected, node);
     if (this.#isClient(node)) this.add({ type: 'restarted', node, isDurable: this.#history.isDurableClient(node) });
   }
 
@@ -282,11 +283,11 @@ export class RunHistory implements Property {
   }
 
   paused(node: NodeId): void {
-    this.#begin(this.#paused, node);
+    this.#beginFault(this.#paused, node);
   }
 
   unpaused(node: NodeId): void {
-    this.#end(this.#paused, node);
+    this.#endFault(this.#paused, node);
   }
 
   degraded(node: NodeId): void {
@@ -314,12 +315,12 @@ export class RunHistory implements Property {
     }
   }
 
-  #begin(affected: Set<NodeId>, node: NodeId): void {
+  #beginFault(affected: Set<NodeId>, node: NodeId): void {
     if (!affected.has(node)) this.degraded(node);
     affected.add(node);
   }
 
-  #end(affected: Set<NodeId>, node: NodeId): void {
+  #endFault(affected: Set<NodeId>, node: NodeId): void {
     if (affected.delete(node)) this.recovered(node);
   }
 

@@ -1,7 +1,8 @@
 /**
  * Finds gaps that no single member shows, in rooms whose members come and go. If members miss nothing, the next message
  * of one member is the next message of all. Deliveries then form segments that no other message may interrupt, and the
- * history is correct exactly if the segments can be sorted.
+ * history is correct exactly if the segments can be sorted. A *segment* is a chain of messages that were delivered
+ * directly after each other. A message is *committed* once it is confirmed or delivered.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -18,7 +19,10 @@ import {
 /** Two messages that fit into no total order. */
 type Conflict = readonly [MessageRecord, MessageRecord];
 
-/** A precedes B if the end of A is below the start of B, or if A is a predecessor of B. */
+/**
+ * Message A must precede B if the end of A is below the start of B (both are event numbers), or if A is a predecessor
+ * of B.
+ */
 interface Constraints {
   startOf(message: MessageRecord): number;
   endOf(message: MessageRecord): number;
@@ -33,7 +37,7 @@ interface Member {
 
 const isCommitted = ({ committedAt }: MessageRecord) => committedAt !== never;
 
-/** Needs an order graph without contradictions. */
+/** Call this only if no two members got messages in different orders. */
 export function findHiddenGap(room: Room, isFinished: boolean, options: MessageCheckerOptions): Anomaly | undefined {
   const committed = room.messages.filter(isCommitted);
   const members = room.receivers

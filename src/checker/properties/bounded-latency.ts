@@ -3,7 +3,8 @@
  * wants to be connected gets connected before one. A client counts as connected only while it and its gateway run,
  * packets pass between them, and the gateway can reach a quorum of the room's shard. *all-or-nothing* checks that
  * everything arrives in the end; this property is about time. The time for a message starts again with each earlier
- * delivery in its room, so a client that catches up over a slow link is not late.
+ * delivery in its room, so a client that catches up over a slow link is not late. *Heal* is the moment at which all
+ * faults of the run end.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { Quorums } from '../cluster/connectivity.ts';
@@ -42,7 +43,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     this.#checkLate(client, history.room(name), position);
   }
 
-  /** The history still has the session. */
+  /** Runs before the history closes the session, so the client still counts as connected. */
   disconnected(client: NodeId): void {
     this.#checkSessionEnd(client);
   }
@@ -77,7 +78,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     }
     for (const room of rooms) {
       for (const { client, position } of this.#missingIn(room, maxNamed)) {
-        if (sessions.isConnected(client)) this.#reportUncovered(client, room, position);
+        if (sessions.isConnected(client)) this.#reportStillMissing(client, room, position);
       }
     }
   }
@@ -103,7 +104,7 @@ class BoundedLatency extends CommonProperty<Clause> {
       );
       if (position === undefined || room.log[position] === undefined) continue;
       if (this.#waitedUs(client, room, position, room.advanceTimes.get(client)) <= this.#deadlineUs) continue;
-      this.#reportUncovered(client, room, position, `; ${this.#limit}`);
+      this.#reportStillMissing(client, room, position, `; ${this.#limit}`);
     }
   }
 
@@ -126,7 +127,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     sinceUs = Math.max(
       sinceUs,
       advancedUs,
-      room.copiedUs,
+      room.lastCopyUs,
       sessions.wantedSinceUs(client),
       connectivity.runningSinceUs(client),
       connectivity.runningSinceUs(gateway),
@@ -144,7 +145,7 @@ class BoundedLatency extends CommonProperty<Clause> {
       .first;
   }
 
-  #reportUncovered(client: NodeId, room: RoomRecord, position: number, limit = ''): void {
+  #reportStillMissing(client: NodeId, room: RoomRecord, position: number, limit = ''): void {
     const description = `${this.#describeMissing(client, room, position)}${limit}`;
     this.context.reportViolation('uncovered', { description, nodes: [client], ...subjectAt(room, position) });
   }

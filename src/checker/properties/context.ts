@@ -3,15 +3,15 @@ import type { Finding, MessageId, NodeId, ObservationName, PropertyContext, Room
 import type { HistoryRecorder } from '../history/history.ts';
 import type { RoomRecord } from '../history/room.ts';
 
-/** The context of a common property: the whole history, and only their own clauses. */
+/** The context of a common property: the whole history, and a way to report violations of its own rules (clauses). */
 export interface CheckerContext<Clause extends string> extends Omit<PropertyContext, 'reportViolation' | 'history'> {
   readonly history: HistoryRecorder;
   reportViolation(clause: Clause, finding: Finding): void;
 }
 
 /**
- * Base of the common properties. They get no events that are {@link HistoryRecorder.isRoutine}: these tell them nothing
- * new.
+ * Base of the common properties. They get no routine events: a delivery or an `applied` that is in order, in time, and
+ * not the first for its message tells them nothing new.
  */
 export abstract class CommonProperty<Clause extends string> {
   protected readonly context: CheckerContext<Clause>;

@@ -1,7 +1,7 @@
 /**
- * **exactly-once**: a message has one position in its room, and does not change. A client delivers it once: over all
- * its incarnations if the client is durable, otherwise in each. A join or leave takes effect once, and a room is
- * deleted once. *all-or-nothing* checks that a message is delivered at all.
+ * **exactly-once**: a message has one position in its room, and does not change. A client delivers it once: across
+ * restarts if the client stores its progress, otherwise once after each boot. A join or leave takes effect once, and a
+ * room is deleted once. *all-or-nothing* checks that a message is delivered at all.
  */
 import type { Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { MessageReport } from '../history/room.ts';

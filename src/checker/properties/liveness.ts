@@ -60,6 +60,7 @@ class Liveness extends CommonProperty<Clause> {
   readonly #unreturned = new Map<number, { readonly client: NodeId; readonly room: RoomId }>();
   /** Answers that pending broadcasts may have waited for. Invariant: both times ascend. */
   readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
+  /** True once only the final reads of the run remain. Later requests are not tracked. */
   #isSettled = false;
 
   requested(client: NodeId, operation: Operation): void {
@@ -159,7 +160,10 @@ class Liveness extends CommonProperty<Clause> {
     this.#isSettled = true;
   }
 
-  /** Leaves out unaccepted probes: `RunPhases` waits for those itself. */
+  /**
+   * Describes the first request without an answer. Leaves out unaccepted probes, because the run waits for those
+   * itself.
+   */
   pending(): string | undefined {
     for (const item of this.#pendingItems()) if (item.clause !== 'probe-unaccepted') return item.description;
     return undefined;
@@ -266,7 +270,7 @@ class Liveness extends CommonProperty<Clause> {
     const { nowUs, deadlines } = this.context;
     if (nowUs() - atUs <= deadlines.responseUs) return;
     const advancedUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
-    const waitedUs = nowUs() - Math.max(atUs, advancedUs, room.copiedUs, this.#healthySinceUs(sender));
+    const waitedUs = nowUs() - Math.max(atUs, advancedUs, room.lastCopyUs, this.#healthySinceUs(sender));
     if (waitedUs <= deadlines.responseUs) return;
     const description = `${this.nameOf(sender)} waited ${formatMs(waitedUs)} for the outcome of ${messageId}, although nothing failed; the limit is ${formatMs(deadlines.responseUs)} (deadlines.response)`;
     this.context.reportViolation('late', { description, nodes: [sender], room: room.name, messageId });

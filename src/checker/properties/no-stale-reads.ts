@@ -1,7 +1,7 @@
 /**
  * **no-stale-reads**: a read returns messages of the room's log, and reaches at least to the last message that anyone
  * could know when the read began. *persisted* checks that the final reads of a run begin where requested and are
- * complete.
+ * complete. The *head* of a read is the newest position that it reports.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';

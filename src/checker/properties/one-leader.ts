@@ -1,4 +1,4 @@
-/** **one-leader**: in each shard, at most one node leads in an epoch, over all its incarnations. */
+/** **one-leader**: in each shard, at most one node leads in an epoch (in Raft: a term), even across restarts. */
 import type { NodeId, PropertyFactory } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { type CheckerContext, CommonProperty, impossibleChecks } from './context.ts';

@@ -22,7 +22,7 @@ const clauses = {
   'real-time': 'a broadcast that begins after position p was delivered or accepted gets a position after p',
 };
 
-/** The last message of one sender incarnation in the room's log, in order of broadcasting. */
+/** Of the messages in the room's log that a sender broadcast since its boot, the one that it broadcast last. */
 interface LatestMessage {
   readonly order: number;
   readonly position: number;
@@ -31,7 +31,9 @@ interface LatestMessage {
 
 class Ordered extends CommonProperty<keyof typeof clauses> {
   readonly #latestBySender = new Map<RoomRecord, Map<string, LatestMessage>>();
-  /** By room, the positioned message that began after the highest number of acceptances. */
+  /**
+   * By room, the message of the log whose broadcast began last, measured by how many messages were accepted before it.
+   */
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
 
   applied(node: NodeId, room: RoomId, position: number): void {
@@ -39,6 +41,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     if (report === undefined) return;
     const { expected, broadcast, match } = report;
     const { end = Number.POSITIVE_INFINITY } = report.room;
+    // `assigned`: this is the first report of the position, so it decides the message there.
     if (match === 'assigned') this.#checkNewPosition(node, report, position);
     if (position === expected && match !== 'differs' && position <= end) return;
     const finding = { nodes: [node], room, position, messageId: broadcast.messageId };
@@ -72,6 +75,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     if (match === 'same' && step === 'next') return;
     const finding = { nodes: [node], room, position, messageId: broadcast.messageId };
     const name = this.nameOf(node);
+    // `ahead`: the client skipped positions. `behind`: it delivers one that it had skipped.
     if (step === 'ahead' || step === 'behind') this.context.reportViolation('gap', this.#gap(node, report, position));
     if (match === 'differs') this.context.reportViolation('differs', this.#difference(node, report, position));
     if (match === 'unplaced') {

@@ -6,7 +6,7 @@ import type { Message, MessageId, Operation } from '../../contract/index.ts';
 import type { Simulator, TraceEntry } from '../../simulator/index.ts';
 import { mentions } from './mentions.ts';
 
-/** By the names of their counters. */
+/** Descriptions of disk faults that return no error, by the names under which the simulator counts them. */
 const silentFaults = new Map([
   ['lying-sync', 'the disk reports success, and makes nothing durable'],
   ['misdirected-write', 'the disk writes to the wrong sector'],
@@ -59,10 +59,10 @@ function describeLosses(before: Files, after: Files, message: Message | undefine
     const kept = after.get(name)?.bytes;
     const lostBytes = bytes.reduce((count, byte, at) => (kept?.[at] === byte ? count : count + 1), 0);
     if (lostBytes === 0) return [];
-    const fate = message === undefined ? '' : describeFate(message, bytes, kept);
+    const messageDamage = message === undefined ? '' : describeDamageTo(message, bytes, kept);
     const loss = lostBytes === 1 ? `1 byte of ${name} is lost` : `${lostBytes} bytes of ${name} are lost`;
-    const text = `${loss}${fate}${hasDurableName ? '' : ' (the directory was not synced)'}`;
-    return { text, hasMessage: fate !== '' };
+    const text = `${loss}${messageDamage}${hasDurableName ? '' : ' (the directory was not synced)'}`;
+    return { text, hasMessage: messageDamage !== '' };
   });
   const texts = losses.sort((a, b) => Number(b.hasMessage) - Number(a.hasMessage)).map(({ text }) => text);
   return [...texts.slice(0, maxFiles), ...(texts.length > maxFiles ? ['more files are damaged'] : [])].join('; ');
@@ -72,7 +72,11 @@ function describeLosses(before: Files, after: Files, message: Message | undefine
  * Empty if the file lacks the message, or is intact up to the end of the message. Recovery of a log often stops at the
  * first damage.
  */
-function describeFate({ id: messageId, bytes }: Message, before: Uint8Array, after: Uint8Array | undefined): string {
+function describeDamageTo(
+  { id: messageId, bytes }: Message,
+  before: Uint8Array,
+  after: Uint8Array | undefined,
+): string {
   if (!mentions(before, messageId)) return '';
   if (!mentions(after, messageId)) return `, including ${messageId}`;
   const intact = before.subarray(

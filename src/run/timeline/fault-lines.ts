@@ -9,6 +9,7 @@ const fewFaults = 6;
 
 export function isFault({ what, name, detail }: TraceEntry): boolean {
   if (what === 'lost') return name !== 'down';
+  // `go-on` ends a stall of the disk, and `room` ends a full disk.
   if (what === 'disk-fault') return name !== 'go-on' && name !== 'room';
   if (what === 'disk') return detail === 'io' || detail === 'full';
   if (what === 'clock') return !isClockRestored(detail as ClockChange);
@@ -16,6 +17,7 @@ export function isFault({ what, name, detail }: TraceEntry): boolean {
   return eventKinds[what].fault !== undefined;
 }
 
+/** `goes on` ends a freeze. `hurries` sets the drift, and a drift of 0 is the normal rate. */
 function isClockRestored(change: ClockChange): boolean {
   return change.what === 'goes on' || (change.what === 'hurries' && change.byPpm === 0);
 }
@@ -57,9 +59,10 @@ export function faultLines(subject: TimelineSubject, involved: ReadonlySet<NodeI
   return lines;
 }
 
+/** The kinds of entries that can end a fault. `mend` ends a fault of links. */
 const recoveries: readonly TraceEntry['what'][] = ['boot', 'resume', 'recover', 'mend', 'disk-fault', 'clock'];
 
-/** The line of the outage stands for all its packets. */
+/** Whether a partition or a lossy link dropped the packet. The line of that outage stands for all its packets. */
 function isLostToOutage({ what, name }: TraceEntry): boolean {
   return what === 'lost' && (name === 'cut' || name === 'grey-drop');
 }

@@ -1,5 +1,6 @@
 /**
  * Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads.
+ * In a trace, `perform` is a request of the workload to a client, and `observe` is a *report* of a node to the checker.
  */
 import {
   isProbe,
@@ -27,14 +28,14 @@ export function messageLines(messageId: MessageId, subject: TimelineSubject): re
   const sender = about.find(({ what }) => what === 'perform')?.node;
   const victims = victimsOf(about, subject);
   const shown = new Set([0, sender, ...victims, ...finding.nodes, ...servers]);
-  const near = about.filter(({ node, other }) => shown.has(node) && shown.has(other));
+  const amongShown = about.filter(({ node, other }) => shown.has(node) && shown.has(other));
   const reports = reportLines(messageId, about, subject);
   const reported = new Set(about.flatMap(({ what, event }) => (what === 'observe' ? event : [])));
   // A client's report says more than the packet that caused it.
-  const packets = near.filter(
+  const packets = amongShown.filter(
     ({ other, node, event, what }) => other !== 0 && !(what === 'receive' && isClient(node) && reported.has(event)),
   );
-  const writes = near.filter(({ what, detail }) => what === 'disk' && detail === undefined);
+  const writes = amongShown.filter(({ what, detail }) => what === 'disk' && detail === undefined);
   return [
     ...reports,
     ...withoutRepetitions(packets.flatMap((entry) => packetLine(entry, messageId, victims, subject) ?? [])),
@@ -54,7 +55,10 @@ function victimsOf(about: readonly TraceEntry[], { finding, isClient }: Timeline
   return about.flatMap(({ what, other }) => (what === 'send' && isClient(other) ? other : [])).slice(-1);
 }
 
-/** For a message that only exposes the violation: its report in the violating event. */
+/**
+ * For a second message that only exposes the violation, such as the one that overtook a missing message: its report in
+ * the violating event.
+ */
 export function witnessLines(messageId: MessageId, subject: TimelineSubject): readonly Line[] {
   const { entries, finding } = subject;
   return reportLines(

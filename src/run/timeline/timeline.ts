@@ -1,6 +1,7 @@
 /**
  * The timeline of a failure. It follows the message of the finding from its sender to its last node, and shows the
- * faults in between. A finding without a message gets the causes of its event instead.
+ * faults in between. A finding without a message gets the causes of its event instead. In a trace, `perform` is a
+ * request of the workload, `observe` is a report of a node, and `fire` is a timer.
  */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -26,7 +27,7 @@ export function timelineOf(given: TimelineSubject): readonly PathStep[] {
   const faults = faultLines(subject, involved);
   const context = [
     ...contextOf(subject, involved).map((entry) => plainLine(entry, subject)),
-    ...lateStart(subject, own),
+    ...firstConnectionLines(subject, own),
   ];
   // The later line of an entry wins: a lost packet names its message, and a lying sync its damage.
   const all = [...context, ...faults, ...own, ...faults.filter(({ entry }) => entry.other === 0)];
@@ -44,7 +45,7 @@ export function timelineOf(given: TimelineSubject): readonly PathStep[] {
 }
 
 /** A server without history cannot pass a message to a client that has never connected. */
-function lateStart(subject: TimelineSubject, own: readonly Line[]): readonly Line[] {
+function firstConnectionLines(subject: TimelineSubject, own: readonly Line[]): readonly Line[] {
   const { entries, finding, nameOf } = subject;
   const entry = entries.find((each) => each.node === finding.nodes[0] && isTcpAccept(each));
   if (entry === undefined || !isMissing(subject)) return [];

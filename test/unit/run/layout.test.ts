@@ -66,7 +66,7 @@ describe('layOut', () => {
     const spins = () => {
       for (;;);
     };
-    expect(() => layOut(protocolOf(spins), topology, { boundMs: 50 })).toThrow('it did not end within 50 ms');
+    expect(() => layOut(protocolOf(spins), topology, { timeLimitMs: 50 })).toThrow('it did not end within 50 ms');
   });
 
   it('returns no nodes after a banned call, even if its error was caught', () => {
