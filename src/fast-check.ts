@@ -14,8 +14,8 @@ export interface PlanConstraints {
   /** Its nodes are the targets of the faults. */
   readonly protocol: ProtocolSource;
   /**
-   * `budget`, the default: only faults that the protocol must survive. `anything`: also wiped and corrupt disks, lying
-   * syncs and files that are rolled back. Messages may be lost then.
+   * `budget`, the default: only faults that the protocol must survive (its fault budget). `anything`: also wiped and
+   * corrupt disks, lying syncs and files that are rolled back. Messages may be lost then.
    */
   readonly within?: FaultLimit | undefined;
   /** The most fault rules. Default: 3. */
@@ -64,6 +64,7 @@ export function scenarios(constraints: ScenarioConstraints): fc.Arbitrary<Scenar
   const clusters = smallClusters(protocol);
   return fc
     .record({
+      // The order of events in the same microsecond: first in, first out (`entry`), or random (`drawn`).
       order: fc.constantFrom('entry', 'drawn'),
       topology: fc.constantFrom(...clusters.map(({ topology }) => topology)),
       clients: fc.integer({ min: 2, max: Math.max(2, maxClients) }),
@@ -153,6 +154,7 @@ function faultRules(roles: readonly ('replica' | 'gateway')[], within: FaultLimi
     fc.record({ from: servers, to: fc.constant('clients') }),
     fc.record({ from: fc.constant('clients'), to: servers }),
   );
+  // `clog` holds packets back, `grey` makes links slow and lossy, and in a `storm` many clients reconnect at once.
   const withinBudget = [
     faultRule({ crash: anyNode }, { restart: durations }),
     faultRule({ 'power-loss': anyNode }, { restart: durations }),
@@ -176,6 +178,7 @@ function faultRules(roles: readonly ('replica' | 'gateway')[], within: FaultLimi
   const storageNodes = fc.constant(roles.includes('replica') ? 'replica' : 'server');
   const beyondBudget = [
     faultRule({ 'roll-back': storageNodes }, { restart: durations }),
+    // Bit rot. `spares` names the data that stays intact: that of the last sync, or none.
     faultRule({ rot: storageNodes }, { spares: fc.constantFrom('last-batch', 'nothing') }),
     faultRule({ wipe: storageNodes }, {}),
   ];
@@ -184,10 +187,10 @@ function faultRules(roles: readonly ('replica' | 'gateway')[], within: FaultLimi
 
 type RuleKeys = Readonly<Record<string, fc.Arbitrary<unknown>>>;
 
-/** Details are optional. */
+/** `verb` has one key, the kind of fault with its target. Each key of `details` may be absent from the rule. */
 function faultRule(verb: RuleKeys, details: RuleKeys): fc.Arbitrary<FaultData> {
-  const [verbs] = Object.keys(verb);
-  const faults = fc.record({ ...verb, ...details }, { requiredKeys: verbs === undefined ? [] : [verbs] });
+  const [verbKey] = Object.keys(verb);
+  const faults = fc.record({ ...verb, ...details }, { requiredKeys: verbKey === undefined ? [] : [verbKey] });
   return fc.tuple(timings, faults).map(([timing, fault]) => ({ ...timing, ...fault, atLeast: 0 }));
 }
 
@@ -221,8 +224,12 @@ function disks(within: FaultLimit): fc.Arbitrary<ScenarioData> {
   const shares = fc.constantFrom('1%', '2%', '5%');
   const withinBudget: RuleKeys = { latency: fc.constantFrom('ssd', 'hdd'), failSync: shares, failWrite: shares };
   const beyondBudget: RuleKeys = { lie: shares, misdirect: shares };
-  const bad = fc.record({ ...withinBudget, ...(within === 'anything' && beyondBudget) }, { requiredKeys: [] });
-  return fc.oneof({ withCrossShrink: true }, { weight: 2, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: bad });
+  const faulty = fc.record({ ...withinBudget, ...(within === 'anything' && beyondBudget) }, { requiredKeys: [] });
+  return fc.oneof(
+    { withCrossShrink: true },
+    { weight: 2, arbitrary: fc.constant({}) },
+    { weight: 1, arbitrary: faulty },
+  );
 }
 
 /** Counter names of random faults, by their key in the scenario. */

@@ -32,13 +32,18 @@ interface Simulation {
 const simulationKey = Symbol.for('tutti.simulation');
 const devicePath = '/dev/tutti';
 
-/** Under `run:`, the simulator has set the global. All copies of this module share it. */
+/**
+ * For a Node program (`run:` in the scenario), the simulator has set the global. All copies of this module share it.
+ */
 function simulation(): Simulation | undefined {
   if (!(simulationKey in globalThis)) Reflect.set(globalThis, simulationKey, openDevice());
   return Reflect.get(globalThis, simulationKey);
 }
 
-/** Under `exec:`, requests and reports are lines of JSON. This module has no imports, so that browsers can load it. */
+/**
+ * For a Linux binary (`exec:` in the scenario), requests and reports are lines of JSON on a device file. This module
+ * has no imports, so that browsers can load it.
+ */
 function openDevice(): Simulation | undefined {
   const fs = globalThis.process?.getBuiltinModule?.('node:fs');
   if (!fs?.existsSync(devicePath)) return undefined;
@@ -120,7 +125,8 @@ export const user = {
   },
 
   /**
-   * The service has confirmed that this client gets the room's messages from now on. For `to: connected`.
+   * The service has confirmed that this client gets the room's messages from now on.
+   * Needed if the scenario's guarantees say `to: connected` (pub/sub).
    *
    * @example
    * await redis.subscribe(room);

@@ -88,7 +88,10 @@ function isHoldable(received: unknown): received is Holdable {
   return ('verdict' in received && 'failure' in received) || ('batches' in received && 'failing' in received);
 }
 
-/** The worst verdict of an exploration's batches; `unknown` if runs are missing, or differ when repeated. */
+/**
+ * The worst verdict of an exploration's scenarios. `vacuous`: too little happened to mean anything. `unknown`: runs are
+ * missing, or differ when repeated.
+ */
 function verdictOf(received: Holdable): Run['verdict'] | 'unknown' {
   if ('verdict' in received) return received.verdict;
   const { batches, lost, isInterrupted } = received;
@@ -136,7 +139,7 @@ function failureText(run: Run, { shrinkRuns, failures }: FailureTextOptions): st
   if (failureFound === undefined) {
     return `${runText(run)}\n\nthe failure did not happen again: does the protocol keep state between runs, for example in a variable of its module?`;
   }
-  // Without a digest, the run ended by a time limit. Shrinking would wait for that limit in every run.
+  // A run has no digest (hash) if a time limit ended it. Shrinking would wait for that limit in every run.
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
   const isStopped = () => (currentTimeLimit()?.usedShare() ?? 0) >= 1;
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;

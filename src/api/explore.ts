@@ -20,6 +20,7 @@ import { asRun, type Run } from './simulate.ts';
 import { currentTimeLimit, exploreShare } from './time-limit.ts';
 
 export interface ExploreOptions extends LoadOptions {
+  /** A variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
   /** How many seeds each scenario gets, counted from 1, or a list of seeds. Default: 100. */
   readonly seeds?: number | readonly (string | number)[] | undefined;
@@ -48,7 +49,7 @@ export interface Exploration {
   readonly asExpected: boolean;
   /** Whether the signal, or the timeout of the vitest test, ended the exploration before all runs were made. */
   readonly isInterrupted: boolean;
-  /** One for each scenario with at least one run, in the given order. */
+  /** The runs and the verdict of each scenario with at least one run, in the given order. */
   readonly batches: readonly Batch[];
   /** For each scenario and each violated clause, the run that fails after the fewest events. */
   readonly failing: readonly Run[];
@@ -95,6 +96,7 @@ export async function explore(
   const subjects = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
   const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
     tool,
+    // The share of runs that are repeated and compared. The smallest share repeats only the first seed.
     selfCheckPpm: seedList.length > 1 ? 1 : 0,
     stopOnFirst: false,
     explainsRuns: true,
@@ -134,7 +136,7 @@ function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, se
   };
 }
 
-/** For each signature the run that fails after the fewest events. */
+/** For each violated `property/clause`, the run that fails after the fewest events. */
 function earliestFailures(runs: readonly Run[]): readonly Run[] {
   const bySignature = new Map<string, Run>();
   const lengthOf = ({ violations, events }: Run) => violations[0]?.event ?? events;

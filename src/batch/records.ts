@@ -12,7 +12,7 @@ import {
 } from '../run/index.ts';
 import type { Expectation } from '../scenario/index.ts';
 
-/** A scenario that runs with many seeds, or a regression with its single schedule. */
+/** A scenario that runs with many seeds, or a regression (the failure file of a fixed bug) with its single run. */
 export interface BatchSubject {
   readonly isRegression: boolean;
   readonly expect: Expectation;
@@ -25,7 +25,7 @@ export interface RunRecord {
   readonly subject: number;
   readonly seedIndex: number;
   readonly result: RunResult;
-  /** Set if the run was repeated. */
+  /** Set if the run was repeated to check that it is deterministic. */
   readonly selfCheck: SelfCheck | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface LostRun {
   readonly subject: number;
   readonly seedIndex: number;
   readonly seed: string;
-  /** `out of memory (512 MB)` */
+  /** Such as `out of memory, with 512 MB of heap`. */
   readonly why: string;
 }
 
@@ -43,6 +43,7 @@ export interface CaughtFailure {
   readonly subject: number;
   readonly seedIndex: number;
   readonly seed: string;
+  /** The violated `property/clause`. */
   readonly signature: string;
   /** Equal for failures that count as the same until they are shrunk. */
   readonly group: string;
@@ -53,7 +54,7 @@ export interface CaughtFailure {
   readonly report?: FailureReport | undefined;
 }
 
-/** `records` are the runs of one subject, at least one. */
+/** Evaluates all runs of one subject (a batch) against its expectation. `records` has at least one. */
 export function batchOf(
   subject: Pick<BatchSubject, 'expect' | 'seed'>,
   records: readonly RunRecord[],

@@ -1,6 +1,8 @@
 /**
- * The loop over seeds that `run` and `explore` share. It hands runs to workers, repeats some as a self-check, records
- * the first failure of each group, and stops at an interrupt or a bug. Its results do not depend on the workers' speed.
+ * The loop over seeds that `run` and `explore` share. It hands runs to workers, repeats some to check that they are
+ * deterministic (a self-check), records the first failure of each group, and stops at an interrupt or a bug. Its
+ * results do not depend on the workers' speed. A *subject* is one scenario, or one regression (the failure file of a
+ * fixed bug).
  */
 
 import type { CompactCheckpoints } from '../failures/failure.ts';
@@ -26,6 +28,7 @@ export interface SeedWorkers {
 /** An unexpected failure. Failures with the same `group` count as one. */
 export interface FailedRun {
   readonly ran: RunRecord;
+  /** The violated `property/clause`. */
   readonly signature: string;
   readonly group: string;
 }
@@ -64,7 +67,7 @@ export class SeedLoop {
   readonly #options: SeedLoopOptions;
   #runs: RunRecord[] = [];
   readonly #lost: LostRun[] = [];
-  /** The order of the first failure, if `stopOnFirst` is set. */
+  /** The place of the first failure in the order of runs (by seed, then subject), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
   /** The first result of each subject. */
   readonly #firstResults = new Map<number, RunResult>();

@@ -32,7 +32,7 @@ import type { CheckedResult, NonDeterminism } from '../run/self-check.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 
 export interface RunRequest {
-  /** An index into the subjects of the loop. */
+  /** An index into the subjects of the loop: its scenarios and regressions (failure files of fixed bugs). */
   readonly subject: number;
   readonly seedIndex: number;
   /** Ignored for a regression, which has its own schedule. */
@@ -43,7 +43,7 @@ export interface RunRequest {
 
 interface RunTask extends RunRequest {
   readonly kind: 'run';
-  /** Whether the run is repeated as a self-check. */
+  /** Whether the run is repeated as a self-check: both runs must be identical. */
   readonly isChecked: boolean;
   /** Whether a failure gets its timeline, which takes another execution. */
   readonly isExplained?: boolean;
@@ -53,9 +53,10 @@ interface RunTask extends RunRequest {
 export interface RecordTask extends Pick<RunRequest, 'subject' | 'seedIndex'> {
   readonly kind: 'record';
   readonly found: CheckedResult;
+  /** The violated `property/clause`. */
   readonly signature: string;
   readonly tool: string;
-  /** The checkpoints of the original run. */
+  /** Hashes taken during the original run, to find where a repetition differs. */
   readonly checkpoints: CompactCheckpoints | undefined;
 }
 

@@ -36,7 +36,7 @@ export interface ScenarioFiles {
   readonly files: readonly string[];
   /** Those of `files` that were found in a folder. */
   readonly inFolders: ReadonlySet<string>;
-  /** Failure files that serve as regression tests. */
+  /** Failure files of fixed bugs, which serve as regression tests. */
   readonly regressions: readonly string[];
   readonly errors: readonly ScenarioError[];
 }
@@ -154,10 +154,10 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
   const large: string[] = [];
   const errors: ScenarioError[] = [];
   const addRegression = (text: string, file: string) => {
-    const of = readRegression(text, file);
-    if (!('failure' in of)) errors.push(of);
-    else if (isApplicable(of, request, chosenProtocol)) {
-      const regression = prepareRegression(of);
+    const failureFile = readRegression(text, file);
+    if (!('failure' in failureFile)) errors.push(failureFile);
+    else if (isApplicable(failureFile, request, chosenProtocol)) {
+      const regression = prepareRegression(failureFile);
       if ('errors' in regression) errors.push(...regression.errors);
       else regressions.push(regression);
     }

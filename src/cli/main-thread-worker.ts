@@ -58,7 +58,7 @@ export class MainThreadWorker implements SeedWorkers {
     const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(run.seed);
     const tracer = trace?.begin({ scenario, protocol, schedule, mutant, seed: run.seed });
     let status = isRun ? `${task.seedIndex + 1} of ${runs.length}` : 'recording the failure';
-    let early: RunResult | undefined;
+    let resultSoFar: RunResult | undefined;
     const progress = new RunProgress(
       () => performance.now(),
       (text) => terminal.progress(`${name}  ${status}  ${text}`),
@@ -77,7 +77,7 @@ export class MainThreadWorker implements SeedWorkers {
             progress.update(at);
           },
           onResult: (result, next) => {
-            early = result;
+            resultSoFar = result;
             this.reachedUs = undefined;
             status =
               next === 'explain' ? `${status}  ${result.verdict}, running again:` : `seed ${runLabel(run)} again`;
@@ -86,7 +86,7 @@ export class MainThreadWorker implements SeedWorkers {
       ),
     );
     const reply: SeedReply =
-      completed ?? (early ? { kind: 'ran', result: early, selfCheck: undefined } : { kind: 'given-up' });
+      completed ?? (resultSoFar ? { kind: 'ran', result: resultSoFar, selfCheck: undefined } : { kind: 'given-up' });
     if (reply.kind === 'ran') trace?.end(reply.result);
     return reply;
   }

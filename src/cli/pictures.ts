@@ -41,7 +41,10 @@ export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command
   readonly options: RunOptions;
   /** The names of the nodes of its violation. */
   readonly involved: readonly string[];
-  /** The signature of its failure. The run is executed again for the picture, and has to end in the same way. */
+  /**
+   * The violated `property/clause`; undefined if the run holds. The run is executed again for the picture, and has to
+   * end in the same way.
+   */
   readonly signature: string | undefined;
 }
 

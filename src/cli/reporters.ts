@@ -1,6 +1,6 @@
 /**
  * Writes the reports of an exploration: text or JSON to stdout, annotations for GitHub, and other reports as files in
- * the folder of the failure files. Also finds out which shard this machine runs.
+ * the folder of the failure files. Also finds out which shard (part of the seeds) this machine runs.
  */
 import { InputError } from '../api/inputs.ts';
 import { isMissed } from '../explore/canary.ts';
@@ -32,6 +32,7 @@ import { type OutputFolder, saveFailure } from './output-folder.ts';
 import { failureToDraw, reportPage } from './pictures.ts';
 import type { Terminal } from './terminal.ts';
 
+/** `blob` is the file of one shard, for `tutti merge`. `ndjson` has one line for each run. */
 const reporters = ['text', 'json', 'html', 'junit', 'github', 'blob', 'ndjson'] as const;
 
 export const reporterOption = {

@@ -7,7 +7,7 @@ import {
   syncPointsOf,
   withPowerLossAt,
 } from '../failures/sync-points.ts';
-import { drawnFor, type PreparedScenario } from '../loader/prepare.ts';
+import { type PreparedScenario, scenarioForSchedule } from '../loader/prepare.ts';
 import { scheduleOfSeed } from '../random/index.ts';
 import type { BatchUnit } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
@@ -22,7 +22,7 @@ interface RunSelection {
   readonly atSync?: string;
 }
 
-/** A scenario with its runs, or a regression with its single run. */
+/** A scenario with its runs, or a regression (the failure file of a fixed bug) with its single run. */
 export interface ScenarioRuns {
   readonly prepared: PreparedScenario;
   /** The name in results. */
@@ -43,6 +43,7 @@ export function planRuns({ regressions, scenarios }: Plan, options: RunSelection
     ...regressions.map((regression) => {
       const { base } = regression.failureFile.failure.schedule;
       const { name, prepared } = regression;
+      // A failure with explicit decisions may have no seed. Its run is labelled `defaults`.
       return { name, prepared, runs: [{ seed: base === 'defaults' ? base : base.seed }], regression };
     }),
     ...scenarios.map(({ prepared }) => {
@@ -73,7 +74,7 @@ function runsOf(prepared: PreparedScenario, seed: string, { everySync, atSync }:
 }
 
 export function scenarioOf(prepared: PreparedScenario, { seed, syncPoint }: PlannedRun): PreparedScenario {
-  const drawn = drawnFor(prepared, scheduleOfSeed(seed));
+  const drawn = scenarioForSchedule(prepared, scheduleOfSeed(seed));
   return syncPoint === undefined ? drawn : withPowerLossAt(drawn, syncPoint);
 }
 

@@ -20,7 +20,7 @@ export interface ExploredScenario {
   readonly prepared: PreparedScenario;
 }
 
-/** Without a source, the canary cannot run. */
+/** `source` is the scenario as a worker loads it. Without it, the canary cannot run. */
 export interface PlannedCanary {
   readonly canary: Canary;
   readonly source: ScenarioSubjectSource | undefined;

@@ -1,7 +1,10 @@
 /**
- * Runs scenarios with many seeds on all workers. Regressions run first, then canaries (known bugs that the checks must
- * catch), then all scenarios with the first seed, all with the second, and so on. At the end, failures are recorded and
- * shrunk. With a fixed number of seeds, the findings do not depend on the number of workers.
+ * Runs scenarios with many seeds on all workers. Regressions (failure files of fixed bugs) run first, then canaries
+ * (known bugs that the checks must catch), then all scenarios with the first seed, all with the second, and so on. At
+ * the end, failures are recorded and shrunk. With a fixed number of seeds, the findings do not depend on the number of
+ * workers.
+ *
+ * A *subject* is one scenario or regression. A *group* is the failures of a subject that violate the same condition.
  */
 
 import type { CaughtFailure } from '../batch/records.ts';
@@ -32,7 +35,7 @@ export interface ExplorationOptions extends PoolOptions {
   readonly firstSeed?: number | undefined;
   /** Real time, shrinking included. A run that is still in progress then is aborted. */
   readonly forMs: number | undefined;
-  /** Repeats rounds of `seeds` until every name in `sometimes` was reached. */
+  /** Repeats rounds of `seeds` until every coverage point (`sometimes`) was reached. */
   readonly untilCovered: boolean;
   /** The part of the seeds that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
@@ -49,7 +52,10 @@ export interface ExplorationOptions extends PoolOptions {
 /** The most rounds for `untilCovered`. */
 const maxRounds = 20;
 
-/** Further groups of failures are recorded, but not shrunk, unless they are cells of a survival table. */
+/**
+ * Further groups of failures are recorded, but not shrunk, unless they appear in the table of fault classes (for
+ * programs).
+ */
 const maxShrunkGroups = 10;
 
 /** Even a very short time limit allows each scenario one run of this length. */

@@ -11,12 +11,13 @@ export interface Subject extends BatchSubject {
   /** The name of the scenario, or of the regression's file. */
   readonly name: string;
   readonly protocol: string;
+  /** The variant of the protocol with a known bug, if one runs. */
   readonly mutant: string | null;
   /** The value of `--protocol`. */
   readonly protocolSpecifier: string | null;
   /** The values of `--set`. */
   readonly sets: readonly string[];
-  /** Distinguishes subjects of the same name: see `inputHashOf`. */
+  /** A hash of the scenario's data and the protocol's file. Distinguishes subjects of the same name. */
   readonly inputHash: string;
   /** The events that the scenario expects to happen with some seed. */
   readonly sometimes: readonly string[];
@@ -81,8 +82,9 @@ export interface Findings {
   readonly wantsCoverage: boolean;
   /** In order of subject and seed index. */
   readonly runs: readonly RunRecord[];
+  /** Runs without a result, because their worker died. */
   readonly lost: readonly LostRun[];
-  /** In order of subject, signature, events and seed index. */
+  /** The recorded failures, in order of subject, violated condition, events and seed index. */
   readonly caught: readonly CaughtFailure[];
   readonly canaries: readonly Canary[];
   readonly errors: readonly ScenarioError[];

@@ -1,7 +1,7 @@
 /**
  * Chooses the seeds that an exploration runs. A seed alone determines its run, so a choice never changes a result.
- * Programs under `chaos` skip some seeds, so that time goes to the classes of faults without a failure so far. A row is
- * one such class, as in `survival.ts`.
+ * Programs under `chaos` skip some seeds, so that time goes to the classes of faults without a failure so far. A *row*
+ * is a line in the table of results: one such class, `no faults` or `mixed`. A *subject* is a scenario.
  */
 import { classesOfSeed, seedsPerRound, singleClassSeeds } from '../chaos/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -42,7 +42,7 @@ export class SeedOrder {
     const allowed = this.#subject.faultClasses;
     for (;;) {
       const seed = String(this.#firstSeed + ++this.#index);
-      // A shard takes whole rounds, so that it has all classes.
+      // Seeds cycle through the classes in rounds. A shard (one machine) takes whole rounds, to get all classes.
       if (!isInShard(allowed === null ? this.#index : Math.floor(this.#index / seedsPerRound), this.#shard)) continue;
       if (allowed === null || this.#isWanted(classesOfSeed(seed).classes, allowed)) return seed;
     }

@@ -1,7 +1,7 @@
 /**
- * Merges the findings of several machines. Each machine writes a blob: one line with everything but the runs, one line
- * for each run, because all runs together may exceed the maximum string length, and a checksum. Only the same version
- * of tutti reads it.
+ * Merges the findings of several machines, each of which has run one shard (part) of the seeds. Each machine writes a
+ * blob: one line with everything but the runs, one line for each run, because all runs together may exceed the maximum
+ * string length, and a checksum. Only the same version of tutti reads it.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,4 +1,10 @@
-/** Summarizes findings: results by scenario, distinct failures, and coverage. */
+/**
+ * Summarizes findings: results by scenario, distinct failures, and coverage.
+ *
+ * A *subject* is one scenario or regression, and a *batch* is all its runs. A failure's *signature* is the violated
+ * `property/clause`. For programs under `chaos`, the *survival table* has a row for each class of faults and a column
+ * for each kind of finding.
+ */
 
 import type { CaughtFailure, RunRecord } from '../batch/records.ts';
 import { batchOf, eventsToFailure, unexpectedSignature } from '../batch/records.ts';
@@ -183,7 +189,7 @@ function elementKindOf(label: string): string {
   );
 }
 
-/** The `sometimes` events that a protocol reached in all its scenarios. */
+/** The coverage points (`sometimes`) that a protocol reached in all its scenarios. */
 export interface ProtocolCoverage {
   readonly protocol: string;
   readonly mutant: string | null;

@@ -9,6 +9,7 @@ import { type RunResult, withKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import type { Subject } from './findings.ts';
 
+/** The explored scenario. `faultClasses` are those that its seeds may pick; null if it has no table. */
 type TableSubject = Pick<Subject, 'faultClasses'>;
 
 const noFaults = 'no faults';
@@ -157,12 +158,14 @@ function passingSettings(
   }
   const verdicts = new Map(results.map(({ seed, verdict }) => [seed, verdict]));
   const firstSeed = results.reduce((first, { seed }) => Math.min(first, Number(seed)), Infinity);
-  const repeated: (string | undefined)[] = [];
+  const eligibleVerdicts: (string | undefined)[] = [];
   for (let seed = firstSeed; verdicts.has(String(seed)) || !isEligible(String(seed)); seed++) {
-    if (isEligible(String(seed))) repeated.push(verdicts.get(String(seed)));
+    if (isEligible(String(seed))) eligibleVerdicts.push(verdicts.get(String(seed)));
   }
   const { guarantees } = results[0]!;
-  return repeated.includes('held') ? { chaos, guarantees, firstSeed, seeds: repeated.length } : undefined;
+  return eligibleVerdicts.includes('held')
+    ? { chaos, guarantees, firstSeed, seeds: eligibleVerdicts.length }
+    : undefined;
 }
 
 function weakerGuarantees(claimed: Guarantees, rows: readonly SurvivalRow[]): Survival['weaker'] {

@@ -8,7 +8,10 @@ export interface EventText {
 }
 
 export interface Difference {
-  /** The first event that differs. Null if all trace lines are equal, but the digests are not. */
+  /**
+   * The first event that differs. Null if all trace lines are equal, but the digests (hashes of the whole runs) are
+   * not.
+   */
   readonly event: number | null;
   /** The last events that both runs have in common. */
   readonly before: readonly EventText[];

@@ -6,7 +6,7 @@
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role } from '../contract/index.ts';
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { aboutFinding, drawnFor, type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, scenarioForSchedule, withLeadingFinding } from '../loader/prepare.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../random/index.ts';
 import {
   type FailureReport,
@@ -25,7 +25,10 @@ export const failureFormat = 2;
 /** `nodes` are names. */
 export interface FailureViolation extends Omit<Finding, 'nodes'> {
   readonly property: string;
-  /** `property/clause`. Failures with the same signature count as the same failure. */
+  /**
+   * `property/clause`, where a clause is one condition of the property. Failures with the same signature count as the
+   * same failure.
+   */
   readonly signature: string;
   /** The violating event; for a stuck run, the last one. */
   readonly event: number;
@@ -48,6 +51,7 @@ export interface Failure {
   readonly fingerprint: string;
   /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
+  /** The seed, or the explicit faults, operations and random decisions of the run. */
   readonly schedule: Schedule;
   readonly violation: FailureViolation;
   /** Number of nodes of each role. Undefined if the file does not have it. */
@@ -88,7 +92,7 @@ export function failureOf(
   tool: string,
   onProgress?: RunOptions['onProgress'],
 ): Failure | undefined {
-  const prepared = drawnFor(given, schedule);
+  const prepared = scenarioForSchedule(given, schedule);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
   return failureOfRun(prepared, schedule, tool, runWithDetails(options, { checkpoints: { every: 1 } }));
 }
@@ -101,7 +105,7 @@ export function recordFailure(
   onProgress?: RunOptions['onProgress'],
 ): { readonly failure: Failure; readonly report: FailureReport } | undefined {
   const schedule = scheduleOfSeed(seed);
-  const prepared = aboutFinding(drawnFor(given, schedule), first);
+  const prepared = withLeadingFinding(scenarioForSchedule(given, schedule), first);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
   const ran = runWithCauses(options, first ?? {}, { checkpoints: { every: 1 } });
   const failure = failureOfRun(prepared, schedule, tool, ran);
@@ -118,6 +122,7 @@ function failureOfRun(
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder, scenario } = prepared;
   const binaries = binaryBuilds(scenario.programs ?? [], folder);
+  // A handler never returned. The time limit may end it at any point, so the run has no repeatable hash.
   const isTimeout = violation.signature === 'contract/endless';
   return {
     format: failureFormat,
@@ -268,7 +273,10 @@ export interface Counterexample {
   readonly isMinimal: boolean;
 }
 
-/** One half of the digest after each `every` events: 32-bit words, low byte first, as base64. */
+/**
+ * The run's 64-bit hash after each `every` events, cut to its first half (`a`): 32-bit words, low byte first, as
+ * base64.
+ */
 export interface CompactCheckpoints {
   readonly every: number;
   readonly digests: string;

@@ -48,6 +48,10 @@ const operationSchema = z.discriminatedUnion('kind', [
   }),
 ]);
 
+/**
+ * The faults, operations and random decisions of a run. A decision without an override comes from `base`: a seed, or
+ * the fault-free `defaults`. Faults end at `healAtUs`.
+ */
 const scheduleSchema = z.strictObject({
   base: z.union([z.literal('defaults'), z.strictObject({ seed: z.string() })]),
   overrides: z.array(z.strictObject({ decision: z.string(), value: z.union([integerSchema, z.string()]) })),

@@ -1,10 +1,11 @@
 /**
- * Replays a failure: runs its schedule up to the first finding and compares the run with the recorded one. If they
- * differ, the recorded checkpoints tell where.
+ * Replays a failure: runs its schedule (faults, operations and random decisions) up to the first finding and compares
+ * the run with the recorded one. If they differ, the recorded checkpoints tell where: they are samples of the digest, a
+ * running hash of all events.
  */
 
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { aboutFinding, type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, withLeadingFinding } from '../loader/prepare.ts';
 import { type Decisions, patternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
@@ -55,7 +56,7 @@ export interface ReplayDivergence {
 }
 
 export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(aboutFinding(prepared, violation), schedule), keepGoing: false };
+  return { ...runOptionsOf(withLeadingFinding(prepared, violation), schedule), keepGoing: false };
 }
 
 /** @throws SetupError if scenario, protocol and schedule no longer fit each other. */

@@ -59,7 +59,7 @@ function entryFilesOf(program: ProgramPlan, folder: string): readonly string[] {
 
 const relativeImport = /\b(?:from|import|require)\b\s*\(?\s*['"`](\.{1,2}\/[^'"`\n]+)['"`]/g;
 
-/** Node adds these to a path. TypeScript imports `./x.js` for `./x.ts`. */
+/** Resolves an import, trying the endings that Node adds to a path. TypeScript imports `./x.js` for `./x.ts`. */
 function findModule(path: string): string | undefined {
   const endings = ['', '.js', '.cjs', '.mjs', '.json', '.ts', '.mts', '.cts', '.tsx', '/index.js', '/index.ts'];
   const candidates = [...endings.map((ending) => path + ending), path.replace(/\.([cm]?)js$/, '.$1ts')];

@@ -40,6 +40,7 @@ export interface ScenarioInput {
   readonly text: string;
   /** Values of `--set`: `key=value`. */
   readonly set?: readonly string[] | undefined;
+  /** The name of a variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
   /** The base folder for paths of programs. Default: the folder of `file`. */
   readonly folder?: string | undefined;
@@ -171,12 +172,12 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
 }
 
 /**
- * The scenario that a schedule runs in. With `chaos` it is generated from the seed; any other scenario stays as it is.
- * A mutant gets the same scenario as its protocol.
+ * The scenario that a schedule (a seed, or explicit random decisions) runs in. With `chaos` it is generated from the
+ * seed; any other scenario stays as it is. A mutant gets the same scenario as its protocol.
  *
  * @throws SetupError if the scenario does not fit its protocol.
  */
-export function drawnFor(
+export function scenarioForSchedule(
   prepared: PreparedScenario,
   { base }: Schedule,
   onProgress?: RunOptions['onProgress'],
@@ -196,15 +197,15 @@ export function drawnFor(
   return { ...prepared, scenario: drawn.scenario, data: drawn.data, isDrawn: true };
 }
 
-/** A run of programs goes on after a finding, and may have several. A failure is about one of them. */
-export function aboutFinding(
+/** Makes runs report this kind of finding first. A run of programs may have several, and a failure is about one. */
+export function withLeadingFinding(
   prepared: PreparedScenario,
   finding: { readonly kind?: FindingKind | undefined } = {},
 ): PreparedScenario {
   return prepared.scenario.programs === undefined ? prepared : { ...prepared, leadingKind: finding.kind };
 }
 
-/** Every run with an endless handler takes this long. */
+/** The short time limit of a handler. Every run with a handler that never returns takes this long. */
 const handlerMs = 400;
 
 /** For repeating a run with an endless handler many times. */
@@ -213,7 +214,7 @@ export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario
 }
 
 export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOptions {
-  const prepared = drawnFor(given, schedule);
+  const prepared = scenarioForSchedule(given, schedule);
   const {
     scenario: original,
     protocol,
@@ -287,7 +288,7 @@ export function runPrepared(
   extraOptions: ExtraRunOptions = {},
 ): RunResult {
   // Generating a scenario for programs takes one fault-free run, which may be long.
-  const prepared = drawnFor(given, schedule, given.scenario.programs && extraOptions.onProgress);
+  const prepared = scenarioForSchedule(given, schedule, given.scenario.programs && extraOptions.onProgress);
   const { ignored, protocol } = prepared;
   const drawn = prepared.isDrawn ? prepared.data : null;
   const unused = ignored.map((name) => `${protocol.name} ignores ${name}`);

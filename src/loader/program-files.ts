@@ -11,6 +11,7 @@ interface MissingPart {
   readonly remedy: string;
 }
 
+/** The first that is missing. `run` is a Node module; `exec` and `setup` are command lines of Linux binaries. */
 export function missingPartOf({ run, exec, setup, cwd = '.' }: ProgramPlan, folder: string): MissingPart | undefined {
   const remedy = `paths start in the folder of the scenario, ${folder}`;
   const directory = resolve(folder, cwd);

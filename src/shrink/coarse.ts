@@ -1,6 +1,7 @@
 /**
  * The first passes of the shrinker remove whole classes of decisions, rules of the fault plan, and spans of time. A run
- * of programs takes up to seconds, so the passes that gain most from one run come first.
+ * of programs takes up to seconds, so the passes that gain most from one run come first. An element is one fault,
+ * operation or random decision of the failing run. "Heal" is the time at which faults end.
  */
 import { patternOf, type Schedule } from '../random/index.ts';
 import { type Element, withoutElements } from './elements.ts';

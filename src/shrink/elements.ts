@@ -1,7 +1,7 @@
 /**
- * The elements of a schedule that shrinking can remove: faults with their decisions, operations of clients, and random
- * decisions about packets, disks, clocks and random numbers. The random intensity of faults is not an element, because
- * it has no effect without the faults.
+ * The elements of a schedule (all that happens to one run) that shrinking can remove: faults with their decisions,
+ * operations of clients, and random decisions about packets, disks, clocks and random numbers. The random intensity of
+ * faults is not an element, because it has no effect without the faults.
  */
 import type { Schedule } from '../random/index.ts';
 
@@ -15,7 +15,10 @@ export interface Element {
   readonly name: string;
 }
 
-/** Groups the decisions about one packet: a duplicate and its latency are one element. */
+/**
+ * Groups the decisions about one packet: a duplicate (`copy 2`) and its latency are one element. `aspect` is the end of
+ * a decision's id, such as `loss` in `send s1>s3 append #1 loss`. `grey delay` is that of a slow, lossy link.
+ */
 function packetElement(aspect: string): { readonly elementClass: string; readonly kind: Element['kind'] } {
   if (aspect === 'duplicate' || aspect.startsWith('copy 2')) return { elementClass: 'duplicate', kind: 'fault' };
   if (aspect === 'latency' || aspect === 'reorder') return { elementClass: 'latency', kind: 'random' };

@@ -17,8 +17,8 @@ export function kindOfFailure({ signature, kind, nodes, related, where, error = 
 
 /**
  * Equal for runs that are stuck for the same reason: the same program has exited with the same error. It also keeps
- * shrinking from adding a reason: damage beyond the fault budget, or a node that an operator leaves out of service.
- * Undefined if the run failed without waiting.
+ * shrinking from adding a reason: more damage than the protocol claims to survive, or a node that an operator leaves
+ * out of service. Undefined if the run failed without waiting.
  */
 export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;
@@ -29,7 +29,7 @@ export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execu
   return [program?.name, error, budget.isExceeded, hasUnfollowedCommand(execution)].join(' ');
 }
 
-/** Such as a `drain` without its `serve`. */
+/** Whether an operator's command lacks the one that must follow it, such as a `drain` without its `serve`. */
 function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): boolean {
   const awaited = new Set<string>();
   for (const { node, operation } of operations) {
@@ -47,8 +47,8 @@ function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): b
 }
 
 /**
- * Whether the violation is about probes only (messages sent after heal to test liveness), and not about a message of
- * the workload.
+ * Whether the violation is about probes only (messages sent after the faults, to test liveness), and not about a
+ * message of the workload.
  */
 export function isAboutProbe({ messageId, related }: FailureViolation): boolean {
   return messageId !== undefined && isProbe(messageId) && isProbe(related ?? messageId);

@@ -1,8 +1,9 @@
 /**
  * Shrinks a failure to the few elements (faults, operations, random decisions) that it needs. First every random
- * decision becomes explicit in the schedule. Then classes, spans of time, halves and single elements are removed until
- * each remaining one is needed, and the rest is simplified. If the result stays long, other seeds and smaller scenarios
- * are tried. Shrinking is deterministic, with a bounded number of runs.
+ * decision becomes explicit in the schedule, the list of all that happens to a run. Then classes of elements (such as
+ * all lost packets), spans of time, halves and single elements are removed until each remaining one is needed, and the
+ * rest is simplified. If the result stays long, other seeds and smaller scenarios are tried. Shrinking is
+ * deterministic, with a bounded number of runs.
  */
 import {
   type CounterexampleElement,
@@ -11,7 +12,12 @@ import {
   failureOf,
   lastEventOf,
 } from '../failures/failure.ts';
-import { aboutFinding, drawnFor, type PreparedScenario, withShortTimeLimit } from '../loader/prepare.ts';
+import {
+  type PreparedScenario,
+  scenarioForSchedule,
+  withLeadingFinding,
+  withShortTimeLimit,
+} from '../loader/prepare.ts';
 import { classesOf, reduceCoarsely } from './coarse.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
@@ -64,7 +70,7 @@ const shortLength = 8;
 
 /** Undefined if the run no longer fails in the same way. */
 export function shrink(given: PreparedScenario, failure: Failure, options: ShrinkOptions = {}): Failure | undefined {
-  const prepared = aboutFinding(drawnFor(given, failure.schedule), failure.violation);
+  const prepared = withLeadingFinding(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false } = options;
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
@@ -79,6 +85,7 @@ export function shrink(given: PreparedScenario, failure: Failure, options: Shrin
 
 interface ShortLimits {
   readonly prepared: PreparedScenario;
+  /** How long the system may take to recover once faults have ended ("heal"). */
   readonly healWithinUs?: number;
 }
 
@@ -87,6 +94,7 @@ const minHealWithinUs = 2_000_000;
 
 /** A run that fails at a time limit spends most of its time waiting. These limits are tried first, in order. */
 function shortLimitsFor(prepared: PreparedScenario, { violation }: Failure): readonly ShortLimits[] {
+  // `contract/endless`: a handler never returns. `liveness/crash-loop`: a program exits again and again.
   if (violation.signature === 'contract/endless') return [{ prepared: withShortTimeLimit(prepared) }];
   const { withinUs } = prepared.scenario.heal;
   const limitsUs = new Set<number>();
@@ -101,13 +109,13 @@ function shrinkWith(
   failure: Failure,
   { runs = defaultRuns, progress }: ShrinkOptions,
 ): Failure | undefined {
-  const whole =
+  const original =
     inSmallerCluster(prepared, lastEventOf(failure), trials) ??
     trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY);
-  if (whole === undefined) return undefined;
+  if (original === undefined) return undefined;
   const onImprovement = ({ schedule, result }: FailingCandidate) =>
     progress?.({ elements: elementsOf(schedule).length, events: result.events, runs: trials.runs });
-  const coarse = new Shrinker(healedAtViolation(whole, trials), trials, onImprovement);
+  const coarse = new Shrinker(healedAtViolation(original, trials), trials, onImprovement);
   reduceCoarsely(coarse);
   const start = coarse.failing;
   const reduceFully = (failing: FailingCandidate, maxRuns: number, shareOfEvents: number): Reduction => {
@@ -151,10 +159,10 @@ function shrinkWith(
     const last = reduceFully(unfinished?.shrinker.failing ?? start, runs, 1);
     shortest = last.isMinimal ? last : shorterOf(unfinished, last);
   }
-  return toFailure(withFewerLines(shortest, trials), trials, failure, elementsOf(whole.schedule).length);
+  return toFailure(withFewerLines(shortest, trials), trials, failure, elementsOf(original.schedule).length);
 }
 
-/** A run may go on after its violation, to classify it. Operations and faults after the violation are seldom needed. */
+/** Ends faults and operations at the violation. A run may go on after it, to classify it, but seldom needs them. */
 function healedAtViolation(failing: FailingCandidate, trials: Trials): FailingCandidate {
   const { prepared, schedule, result } = failing;
   const healAtUs = result.violations[0]?.atUs ?? result.virtualUs;
@@ -168,7 +176,7 @@ interface Reduction {
   readonly isMinimal: boolean;
 }
 
-/** With default settings, more elements may become needless. */
+/** Removes the lines of the scenario that the failure does not need. More elements may become needless then. */
 function withFewerLines({ shrinker, isMinimal }: Reduction, trials: Trials): Reduction {
   const before = shrinker.failing;
   trials.allow(runsPerAttempt, 1);

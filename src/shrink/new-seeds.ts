@@ -1,6 +1,7 @@
 /**
  * Looks for the same failure with other seeds, and in the same scenario with fewer operations. A run that fails early
- * has fewer elements, and they depend less on each other, so it shrinks better.
+ * has fewer elements (faults, operations and random decisions), and they depend less on each other, so it shrinks
+ * better.
  */
 
 import type { PreparedScenario } from '../loader/prepare.ts';

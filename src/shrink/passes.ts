@@ -1,4 +1,8 @@
-/** Passes of the shrinker that make a schedule simpler without removing elements. */
+/**
+ * Passes of the shrinker that make a schedule simpler without removing elements. A schedule lists the elements of a
+ * run: its faults, operations and overrides. An override sets the value of one random decision, by an id such as
+ * `sync s2 log #17 latency`; an id with `*` is a pattern.
+ */
 
 import { makeMessage } from '../contract/index.ts';
 import { EventNames } from '../faults/index.ts';
@@ -108,13 +112,13 @@ export function mergePatterns(shrinker: Shrinker, minCount: number, isIncluded: 
     const pattern = patternOf(decision);
     patterns.set(pattern, [...(patterns.get(pattern) ?? []), override]);
   }
-  for (const [pattern, members] of patterns) {
-    if (members.length < minCount || pattern === members[0]?.decision) continue;
-    const merged = new Set(members.map(({ decision }) => decision));
+  for (const [pattern, matches] of patterns) {
+    if (matches.length < minCount || pattern === matches[0]?.decision) continue;
+    const merged = new Set(matches.map(({ decision }) => decision));
     const { schedule } = shrinker.failing;
     const rest = schedule.overrides.filter(({ decision }) => !merged.has(decision));
     shrinker.tryCandidate({
-      schedule: { ...schedule, overrides: [...rest, { decision: pattern, value: mostCommonValue(members) }] },
+      schedule: { ...schedule, overrides: [...rest, { decision: pattern, value: mostCommonValue(matches) }] },
     });
   }
 }
@@ -124,12 +128,12 @@ export function isDiskFault(decision: string): boolean {
 }
 
 /** The most decisions of a pattern to try one by one. */
-const maxMembers = 12;
+const maxMatches = 12;
 
 /** Replaces a pattern by a single decision if that is enough. */
 export function splitPatterns(shrinker: Shrinker): void {
-  for (const [pattern, members] of shrinker.failing.members) {
-    const candidates = [...members.slice(-maxMembers).reverse(), ...members.slice(0, -maxMembers).slice(0, maxMembers)];
+  for (const [pattern, matches] of shrinker.failing.patternMatches) {
+    const candidates = [...matches.slice(-maxMatches).reverse(), ...matches.slice(0, -maxMatches).slice(0, maxMatches)];
     for (const decision of candidates) {
       const { schedule } = shrinker.failing;
       const overrides = schedule.overrides.map((override) =>
@@ -140,11 +144,11 @@ export function splitPatterns(shrinker: Shrinker): void {
   }
 }
 
-function mostCommonValue(members: readonly Override[]): Override['value'] {
-  const [first] = members;
-  if (first?.decision.endsWith(' latency') === true) return Math.max(...members.map(({ value }) => Number(value)));
+function mostCommonValue(matches: readonly Override[]): Override['value'] {
+  const [first] = matches;
+  if (first?.decision.endsWith(' latency') === true) return Math.max(...matches.map(({ value }) => Number(value)));
   const counts = new Map<Override['value'], number>();
-  for (const { value } of members) counts.set(value, (counts.get(value) ?? 0) + 1);
+  for (const { value } of matches) counts.set(value, (counts.get(value) ?? 0) + 1);
   return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0] ?? 0;
 }
 

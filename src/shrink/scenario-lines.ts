@@ -3,7 +3,10 @@ import { ruleLabels } from '../faults/index.ts';
 import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
 import type { Shrinker } from './shrinker.ts';
 
-/** The schedule lists all operations. Those of the scenario would only keep their nodes and rooms in the cluster. */
+/**
+ * The failure's schedule (its faults, operations and random decisions) lists all operations. Those of the scenario
+ * would only keep their nodes and rooms in the cluster.
+ */
 export function dropScriptedOperations(shrinker: Shrinker): void {
   const { operations, ...data } = shrinker.failing.prepared.data;
   if (operations !== undefined) tryData(shrinker, data);

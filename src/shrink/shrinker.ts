@@ -1,4 +1,7 @@
-/** The smallest failing candidate so far, ways to reduce it further, and descriptions of its elements. */
+/**
+ * The smallest failing candidate so far, ways to reduce it further, and descriptions of its elements. A candidate is a
+ * scenario with a schedule: the faults, operations and random decisions (elements) of one run.
+ */
 
 import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
 import type { Schedule } from '../random/index.ts';
@@ -153,7 +156,10 @@ export function describeElements(candidate: Candidate): DescribeElement {
   return ({ name }) => descriptions.get(name) ?? name;
 }
 
-/** Describes a decision, from its id. A pattern describes all decisions that it matches. */
+/**
+ * Describes a decision from its id, such as `send s1>s3 append #1 loss`. The last words are its `aspect`. A pattern (an
+ * id with `*`) describes all decisions that it matches.
+ */
 function describeDecision(decision: string, value: number | string): string {
   const packet = /^send (\S+)>(\S+) (.+) (?:#(\d+)|\*) ([^#*]+)$/.exec(decision);
   if (packet !== null) {

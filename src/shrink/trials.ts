@@ -18,6 +18,7 @@ import {
 import { elementOf, operationName } from './elements.ts';
 import { causeOfWaiting, isAboutProbe, kindOfFailure } from './failure-kind.ts';
 
+/** A run to try: a scenario, and a schedule of its faults, operations and random decisions (its elements). */
 export interface Candidate {
   readonly prepared: PreparedScenario;
   readonly schedule: Schedule;
@@ -26,8 +27,8 @@ export interface Candidate {
 /** A candidate that fails like the original. Its schedule contains only decisions that the run used. */
 export interface FailingCandidate extends Candidate {
   readonly result: RunResult;
-  /** For each pattern in the schedule, the ids of the decisions that it matched, in order. */
-  readonly members: ReadonlyMap<string, readonly string[]>;
+  /** For each pattern (a decision id with `*`) in the schedule, the ids of the decisions that it matched, in order. */
+  readonly patternMatches: ReadonlyMap<string, readonly string[]>;
   /** When each element first takes effect, by its name. Counts from the start of the workload. */
   readonly timesUs: ReadonlyMap<string, number>;
 }
@@ -58,7 +59,10 @@ interface TrialOptions {
   readonly isStopped: (runs: number) => boolean;
   /** The runs of an earlier attempt to shrink this failure. */
   readonly runsBefore?: number;
-  /** A shorter limit than `heal.within`. The caller must confirm the result with the scenario's own limit. */
+  /**
+   * A shorter time to recover after the faults than the scenario's `heal.within`. The caller must confirm the result
+   * with the scenario's own limit.
+   */
   readonly healWithinUs?: number | undefined;
 }
 
@@ -66,6 +70,7 @@ export class Trials implements TrialRunner {
   runs: number;
   /** Events of all runs together. */
   events = 0;
+  /** The violated `property/clause`. `#kind` is finer: it also has the node's role and the error. */
   readonly #signature: string;
   readonly #kind: string;
   /** The first failure that was reproduced: as it was found, or in a smaller cluster if that run is too long. */
@@ -137,7 +142,7 @@ export class Trials implements TrialRunner {
       prepared,
       schedule,
       result,
-      members: membersOf(execution),
+      patternMatches: patternMatchesOf(execution),
       timesUs: timesOf(execution, schedule),
     };
     this.#latest = { name: hashOf(failing), failing };
@@ -189,7 +194,7 @@ export class Trials implements TrialRunner {
     return tried;
   }
 
-  /** `held` or a signature. Undefined if the candidate was not tried without a limit on events. */
+  /** `held`, or the violated `property/clause`. Undefined if the candidate was not tried without a limit on events. */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate));
   }
@@ -230,12 +235,12 @@ function violationOfTrial({ result, execution, isCutShort }: TrialRun): FailureV
   return isCutShort ? undefined : violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'environment');
 }
 
-function membersOf({ simulator }: Execution): FailingCandidate['members'] {
-  const members = new Map<string, string[]>();
+function patternMatchesOf({ simulator }: Execution): FailingCandidate['patternMatches'] {
+  const matches = new Map<string, string[]>();
   for (const { decisionId, pattern } of simulator.decisions.recorded ?? []) {
-    if (pattern !== undefined) members.set(pattern, [...(members.get(pattern) ?? []), decisionId]);
+    if (pattern !== undefined) matches.set(pattern, [...(matches.get(pattern) ?? []), decisionId]);
   }
-  return members;
+  return matches;
 }
 
 function timesOf(

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SnapshotReceiver } from '../../src/protocols/rooms/replica/snapshot-receiver.ts';
 import {
-  appendToChain,
+  extendChecksum,
   headerFrames,
   type Snapshot,
   trailerFrame,
@@ -22,8 +22,8 @@ function snapshotOf(index: number): Uint8Array {
     ...headerFrames(head, new Uint8Array(50).fill(index), entries.length),
     ...entries.map(({ frame }) => frame),
   ];
-  const chain = frames.reduce((chain, frame) => appendToChain(chain, frame), 0);
-  return new Uint8Array([...frames, trailerFrame(chain)].flatMap((frame) => [...frame]));
+  const checksum = frames.reduce((checksum, frame) => extendChecksum(checksum, frame), 0);
+  return new Uint8Array([...frames, trailerFrame(checksum)].flatMap((frame) => [...frame]));
 }
 
 /** What a network does to the next packet. */

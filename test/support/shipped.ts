@@ -1,7 +1,7 @@
 import { relative, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { type Scenario, scheduleOfSeed } from '../../src/index.ts';
-import { drawnFor } from '../../src/loader/prepare.ts';
+import { scenarioForSchedule } from '../../src/loader/prepare.ts';
 import { linuxExamplesFolder, shippedScenarios } from '../../src/loader/shipped-scenarios.ts';
 
 /** The shipped scenario files, from the top folder of the project, by name. */
@@ -24,5 +24,5 @@ export function shippedFile(name: string): string {
 
 /** A shipped scenario, changed as `--set` would. With `chaos`, the scenario that the seed draws. */
 export function shipped(name: string, set: readonly string[] = [], seed = '1'): Scenario {
-  return drawnFor(prepareScenario(shippedFile(name), { set }), scheduleOfSeed(seed)).scenario;
+  return scenarioForSchedule(prepareScenario(shippedFile(name), { set }), scheduleOfSeed(seed)).scenario;
 }

@@ -99,8 +99,15 @@ export async function exploreExhaustively(
     const ignored = ignoredSections(prepared);
     const notes =
       ignored.length === 0 ? [] : [`--exhaustive ignores these parts of the scenario: ${ignored.join(', ')}`];
-    const of = { scenario: scenario.name, protocol: protocol.name, mutant, notes };
-    const searched = { ...of, result, deviations, workers, wallMs, found: saveFailures(result, protocol.name, output) };
+    const labels = { scenario: scenario.name, protocol: protocol.name, mutant, notes };
+    const searched = {
+      ...labels,
+      result,
+      deviations,
+      workers,
+      wallMs,
+      found: saveFailures(result, protocol.name, output),
+    };
     const exitCode = searchExitCode(searched, prepared, output);
     if (request.json) {
       const errors = output.problems.map(errorJson);

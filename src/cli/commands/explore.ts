@@ -96,7 +96,7 @@ export async function exploreScenarios(
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   // Fails now rather than after hours of exploring.
   if (request.out !== undefined) output.requireWritable();
-  // Any flag invalidates the code cache that comes with Node, and each process of a program then starts more slowly.
+  // Any V8 flag invalidates the code cache that comes with Node, and a program's processes then start more slowly.
   if (plan.scenarios.every(({ prepared }) => prepared.scenario.programs === undefined)) setEngineOptions();
   const abortController = new AbortController();
   const interrupts = watchInterrupts(stopSignals, () => abortController.abort());

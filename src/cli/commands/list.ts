@@ -95,6 +95,7 @@ function keyItem({ path, summary, defaultValue = '' }: KeyDescription): Item {
   return { name: path, columns: [['default', defaultValue]], summary, details: [] };
 }
 
+/** How a fault counts against a protocol's fault budget: the damage that it claims to survive. */
 const budgetWords = {
   'bad-copy': 'counts as a bad copy; drawn at random only for protocols that survive one',
   'lost-node': 'counts as a lost node if it hits a replica',

@@ -62,6 +62,7 @@ function readShards(folder: string): ShardFiles {
   return { shards, errors };
 }
 
+/** A blob is the file with the findings of one shard (one machine's part of the seeds). */
 function findBlobs(folder: string): readonly string[] {
   const found = filesIn(folder).filter((path) => /(^|[/\\])shard-\d+-of-\d+\.json$/.test(path));
   if (found.length > 0) return found.sort();

@@ -91,7 +91,10 @@ function compareRunToTrace(
   });
 }
 
-/** For runs whose lines are equal: traces shorten long byte arrays. An incomplete trace has no digest. */
+/**
+ * For runs whose lines are equal: traces shorten long byte arrays, but the digest (hash of the run) covers them. An
+ * incomplete trace has no digest.
+ */
 function compareDigests(one: string | undefined, other: string | undefined): Difference | undefined {
   if (one === other || one === undefined || other === undefined) return undefined;
   return { event: null, before: [], first: [], second: [], isHidden: true };

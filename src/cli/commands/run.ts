@@ -88,6 +88,7 @@ type SavedFailure = NonNullable<Report['failures']>[number];
 
 /** The results so far. */
 interface RunOutcome {
+  /** The runs and the verdict of each scenario. */
   readonly batches: Batch[];
   /** The first unexpected failure of each scenario. */
   readonly failures: SavedFailure[];
@@ -188,6 +189,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   let caught: CaughtFailure | undefined;
   const loop = new SeedLoop([subject], worker, {
     tool,
+    // The share of runs that are repeated and compared. The smallest share repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,
     stopOnFirst: false,
     explainsRuns: true,

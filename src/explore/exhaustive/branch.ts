@@ -29,6 +29,7 @@ export interface Branch {
 }
 
 export interface BranchOptions {
+  /** The time at which faults end. */
   readonly healAtUs: number;
   /** States that earlier runs have reached. Undefined: runs are never abandoned, and states not collected. */
   readonly knownStates: KnownStates | undefined;
@@ -38,6 +39,7 @@ export interface BranchOptions {
 
 export interface FailingRun {
   readonly deviations: readonly Deviation[];
+  /** The violated `property/clause`. */
   readonly signature: string;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Deviations from the default order: a packet is lost or arrives after the receiver's next event; a node crashes, or
- * loses power during a sync. Each deviation is a few decisions and at most one fault, so a run with deviations has an
- * ordinary schedule.
+ * loses power during a sync. Each deviation overrides a few random decisions and adds at most one fault, so a run with
+ * deviations replays like any other.
  */
 
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
@@ -80,6 +80,7 @@ export function withFaultsFor(
 
 /** `arrivalIndex`: the index of the arrival among the receiver's events. */
 interface SentPacket {
+  /** The common start of the ids of the random decisions about this packet. */
   readonly decisionId: string;
   readonly position: RunPosition;
   readonly to: NodeId;
@@ -156,6 +157,7 @@ export class PossibleDeviations {
   }
 
   #addPowerLosses(id: NodeId, { kept, inFlight }: PowerLossDecisions, atUs: number): void {
+    // 0 answers the decisions "is this unsynced write kept?" and "has this operation landed on the disk?" with no.
     const lostOverrides = (operations: PowerLossDecisions['inFlight']) =>
       [...kept, ...operations.map(({ operationId }) => `${operationId} landed`)].map((decision) => ({
         decision,

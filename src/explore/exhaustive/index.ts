@@ -1,7 +1,8 @@
 /**
- * Systematic search of a tiny scenario: first the default order of events, then every run with one deviation from it,
- * then every run with two, up to a bound (Emmi, Qadeer & Rakamaric, Delay-bounded scheduling, POPL 2011). Each run
- * starts from the beginning. If two runs reach the same state (see `StateHasher`), only one is continued.
+ * Systematic search of a tiny scenario: first the default order of events, then every run with one deviation from it (a
+ * lost or late packet, a crash or a power loss), then every run with two, up to a bound (Emmi, Qadeer & Rakamaric,
+ * Delay-bounded scheduling, POPL 2011). Each run starts from the beginning. If two runs reach the same state, compared
+ * by a hash, only one is continued.
  *
  * Assumptions: the state of a process depends only on its inputs since it booted, which the sandbox enforces; 53-bit
  * digests do not collide; and no deadline expires in only one of two merged runs, because the checker's record of times
@@ -67,9 +68,9 @@ export interface SearchResult {
   readonly isInterrupted: boolean;
   /** Whether the default order delivers no message. */
   readonly isEmpty: boolean;
-  /** For each signature, a failure with the fewest deviations, and its scenario. */
+  /** For each signature (the violated `property/clause`), a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
-  /** For each branch whose worker died, the reason. */
+  /** For each branch (a run to extend by one more deviation) whose worker died, the reason. */
   readonly lost: readonly string[];
 }
 
@@ -272,7 +273,7 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
   };
 }
 
-/** Deviations have absolute times, and `after` moves the origin of a schedule. */
+/** Deviations have absolute times. A program that starts `after` another delays the workload, and so shifts them. */
 function rejectStartOrder({ scenario, errorAt }: PreparedScenario): void {
   const program = scenario.programs?.find(({ after }) => after.length > 0);
   if (program === undefined) return;

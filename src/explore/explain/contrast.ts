@@ -1,6 +1,7 @@
 /**
- * Compares a failing run with the most similar run that holds. Candidates are the runs without one element of the
- * schedule; the one that stays equal for longest is used. The comparison lists the events that only one run has.
+ * Compares a failing run with the most similar run that holds. Candidates are the runs without one element (a fault, an
+ * operation or a random decision); the one that stays equal for longest is used. The comparison lists the events that
+ * only one run has.
  */
 
 import type { FailureViolation } from '../../failures/failure.ts';
@@ -24,7 +25,7 @@ export interface Contrast {
   /** A description of the element that the second run lacks. */
   readonly element: string;
   readonly kind: Element['kind'];
-  /** The verdict of the run without the element: `held` or `vacuous`. */
+  /** The verdict of the run without the element: `held`, or `vacuous` if too little happened. */
   readonly verdict: Verdict;
   /** The first event that differs. */
   readonly event: number;
@@ -104,8 +105,8 @@ function rowsAbout(rows: readonly ContrastRow[], about: ReadonlySet<string>): re
   const isRelated = (step: PathStep | undefined) =>
     step !== undefined && (step.mark !== undefined || about.has(keyOf(step)));
   const isAbout = ({ failing, holding }: ContrastRow) => isRelated(failing) || isRelated(holding);
-  let room = maxRows.first + maxRows.last - rows.filter(isAbout).length;
-  return rows.filter((row) => isAbout(row) || room-- > 0);
+  let freeRows = maxRows.first + maxRows.last - rows.filter(isAbout).length;
+  return rows.filter((row) => isAbout(row) || freeRows-- > 0);
 }
 
 function executionOf(options: RunOptions): Execute {

@@ -17,7 +17,7 @@ export interface Explanation {
   /** Whether the failure had to be shrunk first. */
   readonly isShrunk: boolean;
   readonly result: RunResult;
-  /** Undefined if the run fails whichever single element is removed. */
+  /** Undefined if the run fails whichever single fault, operation or random decision is removed. */
   readonly contrast: Contrast | undefined;
 }
 
@@ -46,6 +46,7 @@ export function explain(
   const { result } = runWithDetails(runOptions, {});
   if (signatureOf(result) !== violation.signature) return undefined;
   progress?.('looking for the nearest run that holds');
+  // A handler that never returns: each run would wait for the time limit.
   const isEndless = violation.signature === 'contract/endless';
   const contrast = contrastOf(isEndless ? withShortTimeLimit(scenario) : scenario, schedule, violation);
   return {

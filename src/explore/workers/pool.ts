@@ -42,7 +42,10 @@ export interface Pool {
   close(): Promise<void>;
 }
 
-/** The pool for a seed loop. Only the task `expand` has another kind of reply, and the loop never sends it. */
+/**
+ * The pool with the narrower type that the loop over seeds needs. That loop never sends `expand`, the only task with
+ * another kind of reply.
+ */
 export function seedWorkersOf(pool: Pool): SeedWorkers {
   return { size: pool.size, run: (task, worker) => pool.run(task, worker) as Promise<SeedReply> };
 }

@@ -127,7 +127,7 @@ function runTask(
 
 function reportOf(failure: Failure, original: PreparedScenario): FailureReport | undefined {
   const prepared = prepareWith(original, failure.scenario);
-  // Without a digest, the run would wait for the time limit of an endless handler.
+  // A failure has no digest (hash of the run) if a handler never returned. The run would wait for the time limit.
   if (prepared === undefined || failure.digest === undefined) return undefined;
   return failureReportOf(runWithCauses(replayOptionsOf(failure, prepared), failure.violation, {}).result);
 }
@@ -141,12 +141,12 @@ function openRegression({ text, file }: Extract<SubjectSource, { kind: 'regressi
 
 /** The main thread has read the same text without errors. */
 function requirePrepared<Value extends object>(read: Value | InvalidScenario): Value {
-  if (!isRefused(read)) return read;
+  if (!isInvalid(read)) return read;
   const [error] = read.errors;
   throw new Error(`${error?.file} was read before, and cannot be read: ${error?.message}`);
 }
 
-function isRefused(read: object): read is InvalidScenario {
+function isInvalid(read: object): read is InvalidScenario {
   return 'errors' in read;
 }
 

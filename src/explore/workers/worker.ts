@@ -1,4 +1,4 @@
-/** The worker thread of an exploration. Prepares its subjects, reports that it is ready, and runs tasks. */
+/** The worker thread of an exploration. Loads its scenarios, reports that it is ready, and runs tasks. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { ignoreReportedRejections } from '../../loader/rejections.ts';
 import { openTaskRunner, type SubjectSource, type Task } from './tasks.ts';

@@ -24,6 +24,7 @@ export class Client implements Process<Packet> {
   readonly #reads: Extract<Operation, { kind: 'read' }>[] = [];
   /** The request in flight: the first changes, or the first read. */
   #request: Changes | Fetch | undefined;
+  /** By room, the position up to which this client has delivered. */
   readonly #cursors = new Map<RoomId, Cursor>();
   /** Whether the user wants to be connected. */
   #isOnline = false;
@@ -118,7 +119,10 @@ export class Client implements Process<Packet> {
     if (boot !== undefined) this.#host.observe.connected(this.#server);
   }
 
-  /** Delivers the messages that come next, and asks for missing ones. */
+  /**
+   * Delivers the messages that come next, and asks for missing ones. The membership began after position `since`;
+   * `head` is the position of the newest message for this client.
+   */
   #deliver({ room, since, from, items, head }: Extract<Packet, { kind: 'messages' }>): void {
     const known = this.#cursors.get(room);
     // Sent for an earlier membership.

@@ -1,4 +1,7 @@
-/** Shows the checker which messages are durable: those in the synced bytes of the server's file. */
+/**
+ * Shows the checker which messages are durable: those in the synced bytes of the server's file. A `Slot` is the
+ * location of a change in the log; its `index` counts from 1.
+ */
 import { digest, FileImage, messageIdOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
 import { readBatches } from './log.ts';

@@ -7,9 +7,6 @@ import { messageOf } from '../../bytes/index.ts';
 import type { Boot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
-/**
- *
- */
 export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<Packet> {
   return (host) => {
     const follows = new Set(initialRooms);

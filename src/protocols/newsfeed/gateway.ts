@@ -6,7 +6,7 @@
 import type { Boot, NodeId, RoomId } from '../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
-/** `peers`: all gateways, this one included. */
+/** `peers`: all gateways, this one included. `initialFollowers`: by room, the clients here that get its posts. */
 export function gateway(
   peers: readonly NodeId[],
   initialFollowers: ReadonlyMap<RoomId, readonly NodeId[]>,

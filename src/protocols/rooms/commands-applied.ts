@@ -22,6 +22,7 @@ import { getOrCreate } from '../../contract/maps.ts';
 import { replicasNumbered } from './state/configuration.ts';
 import { shardOf } from './state/settings.ts';
 
+/** The conditions of this property, by the name that a violation reports. "Heal" is the time at which faults end. */
 const clauses = {
   voters: 'after heal a shard has the voters that an operator asked for last',
   placement: 'after heal a room is in the shard that an operator asked for last',
@@ -31,10 +32,12 @@ const clauses = {
 
 interface Command {
   readonly node: NodeId;
+  /** Distinguishes the node's processes: it changes with each restart. */
   readonly incarnation: number;
   readonly value: string;
   /** The earlier commands that it supersedes if it is binding. */
   readonly earlier: readonly Command[];
+  /** Whether its effect was seen. */
   isDone: boolean;
   /** Whether a running process has to carry it out. */
   isInRunningProcess: boolean;
@@ -80,10 +83,12 @@ class CommandsApplied implements Property {
   /** By shard. */
   readonly #replicas = new Map<number, NodeInfo[]>();
   readonly #voters = new Map<number, Register>();
+  /** By shard, the newest log entry that was seen on the disks of a majority. */
   readonly #agreedSlots = new Map<number, Slot>();
   readonly #placements = new Map<RoomId, Register>();
   readonly #moveCounts = new Map<RoomId, number>();
   readonly #deletions = new Map<RoomId, Register>();
+  /** Nodes that are gone for good. */
   readonly #retired = new Set<NodeId>();
   /** By node, the commands of its running process. */
   readonly #commands = new Map<NodeId, Command[]>();

@@ -57,6 +57,7 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
   return [
     ...shards.flatMap(({ shard, replicas, members }) => {
       const voters = replicas.slice(0, topology.replicas);
+      // Identifies the Raft group in packets. A shard that is created again has a new generation, and so a new group.
       const group = shard + (settings.generation - 1) * 2 ** 16;
       const options = { rules, settings, shard, shards: groups, group, voters, members, retention };
       return replicas.map((_, nth): ReadableSpec => {
@@ -108,7 +109,7 @@ function isReadable(node: NodeSpec<Packet>): node is ReadableSpec {
   return 'reader' in node;
 }
 
-/** Rare paths that an exploration should reach. */
+/** Coverage points: rare paths that an exploration should reach. The code reports them with `observe.sometimes`. */
 const sometimes = [
   'torn-tail-cut',
   'damage-found',
@@ -141,7 +142,7 @@ const sometimes = [
   'signal-dropped',
 ];
 
-/** The protocol with some of its rules replaced. */
+/** The protocol with these rules (its safety decisions, as functions). A mutant replaces one of them by a bug. */
 export function roomsWith(rules: Rules): Protocol<Packet> {
   return {
     name: 'rooms',
@@ -167,6 +168,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'roomArrived',
       'becameLeader',
     ],
+    // Packets that an idle cluster keeps sending.
     heartbeats: [
       'appendEntries',
       'appendEntriesResponse',
@@ -180,6 +182,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'requestVoteResponse',
     ],
     properties: [commandsApplied],
+    // The damage that the protocol must survive.
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
     commands: {
       gateway: [

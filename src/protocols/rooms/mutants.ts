@@ -31,9 +31,9 @@ import type { Packet, PacketOf } from './wire/packets.ts';
 type Boot = NodeSpec<Packet>['boot'];
 
 interface MutantEntry extends Pick<Mutant<Packet>, 'summary' | 'canary'> {
-  /** Default: `lossProperties`. */
+  /** The properties of which the bug must violate at least one. Default: `lossProperties`. */
   readonly breaks?: readonly string[];
-  /** Replaces these rules. */
+  /** Replaces these rules: the protocol's safety decisions, as functions. */
   readonly rules?: Partial<Rules>;
   /** Wraps the processes of a role. */
   readonly wrap?: readonly [role: NodeSpec['role'], (boot: Boot) => Boot];
@@ -206,6 +206,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'counts-before-own-sync': {
     summary: 'The leader counts its own copy of an entry before it is synced.',
     rules: { leaderMatchIndex: (_durable, last) => last },
+    // A scenario and a seed that are known to catch this bug.
     canary: { scenario: 'leader-crash', seed: '1' },
   },
   'acknowledges-before-sync': {
@@ -355,26 +356,29 @@ function acceptsStaleConnection(boot: Boot): Boot {
   };
 }
 
-/** A gateway that sends every second page to a client's former connection, and never repeats one. */
+/**
+ * A gateway that sends every second page (a packet of consecutive messages) to a client's former connection, and never
+ * repeats one.
+ */
 function mixesConnections(boot: Boot): Boot {
   return (host) => {
-    const links = new Map<number, { former: number; newest: number; turn: number }>();
+    const connections = new Map<number, { former: number; newest: number; pageCount: number }>();
     const inner = boot(
       hostWith(host, {
         send: (to, packet) => {
-          const known = links.get(to);
+          const known = connections.get(to);
           const isForFormer =
-            packet.kind === 'page' && known !== undefined && known.former > 0 && ++known.turn % 2 === 0;
+            packet.kind === 'page' && known !== undefined && known.former > 0 && ++known.pageCount % 2 === 0;
           host.send(to, isForFormer ? { ...packet, connectionEpoch: 0 } : packet);
         },
       }),
     );
     return withReceive(inner, (from, packet) => {
       if (packet.kind === 'hello') {
-        const known = links.get(from);
-        if (known === undefined) links.set(from, { former: 0, newest: packet.connectionNumber, turn: 0 });
+        const known = connections.get(from);
+        if (known === undefined) connections.set(from, { former: 0, newest: packet.connectionNumber, pageCount: 0 });
         else if (packet.connectionNumber > known.newest)
-          links.set(from, { former: known.newest, newest: packet.connectionNumber, turn: 0 });
+          connections.set(from, { former: known.newest, newest: packet.connectionNumber, pageCount: 0 });
       }
       // Drops requests for retransmission.
       if (packet.kind !== 'ack' || !packet.isIncomplete) inner.receive(from, packet);

@@ -3,14 +3,14 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/chaos/index.ts';
 import { type Scenario, scheduleOfSeed, simulate } from '../../../src/index.ts';
-import { drawnFor } from '../../../src/loader/prepare.ts';
+import { scenarioForSchedule } from '../../../src/loader/prepare.ts';
 import { targetsOf } from '../../../src/scenario/index.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
 
 function drawn(folder: string, rounds: number): Scenario[] {
   const prepared = prepareScenario(join(folder, 'chat.yaml'), {});
   const seeds = Array.from({ length: rounds * seedsPerRound }, (_, index) => String(index + 1));
-  return seeds.map((seed) => drawnFor(prepared, scheduleOfSeed(seed)).scenario);
+  return seeds.map((seed) => scenarioForSchedule(prepared, scheduleOfSeed(seed)).scenario);
 }
 
 function classesIn({ faults, network, disk }: Scenario): string[] {
@@ -139,7 +139,7 @@ it('a server that exits on every disk error is not stuck, because the errors beg
 
 it('a list of classes also limits the faults of a protocol', () => {
   const prepared = prepareScenario({ protocol: 'rooms', chaos: ['crashes', 'clocks'] }, {});
-  const scenarios = [...'123456789'].map((seed) => drawnFor(prepared, scheduleOfSeed(seed)).scenario);
+  const scenarios = [...'123456789'].map((seed) => scenarioForSchedule(prepared, scheduleOfSeed(seed)).scenario);
   expect(['crashes', 'clocks']).toEqual(expect.arrayContaining([...new Set(scenarios.flatMap(classesIn))]));
   expect(scenarios.flatMap(classesIn)).toContain('crashes');
 });

@@ -2,13 +2,16 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { LayoutError, type Protocol, type Scenario, scheduleOfSeed } from '../../../src/index.ts';
-import { drawnFor } from '../../../src/loader/prepare.ts';
+import { scenarioForSchedule } from '../../../src/loader/prepare.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
 
 function drawn(count: number, stated: object = {}, protocol: Protocol = rooms): Scenario[] {
   const prepared = prepareScenario({ protocol: protocol.name, chaos: 'everything', ...stated }, { protocol });
-  return Array.from({ length: count }, (_, seed) => drawnFor(prepared, scheduleOfSeed(String(seed))).scenario);
+  return Array.from(
+    { length: count },
+    (_, seed) => scenarioForSchedule(prepared, scheduleOfSeed(String(seed))).scenario,
+  );
 }
 
 describe('drawn scenarios', () => {

@@ -1,3 +1,5 @@
+/** `tutti cluster soak`: injects real faults into a local cluster of processes, then checks what its clients saw. */
+
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { withFileErrors } from '../../../files/file-error.ts';

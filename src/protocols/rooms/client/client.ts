@@ -14,10 +14,10 @@ import { Outbox } from './outbox.ts';
 import { ClientRooms } from './rooms.ts';
 import { ClientStore } from './store.ts';
 
-/** While the room is busy, only this fraction of the outbox may be filled. */
+/** While the leader rejects requests as busy, the limit of the outbox (unanswered requests) is divided by this. */
 const busyDivisor = 8;
 
-/** Pages that may arrive before the gateway's `helloResponse`. */
+/** The most pages (packets of consecutive messages) to keep until the gateway's `helloResponse` arrives. */
 const maxEarlyPages = 4;
 const noPages: readonly never[] = [];
 
@@ -36,6 +36,7 @@ export interface ClientOptions {
 export class Client implements Process<Packet>, ConnectionOwner {
   readonly #host: Host<Packet>;
   readonly #options: ClientOptions;
+  /** A random number that identifies this process. Answers to an earlier process have another one. */
   readonly #nonce: number;
   readonly #connection: ClientConnection;
   readonly #rooms: ClientRooms;
@@ -83,7 +84,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
 
   connected(): void {
     this.#retries = 0;
-    // The client cannot know how long it was away, and its sessions may have expired.
+    // A room's session numbers the requests, so that each is applied once. It may have expired during the outage.
     this.#outboxes?.forEach((outbox) => {
       outbox.renewSession();
     });
@@ -142,7 +143,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
         break;
       case 'helloResponse':
         this.#connection.onHelloResponse(packet);
-        this.#takeEarly();
+        this.#takeEarlyPages();
         break;
       case 'sessionProgress':
         if (!this.#connection.isCurrentConnection(packet)) break;
@@ -185,7 +186,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
   }
 
   /** Pages that the `helloResponse` does not cover belong to an earlier connection. */
-  #takeEarly(): void {
+  #takeEarlyPages(): void {
     if (this.#earlyPages === noPages) return;
     const early = this.#earlyPages;
     this.#earlyPages = noPages;

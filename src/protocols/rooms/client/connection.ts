@@ -1,7 +1,7 @@
 /**
- * A client's connection to a gateway. The client periodically sends a `hello`: a keep-alive packet with its cursors. If
- * the gateway does not answer, the client connects to the next one, with a new connection number, and ignores packets
- * of earlier connections. Retries back off exponentially, with jitter.
+ * A client's connection to a gateway. The client periodically sends a `hello`: a keep-alive packet with its cursors
+ * (how far it has delivered in each room). If the gateway does not answer, the client connects to the next one, with a
+ * new connection number, and ignores packets of earlier connections. Retries back off exponentially, with jitter.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { GatewayEpoch } from '../gateway/clients.ts';
@@ -34,7 +34,9 @@ export class ClientConnection {
   readonly #owner: ConnectionOwner;
   #gatewayIndex: number;
   #connectionNumber = 0;
+  /** Whether the client wants to be connected. */
   #isOnline = false;
+  /** Whether the gateway has answered on this connection. */
   #isUp = false;
   /** Unanswered hellos since the gateway was last heard. */
   #missedHellos = 0;
@@ -74,6 +76,7 @@ export class ClientConnection {
     return this.#isOnline && nonce === this.#nonce && connectionNumber === this.#connectionNumber;
   }
 
+  /** Whether the packet of messages is for this connection. If so, it also counts as an answer of the gateway. */
   accepts(page: PacketOf<'page'>): boolean {
     const isAccepted = this.isCurrent(page);
     if (isAccepted) this.onGatewayHeard();

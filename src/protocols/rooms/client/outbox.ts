@@ -14,6 +14,7 @@ import type { Packet, PacketOf, SessionProgress } from '../wire/packets.ts';
 export interface OutboxOptions {
   readonly host: Host<Packet>;
   readonly rules: DeliveryRules;
+  /** A random number that identifies the client's process. */
   readonly nonce: number;
   readonly room: RoomId;
   readonly maxPerPacket: number;
@@ -23,13 +24,13 @@ export interface OutboxOptions {
 
 interface PendingRequest {
   readonly request: Request;
-  /** If the request is a message, its position will be above `floor`. */
+  /** A lower bound: a position that the room had reached before the request. A message gets a higher position. */
   readonly floor: number;
 }
 
 export class Outbox {
   isRoomDeleted = false;
-  /** The room's head at the last request. */
+  /** The newest position of the room that the client knew at its last request. */
   lastUsedAt = 0;
   readonly #options: OutboxOptions;
   /** Numbered from `#first`, oldest first. */
@@ -196,6 +197,7 @@ export class Outbox {
     return this.#highestSent + 1 - this.#first;
   }
 
+  /** Like `#inFlight`, without a join or leave at the end. */
   get #messagesInFlight(): number {
     const last = this.#pending[this.#inFlight - 1];
     return last === undefined || last.request.kind === 'message' ? this.#inFlight : this.#inFlight - 1;
@@ -211,9 +213,9 @@ export class Outbox {
    * applied.
    */
   #nextBatch(): readonly PendingRequest[] {
-    const flight = this.#pending.slice(0, this.#options.maxPerPacket);
-    const membership = flight.findIndex(({ request }) => request.kind !== 'message');
-    return membership < 0 ? flight : flight.slice(0, membership + 1);
+    const batch = this.#pending.slice(0, this.#options.maxPerPacket);
+    const membership = batch.findIndex(({ request }) => request.kind !== 'message');
+    return membership < 0 ? batch : batch.slice(0, membership + 1);
   }
 
   /**

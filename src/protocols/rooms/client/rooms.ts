@@ -1,7 +1,7 @@
 /**
  * A client's delivery state: one cursor per room and membership. Each message is delivered once and in order, even if
- * pages arrive late, twice or out of order. Pages that arrive early wait, up to a window. A durable client delivers a
- * message when it is on disk.
+ * pages (packets of consecutive messages) arrive late, twice or out of order. Pages that arrive early wait, up to a
+ * window. A durable client delivers a message when it is on disk.
  */
 import type { Message, Observer, RoomId } from '../../../contract/index.ts';
 import type { DeliveryRules } from '../state/rules.ts';
@@ -10,6 +10,7 @@ import type { ClientStore, StoredState } from './store.ts';
 
 interface RoomCursor {
   readonly room: RoomId;
+  /** Identifies the membership. A later join has a higher number. */
   readonly joinNumber: number;
   /** Received without gaps up to here. */
   received: number;

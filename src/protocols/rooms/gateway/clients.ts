@@ -9,7 +9,10 @@ import type { ClientProcess, Cursor, Packet, PacketOf, SessionProgress } from '.
 /** A client is disconnected after this many missed hellos (keep-alive packets). */
 const maxMissedHellos = 4;
 
-/** The progress of a session in one room, and the value last reported to the client. */
+/**
+ * The progress of a client's session in one room: its numbered requests are committed up to `through`, and its messages
+ * have positions above `floor`. `reported` is the value that the client got last.
+ */
 interface ReportedProgress {
   current: SessionProgress;
   reported: SessionProgress | undefined;
@@ -17,6 +20,7 @@ interface ReportedProgress {
 
 export class Connection implements ClientProcess {
   readonly client: NodeId;
+  /** A random number that identifies the client's process. */
   readonly nonce: number;
   readonly connectionNumber: number;
   lastHelloUs = 0;
@@ -166,13 +170,13 @@ export class GatewayClients implements GatewayEpoch {
 
   /** Limits new connections per heartbeat, so that a reconnect storm does not block connected clients. */
   #admits(): boolean {
-    const { arrivals, heartbeatUs } = this.#settings;
+    const { arrivals: maxNewConnections, heartbeatUs } = this.#settings;
     const nowUs = this.#host.monotonicUs();
     if (nowUs - this.#windowStartUs >= heartbeatUs) {
       this.#windowStartUs = nowUs;
       this.#newConnections = 0;
     }
-    if (this.#newConnections >= arrivals) {
+    if (this.#newConnections >= maxNewConnections) {
       this.#host.observe.sometimes('connection-deferred');
       return false;
     }

@@ -1,8 +1,10 @@
 /**
- * A gateway holds client connections, forwards requests to the leaders of the rooms' shards, and
- * distributes committed messages. It keeps no state that it cannot fetch again, does not retry for
- * clients, and does not detect duplicates. Operators can `drain` it, make it `serve` again, `move`
- * a room to a shard, and `delete` or `create` one.
+ * A gateway holds client connections, forwards requests to the leaders of the rooms' shards, and distributes committed
+ * messages. It keeps no state that it cannot fetch again, does not retry for clients, and does not detect duplicates.
+ * Operators can `drain` it, make it `serve` again, `move` a room to a shard, and `delete` or `create` one.
+ *
+ * An *effect* is the change that a committed log entry made to a room. A client numbers its requests within a
+ * *session*, and the session's *progress* says how many are committed. A `nonce` identifies a client's process.
  */
 import type { Host, NodeId, Operation, Process, RoomId } from '../../../contract/index.ts';
 import type { Effect } from '../state/entry.ts';
@@ -106,9 +108,11 @@ export class Gateway implements Process<Packet> {
         break;
       case 'submit': {
         // One long packet could fill the leader's queue. The client repeats the rest.
-        const { flight } = this.#settings;
+        const { flight: maxRequests } = this.#settings;
         const { requests } = packet;
-        this.#forwardRequest(requests.length > flight ? { ...packet, requests: requests.slice(0, flight) } : packet);
+        this.#forwardRequest(
+          requests.length > maxRequests ? { ...packet, requests: requests.slice(0, maxRequests) } : packet,
+        );
         break;
       }
       case 'submitResponse': {
@@ -140,6 +144,7 @@ export class Gateway implements Process<Packet> {
     }
   }
 
+  /** A hello opens a client's connection, or keeps it alive. */
   #hello(client: NodeId, packet: PacketOf<'hello'>): void {
     const { connection, isNew } = this.#clients.connect(client, packet) ?? {};
     if (connection === undefined) return;
@@ -154,12 +159,12 @@ export class Gateway implements Process<Packet> {
   #forwardRequest(packet: PacketOf<'openSession' | 'submit'>): void {
     const { client, nonce, room } = packet;
     const connection = this.#clients.get(client);
-    const isKnown =
+    const isCommitted =
       connection?.nonce === nonce &&
       (packet.kind === 'openSession'
         ? connection.hasNewerSession(room, packet.previousSession)
         : connection.isCommitted(room, packet.session, packet.first + packet.requests.length - 1));
-    if (isKnown) this.#sendProgress(connection, room);
+    if (isCommitted) this.#sendProgress(connection, room);
     else this.#routes.to(room).send(packet);
   }
 
@@ -177,8 +182,8 @@ export class Gateway implements Process<Packet> {
 
   #receiveMemberships(from: NodeId, packet: PacketOf<'membershipsResponse'>): void {
     const shard = this.#shardOfReplica.get(from);
-    const since = shard?.onMemberships(packet);
-    if (shard === undefined || since === undefined) return;
+    const effectsSinceLookup = shard?.onMemberships(packet);
+    if (shard === undefined || effectsSinceLookup === undefined) return;
     const changedRooms = new Set<GatewayRoom>();
     for (const { client, nonce, memberships } of packet.clients) {
       const connection = this.#clients.get(client);
@@ -194,7 +199,7 @@ export class Gateway implements Process<Packet> {
       for (const { room } of memberships)
         if (connection.hasUnreportedProgress(room)) this.#sendProgress(connection, room);
     }
-    this.#applyEffects(shard, this.#rules.effectsSince(since));
+    this.#applyEffects(shard, this.#rules.effectsSince(effectsSinceLookup));
     for (const room of changedRooms) room.advance();
   }
 
@@ -240,6 +245,7 @@ export class Gateway implements Process<Packet> {
   #applyEffect(shard: GatewayShard, { room: name, sender, change }: Effect, client: NodeId): void {
     const connection = this.#clients.get(client);
     if (sender !== undefined && connection?.nonce === sender.nonce) {
+      // All messages of a session have positions above its `floor`. Only the effect that opens the session has it.
       const floor = change.kind === 'sessionOpened' ? change.floor : 0;
       const { session, number: through, digest } = sender;
       connection.recordProgress({ room: name, session, floor, through, digest });
@@ -253,7 +259,7 @@ export class Gateway implements Process<Packet> {
     else if (change.kind === 'message') this.#rooms.get(name)?.addMessage(change.position, change.bytes);
   }
 
-  /** The room has moved to another shard, so its memberships must be looked up there. */
+  /** The room has moved to another shard, so its memberships must be looked up there. `epoch` counts its moves. */
   #reroute(room: RoomId, shard: GatewayShard | undefined, epoch: number): void {
     if (shard === undefined || !this.#routes.update(room, shard, epoch)) return;
     this.#host.observe.sometimes('room-rerouted');

@@ -12,6 +12,7 @@ import type { Settings } from '../state/settings.ts';
 import type { Cursor, Packet, PacketOf, Page } from '../wire/packets.ts';
 import type { Connection, GatewayEpoch } from './clients.ts';
 
+/** A member that is connected here, and how far it has got. A position numbers the messages of a room, from 1. */
 interface Reader {
   readonly connection: Connection;
   /** The client's membership, which began after position `since`. */
@@ -46,9 +47,10 @@ export interface GatewayRoomOptions {
 export class GatewayRoom {
   readonly #options: GatewayRoomOptions;
   readonly #readers = new Map<NodeId, Reader>();
+  /** Positions of the room's newest message, and of the oldest that the replicas keep. */
   #head = 0;
   #oldest = 1;
-  /** The messages up to `#head`; `cache` to twice as many. */
+  /** The messages up to `#head`. At twice the setting `cache`, the older half is dropped. */
   #newestMessages: Message[] = [];
   #fetchedPages: Pick<Page, 'from' | 'items'>[] = [];
   /** Time of the last request for each page, by first position, oldest first. */
@@ -62,6 +64,7 @@ export class GatewayRoom {
     this.#options = options;
   }
 
+  /** Whether no member is connected here. */
   get isIdle(): boolean {
     return this.#readers.size === 0;
   }

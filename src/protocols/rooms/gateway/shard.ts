@@ -98,6 +98,7 @@ export class GatewayShard {
     }
     const newEffects = effects.filter(({ index }) => index > known);
     this.#recentEffects.add(through, newEffects);
+    // A full packet: the leader may have more effects.
     if (effects.length === this.#options.settings.append) this.#subscribe();
     return newEffects;
   }
@@ -162,12 +163,13 @@ export class GatewayShard {
 
 interface Route {
   readonly shard: GatewayShard;
+  /** How often the room has moved between shards. */
   readonly epoch: number;
 }
 
 /**
- * Maps rooms to shards. A room starts on the shard given by its name. After moves, the report
- * with the highest move number counts, from any shard.
+ * Maps rooms to shards. A room starts on the shard given by its name. After moves, the report with the highest `epoch`
+ * counts, from any shard.
  */
 export class RoutingTable {
   readonly #shards: readonly GatewayShard[];

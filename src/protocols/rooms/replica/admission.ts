@@ -1,7 +1,7 @@
 /**
- * Decides which client requests a leader appends to its log. Only the request that follows the session's newest one in
- * the log is appended; duplicates are answered or dropped. Requests that could not be appended are not answered, and
- * the client repeats them.
+ * Decides which client requests a leader appends to its log. A client process numbers its requests to a room within a
+ * session. Only the request that follows the session's newest one in the log is appended; duplicates are answered or
+ * dropped. Requests that could not be appended are not answered, and the client repeats them.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { EntryBody, Sender } from '../state/entry.ts';
@@ -67,7 +67,8 @@ export class Admission {
     }
     let last = rules.lastKnownRequest(known.last, proposed?.number ?? 0);
     const digests = runningDigests(packet.digest, requests);
-    // Another digest means that the client has lost count, or that another process has used these numbers.
+    // A digest is a running hash of the session's requests. Another one means that the client has lost count, or that
+    // another process has used these numbers.
     const own = digests[last + 1 - first];
     if (own !== undefined && !rules.isSameDigest(digestAt(last), own)) return;
     for (const [nth, request] of requests.entries()) {
@@ -99,7 +100,8 @@ export class Admission {
   /** False if the leader has too many uncommitted entries. */
   #propose(body: EntryBody): boolean {
     const { hardState, commitIndex, log, options } = this.#replica;
-    if (log.last - commitIndex >= options.settings.waiting) return false;
+    const { waiting: maxUncommitted } = options.settings;
+    if (log.last - commitIndex >= maxUncommitted) return false;
     log.propose(hardState.term, body);
     return true;
   }

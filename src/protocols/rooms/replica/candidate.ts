@@ -78,9 +78,9 @@ export class Candidate implements Role {
   }
 
   /**
-   * Counts a vote, and returns whether the votes are a majority. Its own vote comes first; then it requests the
-   * others. It requests them again once the votes show that its log is complete, because damaged replicas wait
-   * for that (see recovery.ts).
+   * Counts a vote, and returns whether the votes are a majority. Its own vote comes first; then it requests the others.
+   * It requests them again once the votes show that its log is complete, because a replica that has lost entries to
+   * disk corruption cannot compare logs, and waits for that.
    */
   #countVote(votes: Set<NodeId>, voter: NodeId, request: { term: number; isPreVote: boolean }): boolean {
     if (votes.has(voter)) return false;
@@ -88,7 +88,7 @@ export class Candidate implements Role {
     const { hardState, host, log, options, voterSets } = this.#replica;
     const { rules } = options;
     if (rules.isQuorum(voterSets, (node) => votes.has(node))) return true;
-    const configurations = log.configurations.latest.map(({ sets }) => sets);
+    const configurations = log.configurations.lastTwo.map(({ sets }) => sets);
     const isLogComplete = rules.isInEveryQuorum(configurations, votes);
     if (voter !== host.id && !isLogComplete) return false;
     const { index: lastLogIndex, term: lastLogTerm } = rules.candidateLogEnd(log.lastPosition, hardState.term);

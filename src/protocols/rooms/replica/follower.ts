@@ -19,14 +19,13 @@ export class Follower implements Role {
   #verifiedThrough = 0;
   readonly #electionTimeoutUs: number;
 
-  /** `firstUs`: the first election timeout. */
-  constructor(replica: ReplicaState, firstUs: number, onElectionTimeout: () => void) {
+  constructor(replica: ReplicaState, firstTimeoutUs: number, onElectionTimeout: () => void) {
     this.#replica = replica;
     this.#onElectionTimeout = onElectionTimeout;
     this.#reads = new FollowerReads(replica);
     this.#electionTimeoutUs = replica.randomElectionTimeoutUs();
     replica.log.onSynced = () => this.#acknowledge();
-    replica.host.setTimer('election', firstUs, onElectionTimeout);
+    replica.host.setTimer('election', firstTimeoutUs, onElectionTimeout);
   }
 
   get leader(): NodeId {

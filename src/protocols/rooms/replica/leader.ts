@@ -1,7 +1,7 @@
 /**
- * The leader of a shard for one term (Raft, section 5.3). It appends requests to its log,
- * replicates them in batches, and commits what a majority has on disk. It steps down if it does not
- * hear from a majority for an election timeout (thesis, section 6.2).
+ * The leader of a shard for one term (Raft, section 5.3). It appends requests to its log, replicates them in batches,
+ * and commits what a majority has on disk. It steps down if it does not hear from a majority for an election timeout
+ * (thesis, section 6.2). "Thesis" is Ongaro's dissertation on Raft (2014).
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from '../state/configuration.ts';
@@ -388,7 +388,7 @@ class Reconfiguration {
 
 interface PendingRead {
   readonly answer: () => void;
-  /** A majority has to answer this round of appends. */
+  /** A majority has to answer this round. A round is one append to all followers; they are numbered. */
   readonly requiredRound: number;
 }
 

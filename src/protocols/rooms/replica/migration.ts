@@ -1,8 +1,8 @@
 /**
- * The leaders' part in moving a room. With each heartbeat, the source's leader asks the target's
- * leader how much of the room has arrived, and sends the next part. When the room is complete
- * there, the source releases it. Both sides decide from their logs alone, so new leaders continue
- * the move.
+ * The leaders' part in moving a room. With each heartbeat, the source's leader asks the target's leader how much of the
+ * room has arrived, and sends the next part. When the room is complete there, the source releases it. Both sides decide
+ * from their logs alone, so new leaders continue the move. A room's `epoch` counts its moves, and its `head` is the
+ * position of its newest message.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';

@@ -17,7 +17,7 @@ interface Progress {
   isProbing: boolean;
   /** Its next entries are being read from disk. */
   isReadingDisk: boolean;
-  /** The highest round that it has answered, and the time of its last answer. */
+  /** The highest round (numbered append to all followers) that it has answered, and the time of its last answer. */
   round: number;
   heardUs: number;
 }
@@ -46,7 +46,9 @@ export class ProgressTracker {
     return this.#sentThrough;
   }
 
-  /** Counts the rounds of appends to all followers. Reads rely on it. */
+  /**
+   * Counts the rounds. A round is one append to each follower. A read waits until a majority has answered a new one.
+   */
   get round(): number {
     return this.#round;
   }
@@ -67,12 +69,12 @@ export class ProgressTracker {
    * last heartbeat.
    */
   sendHeartbeat(): void {
-    const isNew = this.#round > this.#roundAtHeartbeat;
+    const hasNewRound = this.#round > this.#roundAtHeartbeat;
     this.#roundAtHeartbeat = this.#round;
     for (const node of this.#replica.peers) {
       const progress = this.#progressOf(node);
       const isCurrent = progress.round === this.#round && progress.match >= this.#sentThrough;
-      if (!isNew || !isCurrent) this.#send(node, progress);
+      if (!hasNewRound || !isCurrent) this.#send(node, progress);
     }
   }
 

@@ -1,7 +1,7 @@
 /**
- * Answers queries about rooms: messages, memberships, and the outcome of a session's requests. Committed state never
- * changes, so any replica may answer. Only `answer` guarantees the newest state; it runs after ReadIndex has confirmed
- * the commit index.
+ * Answers queries about rooms: messages, memberships, and which requests of a session (a client process's numbered
+ * requests to one room) were applied. Committed state never changes, so any replica may answer. Only `answer`
+ * guarantees the newest state; it runs after ReadIndex has confirmed the commit index.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { type Entry, messageOfEntry } from '../state/entry.ts';
@@ -92,8 +92,8 @@ export class RoomQueries {
   }
 
   /**
-   * Reports the last applied request of a session. If the room no longer remembers that, the session's messages after
-   * `floor` show it: requests are applied in order.
+   * Reports the last applied request of a session. If the room no longer remembers that, its messages show it, because
+   * requests are applied in order. All of them have positions above `floor`.
    */
   #reportSession(gateway: NodeId, { client, nonce, room: name, session, floor }: PacketOf<'sessionStatus'>): void {
     const { host, state } = this.#replica;

@@ -27,7 +27,7 @@ export interface ReplicaOptions {
   readonly shard: number;
   /** The replicas of each shard: `shards[shard - 1]`. */
   readonly shards: readonly (readonly NodeId[])[];
-  /** The shard and its generation. Packets of other groups are ignored. */
+  /** The id of the Raft group: the shard, and how often it was created. Packets of other groups are ignored. */
   readonly group: number;
   /** The initial voters. */
   readonly voters: readonly NodeId[];
@@ -52,6 +52,7 @@ export class ReplicaState {
   readonly hardState: HardState;
   readonly log: Log;
   state: State;
+  /** What the newest committed entries changed in rooms, for the gateways. */
   readonly recentEffects: RecentEffects;
   readonly queries: RoomQueries;
   readonly snapshots: SnapshotTaker;

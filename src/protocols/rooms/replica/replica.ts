@@ -128,8 +128,8 @@ class Replica {
   }
 
   /**
-   * Whether the candidate's log has every entry that may be committed. A damaged replica cannot compare; it
-   * trusts a candidate whose log is known to be complete (see recovery.ts).
+   * Whether the candidate's log has every entry that may be committed. A replica that has lost entries to disk
+   * corruption cannot compare; it trusts a candidate whose log is known to be complete.
    */
   #isUpToDate({ lastLogIndex, lastLogTerm, isLogComplete }: PacketOf<'requestVote'>): boolean {
     const { log, options } = this.#replica;
@@ -175,9 +175,9 @@ class Replica {
   }
 
   /** A replica that may not campaign remains a follower. */
-  #newFollower(firstUs = this.#replica.randomElectionTimeoutUs()): Follower {
+  #newFollower(firstTimeoutUs = this.#replica.randomElectionTimeoutUs()): Follower {
     const next = () => (this.#replica.mayCampaign ? this.#newCandidate() : this.#newFollower());
-    return new Follower(this.#replica, firstUs, () => this.#become(next));
+    return new Follower(this.#replica, firstTimeoutUs, () => this.#become(next));
   }
 
   #newCandidate(isTransferee = false): Candidate {

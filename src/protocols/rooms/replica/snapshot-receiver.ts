@@ -20,6 +20,7 @@ export class SnapshotReceiver {
   readonly #replica: ReceivingReplica;
   readonly #options: DiskOptions;
   #partial: PartialSnapshot | undefined;
+  /** The last log index that the partial snapshot covers. */
   #index = 0;
   #partialCount = 0;
   #isBusy = false;

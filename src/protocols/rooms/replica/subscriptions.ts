@@ -49,8 +49,8 @@ export class Subscriptions {
     const effects = after === undefined ? undefined : recentEffects.effectsAfter(after, limit);
     if (after === undefined || effects === undefined) {
       subscription.sent = recentEffects.through;
-      const now = { after: recentEffects.through, through: recentEffects.through, effects: [] };
-      host.send(gateway, { kind: 'effects', term: hardState.term, isReset: true, ...now });
+      const reset = { after: recentEffects.through, through: recentEffects.through, effects: [] };
+      host.send(gateway, { kind: 'effects', term: hardState.term, isReset: true, ...reset });
       return;
     }
     // A full packet may not hold all new effects.

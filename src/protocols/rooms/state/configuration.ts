@@ -52,10 +52,10 @@ export class ConfigurationHistory {
   }
 
   /**
-   * The newest configuration and the one before it. The earlier one is committed: a leader waits for that
-   * before it appends the next.
+   * The newest configuration and the one before it. The earlier one is committed: a leader waits for that before it
+   * appends the next.
    */
-  get latest(): readonly LoggedConfiguration[] {
+  get lastTwo(): readonly LoggedConfiguration[] {
     return this.#all.slice(-2);
   }
 

@@ -31,6 +31,7 @@ export interface Sender {
   readonly client: NodeId;
   /** Names the client's process. Random, below 2^31. */
   readonly nonce: number;
+  /** The number of the session in its room. A session numbers a process's requests, so that each is applied once. */
   readonly session: number;
   /** Counts the session's requests, from 1. */
   readonly number: number;

@@ -12,7 +12,7 @@ export const initialMember: Member = { joinNumber: 0, since: 0, request: '' };
 export interface RoomOptions {
   /** The room keeps at least this many messages; `Infinity` for all. */
   readonly retention: number;
-  /** A session expires after this many uses of other sessions. */
+  /** A session expires after this many uses of other sessions. Opening a session and applying a request are uses. */
   readonly sessionUses: number;
 }
 
@@ -99,7 +99,7 @@ export interface Session extends LastRequest {
   readonly nonce: number;
   /** Counts the sessions of the room, from 1. Never reused. */
   readonly number: number;
-  /** All messages of this session have positions above `floor`. */
+  /** The room's newest position when the session was opened. All its messages have higher positions. */
   readonly floor: number;
   /** The value of `uses` when this session was last used. */
   usedAt: number;
@@ -164,8 +164,8 @@ export class Sessions {
   }
 
   /**
-   * Returns the process's session if it is newer than `previousSession`; otherwise opens one. `floor` is the room's
-   * head.
+   * Returns the process's session if it is newer than `previousSession`; otherwise opens one. `floor` is the position
+   * of the room's newest message.
    */
   open({ client, nonce }: Pick<Session, 'client' | 'nonce'>, previousSession: number, floor: number): Session {
     const known = this.find(client, nonce);

@@ -8,7 +8,7 @@ import type { DiskError, NodeId } from '../../../contract/index.ts';
 import type { ConfigurationHistory, VoterSets } from './configuration.ts';
 import type { Effect } from './entry.ts';
 
-/** Rules for sessions and for delivery to clients. */
+/** Rules for sessions (which number a client's requests, so that each is applied once) and for delivery to clients. */
 export interface DeliveryRules {
   /** Whether to apply request `number` after request `last`: each once, in order (thesis, section 6.3). */
   isNext(number: number, last: number): boolean;
@@ -30,11 +30,14 @@ export interface DeliveryRules {
   mayReplaceSession(inFlight: number): boolean;
   /** The session that follows an expired one; 0 to request a new one. */
   sessionAfter(expired: number): number;
-  /** The effects to apply to a client's memberships after looking them up. `effects` happened during the lookup. */
+  /**
+   * The effects (changes to rooms) to apply to a client's memberships after looking them up. `effects` happened during
+   * the lookup.
+   */
   effectsSince(effects: readonly Effect[]): readonly Effect[];
   /** The position after which a client resumes: the last that it delivered, not the newest that it received. */
   resumeCursor(delivered: number, newest: number): number;
-  /** The client's cursor after a page. The page may end before the room's head. */
+  /** The client's cursor after a page of messages. The page may end before `head`, the room's newest position. */
   cursorAfterPage(lastOfPage: number, head: number): number;
   /** The position after which a gateway continues for a client whose window is full. No message may be skipped. */
   resumePoint(sent: number, head: number): number;
@@ -68,8 +71,9 @@ export interface TermAndVote {
 
 export interface Rules extends DeliveryRules {
   /**
-   * Stops the replica if an invariant is broken. No client packet and no fault within the fault budget may break one.
-   * Mutants turn this off: they test the checker, and an assertion could end their run before the checker sees the bug.
+   * Stops the replica if an invariant is broken. No client packet and no fault that the protocol claims to survive may
+   * break one. Mutants turn this off: they test the checker, and an assertion could end their run before the checker
+   * sees the bug.
    */
   assert(holds: boolean, invariant: string): void;
   /** Whether to vote for the candidate: once per term (Raft, figure 2 and section 5.2). */

@@ -3,6 +3,7 @@
 import { ByteWriter, digest } from '../../../bytes/index.ts';
 import { LayoutError, type RoomId, type Setting, type Topology } from '../../../contract/index.ts';
 
+/** `chaos` gives narrower bounds, within which `chaos: everything` picks a random value for each seed. */
 export const settingDefinitions = {
   heartbeatUs: {
     summary: 'Interval between heartbeats of a leader.',

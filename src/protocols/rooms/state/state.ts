@@ -96,6 +96,7 @@ export class State {
 
   #deleteRoom(index: number, name: RoomId, observe: Observer): Effect | undefined {
     const room = this.rooms.get(name);
+    // A room with a `targetShard` is moving there, and accepts no changes here.
     if (room === undefined || room.targetShard !== undefined) return undefined;
     this.rooms.delete(name);
     this.deletedRooms.set(name, room.sessions);
@@ -196,9 +197,13 @@ function roomData({ epoch, head, joinCount, members, messageIndexes, oldest, ses
   return { members: [...members], sessions: sessionsData(sessions), ...data };
 }
 
-/** `kept` gives the last request of a session that the snapshot remembers. */
-function sessionsFrom(options: RoomOptions, data: ValueOf<typeof sessionsFormat>, kept = (last: number) => last) {
-  const sessions = data.sessions.map((session) => ({ ...session, last: kept(session.last) }));
+/** `restoreLast` maps the stored number of a session's last request to the restored one. Only a mutant changes it. */
+function sessionsFrom(
+  options: RoomOptions,
+  data: ValueOf<typeof sessionsFormat>,
+  restoreLast = (last: number) => last,
+) {
+  const sessions = data.sessions.map((session) => ({ ...session, last: restoreLast(session.last) }));
   return new Sessions(options.sessionUses, { ...data, sessions });
 }
 
@@ -254,6 +259,7 @@ interface MovedAway {
 /** A room that is being migrated to this shard. It is complete when its last message, at `head`, is here. */
 interface MovingIn {
   readonly room: Room;
+  /** The position of the room's newest message. */
   readonly head: number;
 }
 

@@ -95,16 +95,16 @@ export function readRanges(
   ranges: readonly FileRange[],
   then: (frames: readonly Uint8Array[] | undefined) => void,
 ): void {
-  const runs = mergeRanges(ranges);
+  const mergedRanges = mergeRanges(ranges);
   const frames: Uint8Array[] = [];
-  let left = runs.length;
+  let left = mergedRanges.length;
   let hasFailed = false;
-  for (const run of runs) {
-    disk.read(run.file, run.from, run.to - run.from, (error, bytes) => {
+  for (const merged of mergedRanges) {
+    disk.read(merged.file, merged.from, merged.to - merged.from, (error, bytes) => {
       if (error !== undefined) hasFailed = true;
       else {
-        for (const nth of run.parts) {
-          const from = ranges[nth]!.from - run.from;
+        for (const nth of merged.parts) {
+          const from = ranges[nth]!.from - merged.from;
           frames[nth] = bytes.subarray(from, from + ranges[nth]!.sizeBytes);
         }
       }
@@ -114,14 +114,14 @@ export function readRanges(
 }
 
 function mergeRanges(ranges: readonly FileRange[]): readonly MergedRange[] {
-  const runs: MergedRange[] = [];
+  const mergedRanges: MergedRange[] = [];
   for (const [nth, { file, from, sizeBytes }] of ranges.entries()) {
-    const last = runs.at(-1);
+    const last = mergedRanges.at(-1);
     const to = from + sizeBytes;
     if (last?.file === file && last.to <= from && from - last.to <= maxGapBytes) {
       last.to = to;
       last.parts.push(nth);
-    } else runs.push({ file, from, to, parts: [nth] });
+    } else mergedRanges.push({ file, from, to, parts: [nth] });
   }
-  return runs;
+  return mergedRanges;
 }

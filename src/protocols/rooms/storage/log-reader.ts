@@ -1,9 +1,8 @@
 /**
- * Rebuilds a log from its segments; used by recovery and by the disk reader. Bad bytes at the end
- * of the last segment are a torn write, and nobody relied on them. Bad bytes before a valid batch
- * are damage: entries or a truncation are lost. A batch after damage joins the log only if the log
- * has the entry before it, in the term that its header names. Otherwise its entries are detached,
- * and only show how far the log once reached.
+ * Rebuilds a log from its segment files, which hold batches of entries; used by recovery and by the checker. Bad bytes
+ * at the end of the last segment are a torn write, and nobody relied on them. Bad bytes before a valid batch are
+ * damage: entries or a truncation are lost. A batch after damage joins the log only if the log has the entry before it,
+ * in the term that its header names. Otherwise its entries are detached, and only show how far the log once reached.
  */
 
 import type { Entry } from '../state/entry.ts';
@@ -55,6 +54,7 @@ export class LogReader<Item extends { readonly term: number }> {
     return this.#last;
   }
 
+  /** The log position up to which entries were lost to damage. Its index is 0 if none were. */
   get damagedThrough(): LogPosition {
     return this.#damagedThrough;
   }

@@ -24,10 +24,11 @@ import { noCoverage, readSnapshot, type SnapshotCoverage, type SnapshotHeader, t
 export interface LogOptions extends SegmentsOptions {
   /** Applied entries that stay in memory. */
   readonly cache: number;
+  /** The part of the log that the snapshot replaces. */
   readonly coverage: SnapshotCoverage;
   /** The entries after the snapshot, all durable. */
   readonly entries: readonly StoredEntry[];
-  /** The position up to which entries were lost to damage; see recovery.ts. */
+  /** The position up to which disk corruption (damage) has destroyed entries. The leader sends them again. */
   readonly damagedThrough: LogPosition;
   /** The initial voters. */
   readonly voters: readonly NodeId[];
@@ -263,11 +264,11 @@ export class Log {
       this.isDamaged && isUpToDate({ index, term }, this.#damagedThrough) ? logStart : this.#damagedThrough;
     const ranges = this.#segments.append(entries, after.term, damagedThrough, () => {
       this.#isWriting = false;
-      const now = this.termAt(index);
+      const termNow = this.termAt(index);
       // Entries may have been truncated and appended again during the write. Then the batch does not cover them.
       const present = this.#entryAt(index);
-      const isReplaced = now === term && present !== undefined && present !== batch.at(-1);
-      if (now !== undefined && !isReplaced && this.#options.rules.isSyncCurrent(term, now)) {
+      const isReplaced = termNow === term && present !== undefined && present !== batch.at(-1);
+      if (termNow !== undefined && !isReplaced && this.#options.rules.isSyncCurrent(term, termNow)) {
         this.#durable = index;
         for (const [nth, each] of batch.entries()) each.range = ranges[nth];
         this.#repairedThrough({ index, term });
@@ -327,6 +328,7 @@ interface SegmentsOptions extends DiskOptions {
   readonly tail: LogTail;
 }
 
+/** The files of the log. Batches are appended to the last segment file, until it is full. */
 class Segments {
   readonly #options: SegmentsOptions;
   readonly #highestIndexes: Map<number, number>;

@@ -1,7 +1,7 @@
 /**
- * Snapshots (Raft, section 7). A file has a header, the state, the log entries whose messages are
- * still kept, and a checksum over all of it. All replicas write the same bytes for the same index,
- * so a snapshot can come from any of them.
+ * Snapshots (Raft, section 7). A file is a series of checksummed frames: a header, the state, the log entries whose
+ * messages are still kept, and a checksum over all of it. All replicas write the same bytes for the same index, so a
+ * snapshot can come from any of them.
  */
 import { list, record, u53 } from '../../../bytes/format.ts';
 import { ByteReader, ByteWriter, continueCrc32c, readFrame, writeFrame } from '../../../bytes/index.ts';
@@ -56,13 +56,14 @@ export function headerFrames(
   return [writeFrame(writer.finish()), writeFrame(image)];
 }
 
-export function trailerFrame(chain: number): Uint8Array {
-  return writeFrame(new ByteWriter().u32(chain).finish());
+/** The last frame of the file, with the checksum of all frames before it. */
+export function trailerFrame(checksum: number): Uint8Array {
+  return writeFrame(new ByteWriter().u32(checksum).finish());
 }
 
-/** Extends the checksum of all frames by the one that begins at `from`. */
-export function appendToChain(chain: number, bytes: Uint8Array, from = 0): number {
-  return continueCrc32c(chain, bytes, from + 4, from + 8);
+/** Extends the running checksum of a file by the frame at `from`. It reads only the frame's own checksum. */
+export function extendChecksum(checksum: number, bytes: Uint8Array, from = 0): number {
+  return continueCrc32c(checksum, bytes, from + 4, from + 8);
 }
 
 /** Undefined if the bytes are incomplete or damaged. The snapshot shares memory with them. */
@@ -75,16 +76,16 @@ export function readSnapshot(bytes: Uint8Array): Snapshot | undefined {
   if (!reader.atEnd) return undefined;
   const entries: { readonly entry: Entry; readonly from: number }[] = [];
   let from = image.next;
-  let chain = appendToChain(appendToChain(0, bytes), bytes, head!.next);
+  let checksum = extendChecksum(extendChecksum(0, bytes), bytes, head!.next);
   while (entries.length < count) {
     const entry = readEntry(bytes, from);
     if (entry === undefined) return undefined;
     entries.push({ entry, from });
-    chain = appendToChain(chain, bytes, from);
+    checksum = extendChecksum(checksum, bytes, from);
     from += entry.frame.length;
   }
   const end = readFrame(bytes, from);
-  if (end?.next !== bytes.length || new ByteReader(end.payload).u32() !== chain) return undefined;
+  if (end?.next !== bytes.length || new ByteReader(end.payload).u32() !== checksum) return undefined;
   return { base, terms, configurations, sizeBytes: bytes.length, image: image.payload, entries };
 }
 

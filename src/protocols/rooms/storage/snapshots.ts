@@ -1,6 +1,6 @@
 /**
- * Takes snapshots while the replica keeps working. One is due when the log since the last has
- * outgrown both a setting and the last snapshot. So the cost of copying kept messages stays
+ * Takes snapshots while the replica keeps working. One is due when the log since the last has outgrown both a setting
+ * and the last snapshot. A snapshot includes the messages that rooms retain, so the cost of copying them stays
  * proportional to the log.
  */
 import { ByteWriter } from '../../../bytes/index.ts';
@@ -8,7 +8,7 @@ import { type State, writeState } from '../state/state.ts';
 import { type DiskOptions, snapshotFile } from './files.ts';
 import type { Log } from './log.ts';
 import {
-  appendToChain,
+  extendChecksum,
   headerFrames,
   PartialSnapshot,
   type SnapshotCoverage,
@@ -43,29 +43,29 @@ export class SnapshotTaker {
     this.#write(log.snapshotHeaderAt(applied), writeState(state), state.keptMessageIndexes());
   }
 
-  #write(head: SnapshotHeader, image: Uint8Array, indexes: readonly number[]): void {
-    const { log, append } = this.#options;
+  #write(header: SnapshotHeader, stateBytes: Uint8Array, indexes: readonly number[]): void {
+    const { log, append: chunkEntries } = this.#options;
     const partial = new PartialSnapshot(this.#options, 'taken');
     const kept = new Map<number, StoredEntry>();
-    const file = snapshotFile(head.base.index);
-    let chain = 0;
+    const file = snapshotFile(header.base.index);
+    let checksum = 0;
     const write = (frames: readonly Uint8Array[], then: () => void): void => {
       const writer = new ByteWriter(frames.reduce((sum, { length }) => sum + length, 0));
       for (const frame of frames) {
-        chain = appendToChain(chain, frame);
+        checksum = extendChecksum(checksum, frame);
         writer.raw(frame);
       }
       partial.write(writer.view, then);
     };
     const copy = (nth: number): void => {
-      const some = indexes.slice(nth, nth + append);
-      if (some.length === 0) {
-        write([trailerFrame(chain)], () =>
-          partial.finish(head.base.index, () => this.#finish({ sizeBytes: partial.sizeBytes, kept, ...head })),
+      const chunk = indexes.slice(nth, nth + chunkEntries);
+      if (chunk.length === 0) {
+        write([trailerFrame(checksum)], () =>
+          partial.finish(header.base.index, () => this.#finish({ sizeBytes: partial.sizeBytes, kept, ...header })),
         );
         return;
       }
-      log.read(some, (entries) => {
+      log.read(chunk, (entries) => {
         if (entries === undefined) {
           partial.discard(() => {
             this.#isBusy = false;
@@ -79,11 +79,11 @@ export class SnapshotTaker {
         }
         write(
           entries.map(({ frame }) => frame),
-          () => copy(nth + append),
+          () => copy(nth + chunkEntries),
         );
       });
     };
-    write(headerFrames(head, image, indexes.length), () => copy(0));
+    write(headerFrames(header, stateBytes, indexes.length), () => copy(0));
   }
 
   /** Skips a snapshot that is older than one received from the leader meanwhile. */

@@ -3,7 +3,7 @@ import type { ClientRights } from '../../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
 export function admits(packet: Packet, { id, mayUseRoom, maySend }: ClientRights): boolean {
-  // A larger nonce would name a session of the next client.
+  // Sessions are keyed by client * 2^31 + nonce (the id of its process). A larger nonce would name another client's.
   if ('nonce' in packet && packet.nonce >= 2 ** 31) return false;
   switch (packet.kind) {
     case 'disconnect':
