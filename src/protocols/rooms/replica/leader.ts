@@ -5,6 +5,7 @@
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from '../state/configuration.ts';
+import { isMajority } from '../state/rules.ts';
 import type { Packet, PacketOf } from '../wire/packets.ts';
 import { Admission } from './admission.ts';
 import { RoomMigrator } from './migration.ts';
@@ -328,7 +329,7 @@ class LeadershipTransfer {
 /**
  * Changes the voters (Raft, section 6). New voters first receive the log as learners (thesis, section 4.2.1).
  * When they have caught up, old and new voters decide jointly, then the new ones alone. Each step is a log
- * entry and waits until the one before it is committed. The next step depends on the log only, so a new leader
+ * entry and waits until the one before it is committed. The log says which step is next, so a new leader
  * continues the change.
  */
 class Reconfiguration {
@@ -361,6 +362,9 @@ class Reconfiguration {
     }
     const isReady = (node: NodeId) => voters.includes(node) || this.#hasCaughtUp(node, index);
     if (!targetVoters.every(isReady)) return undefined;
+    // A joint configuration cannot be taken back, and stops the shard unless a majority of the new voters is alive.
+    const isAlive = (node: NodeId) => node === this.#replica.host.id || this.#progress.matches(node, index);
+    if (!isMajority(targetVoters, isAlive)) return undefined;
     const joint = { sets: this.#replica.options.rules.transitionalVoters(voters, targetVoters), changeCount };
     return { ...joint, targetVoters: this.#remainingTarget(joint, targetVoters) };
   }

@@ -169,7 +169,7 @@ export interface Rules extends DeliveryRules {
   keepsSuffix(own: number, term: number): boolean;
 }
 
-function isMajority(voters: readonly NodeId[], agrees: (voter: NodeId) => boolean): boolean {
+export function isMajority(voters: readonly NodeId[], agrees: (voter: NodeId) => boolean): boolean {
   let count = 0;
   for (const voter of voters) if (agrees(voter)) count++;
   return count * 2 > voters.length;
