@@ -190,7 +190,7 @@ export const maxSeeds = 1_000_000;
 
 /** @throws InputError unless the text is a whole number within the bounds. */
 export function parseCount(option: string, text: string, min: number, max: number): number {
-  if (/^\d{1,7}$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+  if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
   throw InputError.of(option, `expected a number from ${min} to ${max}, found ${JSON.stringify(text)}`);
 }
 

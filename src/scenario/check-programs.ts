@@ -20,7 +20,7 @@ export function checkProgramsOrProtocol(source: SourceDocument, keys: readonly s
   }
   // A misspelled key is reported as unknown.
   if (given.some((key) => !keys.includes(key) && alternatives.includes(nearest(key, keys) ?? ''))) return [];
-  const remedy = 'programs are Node services, a protocol is written for tutti';
+  const remedy = 'programs are your services as they are, a protocol is written for tutti';
   return [errorAt(source.locationAt(0), '"programs" or "protocol" is missing', remedy)];
 }
 

@@ -76,7 +76,7 @@ export const sections = {
   large: flag()
     .optional()
     .describe('true: a long scenario, which runs only if its file is named, not with its folder.'),
-  programs: programsSchema.optional().describe('Node services that run as they are. Their names are host names.'),
+  programs: programsSchema.optional().describe('Services that run as they are. Their names are host names.'),
   protocol: text()
     .optional()
     .describe(

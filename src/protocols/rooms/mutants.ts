@@ -197,7 +197,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'drop-when-full': {
     summary: 'Messages that a slow reader has no room for are dropped (tinode/chat#514).',
     breaks: ['all-or-nothing'],
-    rules: { resumePoint: (_sent, head) => head },
+    rules: { resumePoint: (_acknowledged, head) => head },
   },
   'votes-for-stale-logs': {
     summary: 'A replica votes without comparing the candidate’s log with its own.',

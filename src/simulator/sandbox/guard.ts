@@ -32,7 +32,7 @@ export class BannedCall extends Error {
  * it.
  */
 export class HostMisuse extends Error {
-  override readonly name = 'MisusedHost';
+  override readonly name = 'HostMisuse';
 }
 
 /** Bounds the memory for code that catches the error in a loop. */

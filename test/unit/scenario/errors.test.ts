@@ -104,7 +104,7 @@ describe('what is no scenario at all', () => {
 
   it('a mapping without programs or a protocol', () => {
     expect(said('seed: 1\n')).toEqual([
-      'x.yaml:1:1: "programs" or "protocol" is missing\n  programs are Node services, a protocol is written for tutti',
+      'x.yaml:1:1: "programs" or "protocol" is missing\n  programs are your services as they are, a protocol is written for tutti',
     ]);
     expect(said('summary: x\nprotcol: chat-server\n')).toHaveLength(1);
   });

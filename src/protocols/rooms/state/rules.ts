@@ -40,7 +40,7 @@ export interface DeliveryRules {
   /** The client's cursor after a page of messages. The page may end before `head`, the room's newest position. */
   cursorAfterPage(lastOfPage: number, head: number): number;
   /** The position after which a gateway continues for a client whose window is full. No message may be skipped. */
-  resumePoint(sent: number, head: number): number;
+  resumePoint(acknowledged: number, head: number): number;
 }
 
 export const correctDeliveryRules: DeliveryRules = {
@@ -54,7 +54,7 @@ export const correctDeliveryRules: DeliveryRules = {
   effectsSince: (effects) => effects,
   resumeCursor: (delivered) => delivered,
   cursorAfterPage: (lastOfPage) => lastOfPage,
-  resumePoint: (sent) => sent,
+  resumePoint: (acknowledged) => acknowledged,
 };
 
 /** Identifies a log entry. Two logs with the same term at an index are identical up to there (Raft, section 5.3). */
