@@ -171,7 +171,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
       history: this.#history,
       event: () => this.#options.event(),
       findingsById,
-      onSkipped: (client, message) => this.messages?.keepOwed(client, message),
+      onSkipped: (client, message) => this.messages?.keepRequired(client, message),
     });
   }
 
@@ -242,7 +242,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   #verdictById(isFinished: boolean): RunFindings | undefined {
     const { messages } = this;
     if (messages === undefined) return undefined;
-    messages.excuseNotOwed();
+    messages.exemptUnrequiredDeliveries();
     const { findings, ...verdict } = messages.checker.verdict(isFinished);
     const end = { event: this.#options.event(), atUs: this.#history.context.nowUs() };
     const violations = findings
@@ -449,6 +449,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     for (const property of this.#properties) property.healed?.();
   }
 
+  /** All expected deliveries and responses have arrived, or their deadline has passed. */
   settled(): void {
     this.#history.settled();
     for (const property of this.#properties) property.settled?.();

@@ -12,7 +12,7 @@ export function historyLines({ checker, scenario, phases, simulator, budget }: E
     throw InputError.of('--history', 'this run has too many clients to keep each delivery', 'lower topology.clients');
   }
   // Marks the messages that a client need not get, such as those from before it joined.
-  checker.messages.excuseNotOwed();
+  checker.messages.exemptUnrequiredDeliveries();
   // More damage than the protocol claims to survive (its `budget`) may keep messages in flight forever. A finding
   // without `at` is about the end of the run.
   const { findings } = checker.messages.checker.verdict(phases.isFinished);

@@ -102,7 +102,7 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
     case 'fault':
     case 'recovered':
       return { type, scope: recording.detailsOf<typeof type>(at).scope, node: node < 0 ? undefined : node, at, atUs };
-    case 'excused':
+    case 'exempt':
     case 'stored':
       return { type, node, message, at, atUs };
     case 'read':

@@ -12,7 +12,8 @@ const maxMessageLines = 10;
 const maxFaultLines = 3;
 
 /**
- * In the order of the files: the messages at the nodes of the finding and at one other node, and faults on their way.
+ * Returns the indices of the events that show a finding, in recording order: those of its messages, and the faults
+ * between the first of them and the violation. Deliveries count only at its nodes, and at one other for comparison.
  */
 export function findEvidence(
   recording: Recording,
@@ -27,7 +28,7 @@ export function findEvidence(
     if (kind === 'fault' && events.length > 0 && event < (at ?? recording.length)) {
       if (recording.detailsOf<'fault'>(event).scope !== 'client' || nodes.includes(node)) faults.push(event);
     }
-    if (!messages.includes(recording.messageOf(event)) || kind === 'excused') continue;
+    if (!messages.includes(recording.messageOf(event)) || kind === 'exempt') continue;
     if (kind === 'delivered' && shownNodes.size < 2) shownNodes.add(node);
     if (kind !== 'delivered' || shownNodes.has(node)) events.push(event);
   }

@@ -39,7 +39,7 @@ function lineOf(fact: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine 
     case 'fault':
     case 'recovered':
       return { event: fact.type, scope: fact.scope, node: fact.node === undefined ? undefined : nameOf(fact.node) };
-    case 'excused':
+    case 'exempt':
     case 'stored':
       return { event: fact.type, node: nameOf(fact.node), message: fact.message };
     case 'read':

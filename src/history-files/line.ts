@@ -49,7 +49,7 @@ const lineSchema = z.discriminatedUnion('event', [
   }),
   line('fault', 'a fault begins', fault),
   line('recovered', 'the fault with this scope and node ends', fault),
-  line('excused', 'the message is not owed to the node, for example because it has expired', { node, message }),
+  line('exempt', 'the message is not owed to the node, for example because it has expired', { node, message }),
   line('stored', 'the disk of a server has the message at the end', { node: name, message }),
   line('read', "the node has read the room's history", {
     node,

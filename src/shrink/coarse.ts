@@ -35,7 +35,7 @@ function dropDecisions(shrinker: Shrinker): void {
   healAt(shrinker, schedule.healAtUs ?? 0);
 }
 
-/** Each class of files that loses a sector at a power loss now loses all of its unsynced sectors. */
+/** Widens each lost sector to a wildcard, so that files with that name pattern lose all unsynced sectors. */
 function withAllUnsyncedSectorsLost(schedule: Schedule): Schedule {
   const widen = (decision: string) => (/ sector \d+ kept$/.test(decision) ? patternOf(decision) : decision);
   const values = new Map(schedule.overrides.map(({ decision, value }) => [widen(decision), value]));
@@ -50,7 +50,7 @@ function keepLateDecisions(shrinker: Shrinker): void {
 
 /**
  * Bisects the time of heal, at which faults end. The run stays the same until then, so this works even if exact timing
- * matters. Later passes remove little of such a run, so its time is found exactly.
+ * matters. If the failure needs random decisions, later passes remove little, so the bisection has no tolerance.
  */
 function healEarlier(shrinker: Shrinker): void {
   const timesUs = plannedTimesUs(shrinker);

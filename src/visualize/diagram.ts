@@ -5,9 +5,10 @@
 import type { Row, Timeline } from './timeline.ts';
 
 /**
- * Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line, `report` a report of a process.
+ * Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line, `observation` a report of a
+ * process.
  */
-export type Color = 'paper' | 'ink' | 'faint' | 'rule' | 'packet' | 'report' | 'fault' | 'violation';
+export type Color = 'paper' | 'ink' | 'faint' | 'rule' | 'packet' | 'observation' | 'fault' | 'violation';
 
 /** Coordinates are CSS pixels. */
 export interface Pen {
@@ -28,7 +29,7 @@ const maxLabelLength = 80;
 const colorOfKind: Readonly<Record<Row['kind'], Color>> = {
   packet: 'packet',
   request: 'ink',
-  report: 'report',
+  observation: 'observation',
   step: 'faint',
   violation: 'violation',
   copy: 'fault',
@@ -186,8 +187,8 @@ export class Diagram {
     const { kind } = this.#rows[line] as Row;
     // The arrow starts below the reports of its event and ends above its label, so that it crosses little text.
     let lastLine = sentLine;
-    const isOwnReport = (row?: Row) => row?.kind === 'report' && row.event === this.#rows[sentLine]?.event;
-    while (isOwnReport(this.#rows[lastLine + 1])) lastLine++;
+    const isOwnObservation = (row?: Row) => row?.kind === 'observation' && row.event === this.#rows[sentLine]?.event;
+    while (isOwnObservation(this.#rows[lastLine + 1])) lastLine++;
     const [fromX, fromY] = [this.#senderX(line) ?? 0, this.yOf(lastLine) + 8];
     const [x, y] = [this.#markX(line), this.yOf(line) - (kind === 'lost' ? 0 : 8)];
     pen.line([fromX, this.yOf(sentLine), fromX, fromY, x, y], colorOfKind[kind], kind !== 'packet');

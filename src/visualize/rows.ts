@@ -77,7 +77,7 @@ function kindOf({ what, name, detail }: TraceEntry): Row['kind'] {
   if (what === 'lost' || what === 'corrupt') return what;
   if (what === 'receive') return 'packet';
   if (what === 'perform') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
-  if (what === 'observe') return 'report';
+  if (what === 'observe') return 'observation';
   if (what === 'violation' || (what === 'disk' && detail !== undefined)) return 'fault';
   // `go-on` and `room` are the ends of disk faults: of a stall, and of a full disk.
   return eventKinds[what].fault === undefined || name === 'go-on' || name === 'room' ? 'step' : 'fault';

@@ -7,7 +7,7 @@ export const palette: Readonly<Record<Color, readonly [light: string, dark: stri
   faint: ['#656d76', '#9198a1'],
   rule: ['#c4cbd3', '#444c56'],
   packet: ['#0b62c9', '#6cb2ff'],
-  report: ['#17753a', '#5fd07c'],
+  observation: ['#17753a', '#5fd07c'],
   fault: ['#b35300', '#f2a950'],
   violation: ['#c9182b', '#ff8580'],
 };
@@ -36,7 +36,7 @@ details { margin-top: 12px; }
 summary, ::placeholder { color: var(--faint); }
 input, select, button { font: inherit; }
 select { max-width: 190px; }
-.good { color: var(--report); }
+.good { color: var(--observation); }
 .bad { color: var(--violation); }
 .omitted { color: var(--fault); }
 .overview, .run { padding: 12px 16px; }

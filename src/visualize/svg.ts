@@ -55,15 +55,15 @@ export function mainRows(timeline: Timeline): number[] {
   );
   const nodes = new Set(causes.map(({ node }) => node));
   const isAboutMessage = (row: Row) => row.messageIds.some((messageId) => messageIds.has(messageId));
-  const reports = new Set(
-    rows.flatMap((row) => (row.kind === 'report' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
+  const observationEvents = new Set(
+    rows.flatMap((row) => (row.kind === 'observation' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
   );
   const endsOfFaults = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'link' ? [] : toEvent)));
   const groups: readonly ((row: Row) => boolean)[] = [
     ({ rank }) => rank === 'cause',
     (row) => row.kind === 'lost' && isAboutMessage(row) && nodes.has(row.node),
-    ({ kind, event }) => kind === 'fault' || (kind !== 'report' && endsOfFaults.has(event)),
-    ({ kind, event }) => kind === 'packet' && reports.has(event),
+    ({ kind, event }) => kind === 'fault' || (kind !== 'observation' && endsOfFaults.has(event)),
+    ({ kind, event }) => kind === 'packet' && observationEvents.has(event),
     (row) => isAboutMessage(row) && nodes.has(row.node),
     ({ rank }) => messageIds.size === 0 && rank === 'normal',
   ];

@@ -17,10 +17,10 @@ export interface Row {
   /** The receiver, for a packet. -1: no single node. */
   readonly node: number;
   /**
-   * `copy`: a packet that has arrived before. `report`: a process reports to the checker, for example a delivery.
+   * `copy`: a packet that has arrived before. `observation`: a process reports to the checker, for example a delivery.
    * `step`: a timer, a disk operation, a boot, or the end of a fault.
    */
-  readonly kind: 'packet' | 'copy' | 'corrupt' | 'lost' | 'request' | 'report' | 'fault' | 'step' | 'violation';
+  readonly kind: 'packet' | 'copy' | 'corrupt' | 'lost' | 'request' | 'observation' | 'fault' | 'step' | 'violation';
   /** A few words. */
   readonly label: string;
   /** A sentence, then further lines: the content, and the packets that were sent. */

@@ -53,10 +53,10 @@ export class RangeSet {
   }
 
   /** The lowest position of this set that is not in `others` and not excused. */
-  firstOutside(others: RangeSet, isExcused: (position: number) => boolean): number | undefined {
+  firstOutside(others: RangeSet, isExempt: (position: number) => boolean): number | undefined {
     for (const { from, to } of this.#ranges) {
       for (let position = others.nextOutside(from); position <= to; position = others.nextOutside(position + 1)) {
-        if (!isExcused(position)) return position;
+        if (!isExempt(position)) return position;
       }
     }
     return undefined;
@@ -260,18 +260,18 @@ export class MembershipHistory {
    * message delivered at a wrong position is not missing.
    */
   firstMissing(highest: number, messageIdAt: (position: number) => MessageId | undefined | null): number | undefined {
-    const isExcused = (position: number) => {
+    const isExempt = (position: number) => {
       const messageId = messageIdAt(position);
       if (messageId === null) return true;
       return messageId === undefined ? this.#wrongPositions.has(position) : this.#deliveredElsewhere.has(messageId);
     };
     for (const { due, until, maxCursor, missing } of this.intervals) {
       if (!due) continue;
-      const skipped = missing.firstOutside(this.#everTruncated, isExcused);
+      const skipped = missing.firstOutside(this.#everTruncated, isExempt);
       if (skipped !== undefined && skipped <= highest) return skipped;
       const end = Math.min(highest, until);
       let position = this.#everTruncated.nextOutside(maxCursor + 1);
-      while (position <= end && isExcused(position)) position = this.#everTruncated.nextOutside(position + 1);
+      while (position <= end && isExempt(position)) position = this.#everTruncated.nextOutside(position + 1);
       if (position <= end) return position;
     }
     return undefined;

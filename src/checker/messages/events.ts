@@ -46,7 +46,7 @@ export type HistoryFact =
    */
   | { readonly type: 'fault' | 'recovered'; readonly scope: FaultScope; readonly node?: NodeId | undefined }
   /** The message is not owed to the client, for a reason that only the system knows, such as retention. */
-  | { readonly type: 'excused'; readonly node: NodeId; readonly message: MessageId }
+  | { readonly type: 'exempt'; readonly node: NodeId; readonly message: MessageId }
   /** A server's disk has the message at the end. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**

@@ -29,7 +29,7 @@ interface Gap {
 export class LossCheck {
   readonly #options: MessageCheckerOptions;
   readonly #faults: FaultLog;
-  readonly #excused = new Map<MessageRecord, Set<NodeId>>();
+  readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
   /** Messages that still exist at the end, with the server that has them on disk. Undefined: a read returned them. */
   readonly stored = new Map<MessageRecord, NodeId | undefined>();
 
@@ -38,12 +38,12 @@ export class LossCheck {
     this.#faults = faults;
   }
 
-  isExcused(message: MessageRecord, node: NodeId): boolean {
-    return this.#excused.get(message)?.has(node) === true;
+  isExempt(message: MessageRecord, node: NodeId): boolean {
+    return this.#exempt.get(message)?.has(node) === true;
   }
 
-  excuse(message: MessageRecord, node: NodeId): void {
-    getOrCreate(this.#excused, message, () => new Set()).add(node);
+  exempt(message: MessageRecord, node: NodeId): void {
+    getOrCreate(this.#exempt, message, () => new Set()).add(node);
   }
 
   /** If the history is not finished, only skipped messages count. */
@@ -51,7 +51,7 @@ export class LossCheck {
     const { guarantees, knowsFaults } = this.#options;
     if (guarantees.to !== 'one') this.#checkReceivers(room, isFinished, anomalies);
     else if (isFinished) this.#checkQueue(room, anomalies);
-    const isGapless = guarantees.order === 'total' && guarantees.persisted && this.#excused.size === 0;
+    const isGapless = guarantees.order === 'total' && guarantees.persisted && this.#exempt.size === 0;
     const hidden = isGapless && !anomalies.hasViolation ? findHiddenGap(room, isFinished, this.#options) : undefined;
     if (hidden !== undefined) anomalies.add(hidden);
     if (isFinished && knowsFaults) this.#checkOutcomes(room, anomalies);
@@ -100,7 +100,7 @@ export class LossCheck {
   #checkMissing(gaps: readonly Gap[], anomalies: Anomalies): void {
     const gap = gaps[0]!;
     const { message, receiver, overtaker, skippedAt } = gap;
-    if (message.outcome === 'refused' || this.isExcused(message, receiver.node)) return;
+    if (message.outcome === 'refused' || this.isExempt(message, receiver.node)) return;
     const isLost = message.firstReceiver === undefined && !this.stored.has(message);
     const { knowsFaults, guarantees } = this.#options;
     if (message.committedAt === never) {

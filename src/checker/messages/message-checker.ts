@@ -73,11 +73,11 @@ export class MessageChecker {
       case 'recovered':
         this.#faults.end(event.scope, event.node, event);
         break;
-      case 'excused':
+      case 'exempt':
       case 'stored': {
         const message = this.#messages.get(event.message);
         if (message === undefined) break;
-        if (event.type === 'excused') this.#losses.excuse(message, event.node);
+        if (event.type === 'exempt') this.#losses.exempt(message, event.node);
         else this.#losses.stored.set(message, event.node);
         break;
       }
@@ -86,10 +86,10 @@ export class MessageChecker {
     }
   }
 
-  /** Whether the client has neither got the message nor been excused from it. */
+  /** Whether the client has neither got the message nor is exempt from it. */
   mayOwe(node: NodeId, id: MessageId): boolean {
     const message = this.#messages.get(id);
-    if (message === undefined || this.#losses.isExcused(message, node)) return false;
+    if (message === undefined || this.#losses.isExempt(message, node)) return false;
     return message.room.receiverOf.get(node)?.deliveries.has(message) !== true;
   }
 

@@ -1,7 +1,7 @@
 /**
  * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
  * The checker reads the events lazily, so a run whose positions show no anomaly costs only one object per event. A
- * message is *owed* to a client that must get it, unless it is *excused*.
+ * message is *owed* to a client that must get it, unless it is *exempt*.
  */
 import { digest, messageIdOf } from '../../bytes/index.ts';
 import type {
@@ -57,7 +57,10 @@ export class RunHistory implements Property {
   readonly #entries: Entry[] = [];
   #checkedCount = 0;
   #pending: { readonly entryCount: number; readonly description: string | undefined } | undefined;
-  /** By room, the clients that ever joined it, each with the number of positions that `excuseNotOwed` is done with. */
+  /**
+   * By room, the clients that ever joined it, each with the number of positions that `exemptUnrequiredDeliveries` is
+   * done with.
+   */
   readonly #receivers = new Map<RoomId, Map<NodeId, number>>();
   readonly #skipped = new Map<MessageId, NodeId>();
   readonly #paused = new Set<NodeId>();
@@ -116,31 +119,31 @@ export class RunHistory implements Property {
   /** Describes a delivery or an outcome that is still owed. */
   owed(): string | undefined {
     if (this.#pending?.entryCount !== this.length) {
-      this.excuseNotOwed();
+      this.exemptUnrequiredDeliveries();
       this.#pending = { entryCount: this.length, description: this.checker.pending() };
     }
     return this.#pending.description;
   }
 
   /**
-   * Excuses the messages that a client need not deliver. Positions show them exactly: they reflect joins, retention and
+   * Exempts a client from messages that it need not get. Positions show them exactly: they reflect joins, retention and
    * the stores of durable clients.
    */
-  excuseNotOwed(): void {
+  exemptUnrequiredDeliveries(): void {
     if (!this.#history.context.observes.has('applied')) return;
     for (const [name, receivers] of this.#receivers) {
       const room = this.#history.room(name);
-      for (const [node, done] of receivers) receivers.set(node, this.#excuseAfter(done, node, room));
+      for (const [node, done] of receivers) receivers.set(node, this.#exemptAfter(done, node, room));
     }
   }
 
-  /** A skipped message is never excused, although `RoomMembers` drops it when the client leaves. */
-  keepOwed(node: NodeId, message: MessageId): void {
+  /** A skipped message stays required, although `RoomMembers` drops it when the client leaves. */
+  keepRequired(node: NodeId, message: MessageId): void {
     this.#skipped.set(message, node);
   }
 
   /** Returns the position before the first one that the client lacks. */
-  #excuseAfter(done: number, node: NodeId, { log, members }: RoomRecord): number {
+  #exemptAfter(done: number, node: NodeId, { log, members }: RoomRecord): number {
     let firstLacking = Math.max(log.length, done + 1);
     log.slice(done + 1).forEach((entry, index) => {
       const position = done + 1 + index;
@@ -148,7 +151,7 @@ export class RunHistory implements Property {
       const message = entry.broadcast.messageId;
       if (this.#skipped.get(message) === node) return;
       if (members.lacks(node, position)) firstLacking = Math.min(firstLacking, position);
-      else if (this.checker.mayOwe(node, message)) this.add({ type: 'excused', node, message });
+      else if (this.checker.mayOwe(node, message)) this.add({ type: 'exempt', node, message });
     });
     return firstLacking - 1;
   }

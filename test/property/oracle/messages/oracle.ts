@@ -100,7 +100,7 @@ function isMissed(view: View, message: Message, precedes: Relation, hasAgreedOrd
   if (guarantees.to === 'one') {
     return (
       message.arrivals.length === 0 &&
-      !sessions.some((session) => session.stays && isExcused(view, message, session, end.at))
+      !sessions.some((session) => session.stays && isExempt(view, message, session, end.at))
     );
   }
   return sessions.some((session) => {
@@ -109,14 +109,12 @@ function isMissed(view: View, message: Message, precedes: Relation, hasAgreedOrd
     const skip = session.got.find((_, nth) => precedes(message, got[nth]!));
     const isAfterStart =
       message.at > session.joinedAt || (hasAgreedOrder && got.some((each) => precedes(each, message)));
-    return (
-      isAfterStart && (session.stays || skip !== undefined) && !isExcused(view, message, session, (skip ?? end).at)
-    );
+    return isAfterStart && (session.stays || skip !== undefined) && !isExempt(view, message, session, (skip ?? end).at);
   });
 }
 
 /** `skippedAt`: from this event on, the message can no longer come in order. Later faults explain nothing. */
-function isExcused(view: View, message: Message, session: Session, skippedAt: number): boolean {
+function isExempt(view: View, message: Message, session: Session, skippedAt: number): boolean {
   const { delivery, to } = view.guarantees;
   const faults = faultsOnPath(view, message, session);
   if (message.commit === end && faults.length > 0) return true;
