@@ -58,7 +58,8 @@ describe('a contrast', () => {
     expect(elementsOf(small.schedule).map(({ kind }) => kind)).toEqual(['fault', 'operation']);
     const contrast = contrastOf(world, small.schedule, small.violation);
     expect(contrast).toMatchObject({ kind: 'fault', element: expect.stringContaining('links are cut') });
-    expect(contrast?.rows[0]?.failing).toMatchObject({ mark: 'fault', event: contrast?.event });
+    // The runs differ from the event that triggers the fault. Both have that event, so the list begins after it.
+    expect(contrast?.rows[0]?.failing).toMatchObject({ mark: 'fault', event: contrast!.event + 1 });
     expect(contrast?.rows.at(-1)?.failing).toMatchObject({ mark: 'violation' });
     expect(contrast?.rows).toHaveLength(24);
     expect(contrast?.omitted?.count).toBeGreaterThan(0);
