@@ -1,5 +1,5 @@
 /** How a user gets from a failing seed to its file, and from there to its explanation. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { reportSchema } from '../../src/report/index.ts';
@@ -36,4 +36,12 @@ it('replay, shrink and explain take a scenario with a seed', async () => {
     expect(code).toBe(command === 'replay' ? 1 : 0);
     expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-newsfeed-[a-z-]+-3-\w+(-shrunk)?\.json$/m);
   }
+});
+
+it('run writes the failure and the page to --out', async () => {
+  const folder = temporaryFolder({ 'lossy.yaml': lossy });
+  const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3', '--reporter', 'html', '--out', 'o']);
+  const [failure, page] = readdirSync(join(folder, 'o')).sort();
+  expect([code, page]).toEqual([1, 'report.html']);
+  expect(out).toContain(`npx tutti explain o/${failure}`);
 });

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -88,15 +88,6 @@ describe('tutti run', () => {
     const { terminal } = fakeTerminal();
     expect(await runScenarios([fileWith(`${small}expect: stuck`)], {}, terminal)).toBe(1);
     expect(await runScenarios([fileWith(`${small}atLeast: { drop: 1 }`)], {}, terminal)).toBe(3);
-  });
-
-  it('writes the failure and the page to --out', async () => {
-    const out = temporaryFolder();
-    const { terminal, printed } = fakeTerminal();
-    expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', reporter: 'html', out }, terminal)).toBe(1);
-    const [failure, page] = readdirSync(out).sort();
-    expect(printed[0]).toContain(`npx tutti explain ${out}/${failure}`);
-    expect(page).toBe('report.html');
   });
 
   it('prints one object under --json that fits the schema', async () => {
