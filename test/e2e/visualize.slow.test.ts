@@ -24,7 +24,7 @@ it('the picture of the README is what --svg writes', async () => {
   await tutti(folder, ['init', '--program', 'my-chat']);
   await tutti(folder, ['run', 'my-chat/tutti.yaml', '--svg', 'lost.svg']);
   const svg = readFileSync(join(folder, 'lost.svg'), 'utf8');
-  if (process.env.UPDATE_STORIES === '1') writeFileSync('scenarios/lost.svg', svg);
+  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('scenarios/lost.svg', svg);
   // The microseconds of a program depend on the version of Node.
   const withoutTimes = (text: string) => text.replace(/\d\.\d{6}s/g, '');
   expect(withoutTimes(svg)).toBe(withoutTimes(readFileSync('scenarios/lost.svg', 'utf8')));
@@ -32,7 +32,7 @@ it('the picture of the README is what --svg writes', async () => {
 
 it('the picture of the manual is what --svg writes', () => {
   const svg = readFileSync(join(folder, 'run.svg'), 'utf8');
-  if (process.env.UPDATE_STORIES === '1') writeFileSync('src/visualize/example.svg', svg);
+  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('src/visualize/example.svg', svg);
   expect(svg).toBe(readFileSync('src/visualize/example.svg', 'utf8'));
   expect(svg).toMatch(/loses power: \d+ bytes of changes are lost/);
 });

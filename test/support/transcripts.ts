@@ -23,12 +23,12 @@ const blockPattern = new RegExp(`${fencePattern.source}|${commandPattern.source}
 export function describeTranscripts(paths: readonly string[]): void {
   describe.concurrent('the document', () => {
     it.for(paths)(
-      '%s shows what its commands print (UPDATE_STORIES=1 records it)',
+      '%s shows what its commands print (UPDATE_TRANSCRIPTS=1 records it)',
       async (path, { expect, onTestFinished }) => {
         expect(existsSync('dist/cli/main.js'), 'transcripts run the build: npm run build').toBe(true);
         const recorded = readFileSync(path, 'utf8');
         const actual = await rendered(recorded, temporaryFolder({}, onTestFinished));
-        if (process.env.UPDATE_STORIES === '1') writeFileSync(path, actual);
+        if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync(path, actual);
         else expect(actual).toBe(recorded);
       },
     );
