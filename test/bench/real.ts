@@ -11,6 +11,11 @@ import type { Row } from './table.ts';
 const messageBytes = 100;
 const warmUpMs = 3_000;
 const measuredMs = 5_000;
+/** The least rate of tutti, as a multiple of JetStream's, by the number of senders. */
+const ratioGoals = new Map([
+  [1, 0.5],
+  [100, 1],
+]);
 
 export async function* realRows(): AsyncIterable<Row> {
   const nats = natsVersion();
@@ -20,8 +25,18 @@ export async function* realRows(): AsyncIterable<Row> {
   yield { ...row('load average at the start', loadavg()[0] ?? 0, '', machine), better: 'less' };
   for (const senders of [1, 10, 100]) {
     yield await inFolder(async (folder) => diskRow(folder));
-    for (const [name, start] of systems)
-      yield* await inFolder(async (folder, defer) => measure(name, await start(folder, senders, defer), senders));
+    const rates: number[] = [];
+    for (const [name, start] of systems) {
+      const rows = await inFolder(async (folder, defer) => measure(name, await start(folder, senders, defer), senders));
+      rates.push(rows[0]!.value);
+      yield* rows;
+    }
+    const [tutti = 0, jetStream] = rates;
+    if (jetStream === undefined) continue;
+    yield {
+      ...row('tutti / JetStream', tutti / jetStream, 'times', 'of the rates above'),
+      goal: ratioGoals.get(senders),
+    };
   }
 }
 
@@ -79,7 +94,7 @@ async function measure(name: string, cluster: RealCluster, senders: number): Pro
   const syncs = Math.max(...after.map((count, nth) => count - (before[nth] ?? 0)));
   if (syncs === 0) throw new Error(`${name} reports no syncs`);
   const batching = row(figure, broadcasts / syncs, 'broadcasts/sync', `${syncs} syncs on the replica with the most`);
-  return [speed, { ...batching, goal: senders === 100 ? 5 : undefined }];
+  return [speed, batching];
 }
 
 function row(figure: string, value: number, unit: string, detail: string): Row {
