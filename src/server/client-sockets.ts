@@ -12,7 +12,7 @@ import { closeCodes, keepAliveMs, maxIdBytes, subprotocol, type Welcome } from '
 import { type Cluster, type Server, type User, urlOf } from './config.ts';
 import { hashOf, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
-import type { OnPacket } from './peers.ts';
+import { corkUntilNextTick, type OnPacket } from './peers.ts';
 
 /** The send buffer of one client. Further packets are dropped, and the protocol retransmits them. */
 const maxBufferedBytes = 1 << 20;
@@ -24,6 +24,8 @@ const bytesPerPacket = 8 << 10;
 
 interface Connection {
   readonly socket: WebSocket;
+  /** The TCP or TLS socket below the WebSocket. */
+  readonly raw: Socket;
   readonly user: User;
   silentTicks: number;
 }
@@ -91,6 +93,7 @@ export class ClientSockets {
   send(to: NodeId, bytes: Uint8Array): boolean {
     const connection = this.#connections.get(to);
     if (connection === undefined || connection.socket.bufferedAmount > maxBufferedBytes) return false;
+    corkUntilNextTick(connection.raw);
     connection.socket.send(bytes);
     this.#charge(connection, bytes.length / bytesPerPacket);
     return true;
@@ -135,7 +138,7 @@ export class ClientSockets {
       if (this.#connections.has(user.id))
         return this.#reject(socket, user.name, 'taken', 'another connection uses this token');
       this.listener.markAuthenticated(raw);
-      connection = { socket, user, silentTicks: 0 };
+      connection = { socket, raw, user, silentTicks: 0 };
       this.#serve(connection);
     });
   }

@@ -29,6 +29,13 @@ const mismatch = 'another secret, cluster or topology';
 
 export type OnPacket = (from: NodeId, packet: AnyPacket) => void;
 
+/** Joins all writes of this tick into one system call. A server that falls behind handles many packets in a tick. */
+export function corkUntilNextTick(socket: Socket): void {
+  if (socket.writableCorked > 0) return;
+  socket.cork();
+  process.nextTick(() => socket.uncork());
+}
+
 export class Peers {
   readonly listener: Listener;
   readonly #cluster: Cluster;
@@ -68,11 +75,7 @@ export class Peers {
   send(to: NodeId, bytes: Uint8Array): boolean {
     const socket = this.#ready.get(to);
     if (socket === undefined || socket.writableLength > maxBufferedBytes) return false;
-    // One system call for all packets of a handler.
-    if (socket.writableCorked === 0) {
-      socket.cork();
-      process.nextTick(() => socket.uncork());
-    }
+    corkUntilNextTick(socket);
     socket.write(writeFrame(bytes));
     return true;
   }
