@@ -87,7 +87,7 @@ export class ClusterStatus {
   /** The sets of voters at the end of the shard's newest log. All replicas if no disk shows the voters. */
   voterSetsOf(shard: number): readonly (readonly NodeId[])[] {
     const [first, ...others] = this.#logsOf(shard);
-    if (first === undefined) return [this.#replicasOf(shard)];
+    if (first === undefined) return this.#initialVoterSets(shard);
     const newest = others.reduce((latest, log) => (isAfter(log.head, latest.head) ? log : latest), first);
     return newest.disk.votersAt(newest.head);
   }
@@ -208,7 +208,15 @@ export class ClusterStatus {
 
   #voterSetsOfLogs(shard: number): readonly (readonly NodeId[])[] {
     const sets = this.#logsOf(shard).flatMap(({ disk, head }) => disk.votersAt(head));
-    return sets.length > 0 ? sets : [this.#replicasOf(shard)];
+    return sets.length > 0 ? sets : this.#initialVoterSets(shard);
+  }
+
+  /** Spare replicas do not vote, also while all logs are still empty. All replicas if no disk shows the voters. */
+  #initialVoterSets(shard: number): readonly (readonly NodeId[])[] {
+    const replicas = this.#replicasOf(shard);
+    const disk = this.#servers.find(({ id, disk }) => replicas.includes(id) && disk !== undefined)?.disk;
+    const sets = disk?.votersAt({ log: '', epoch: 0, index: 0 }) ?? [];
+    return sets.length > 0 ? sets : [replicas];
   }
 
   /** The non-empty disks of replicas that may still run. */

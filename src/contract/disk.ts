@@ -71,7 +71,10 @@ export interface DiskReader {
   head(): Slot | undefined;
   /** Whether the log, or the snapshot before it, covers `slot`. */
   holds(slot: Slot): boolean;
-  /** The sets of voters at `slot`: one, or two during joint consensus. A commit needs a majority of each. */
+  /**
+   * The sets of voters at `slot`: one, or two during joint consensus. A commit needs a majority of each. Index 0 asks
+   * for the initial voters, also of an empty log.
+   */
   votersAt(slot: Slot): readonly (readonly NodeId[])[];
   /** The slot of a message; undefined if the log does not have it. */
   slotOf(room: RoomId, messageId: MessageId): Slot | undefined;

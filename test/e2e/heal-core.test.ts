@@ -31,3 +31,18 @@ it('nothing is due to a voter that can never hear a retired leader', () => {
 it('a leader of rooms whose disk stays stuck steps down', () => {
   expect(failureWith('disk-stall: s1r1, for: 1m')).toBeUndefined();
 });
+
+it('spare replicas are no quorum, also before the first entry is on a disk', () => {
+  const scenario = shipped('core', [
+    'topology={ replicas: 3, gateways: 1, clients: 2, rooms: 1 }',
+    'settings={ spares: 2 }',
+    'workload={ broadcasts: 2, every: 1ms }',
+    'faults=[]',
+  ]);
+  const overrides = [
+    { decision: 'heal core of 1 without', value: 's1r2' },
+    { decision: 'heal core of 1 without 2', value: 's1r3' },
+  ];
+  const schedule = { base: 'defaults', overrides, healAtUs: 0 } as const;
+  expect(signatureOf(run({ scenario, protocol: rooms, schedule }))).toBeUndefined();
+});
