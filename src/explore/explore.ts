@@ -16,8 +16,9 @@ import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
 import { evaluateCanary, isMissed, type PlannedCanary, planCanaries } from './canary.ts';
 import { type Canary, type Findings, isInShard, type Shard, type Subject, subjectOf, wholeShard } from './findings.ts';
 import { batchEndAfter, SeedOrder } from './seed-order.ts';
-import { shrinkFailures } from './shrink-failures.ts';
+import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredSubjects } from './summary.ts';
+import { alsoFailsWithoutFaults, cellOf } from './survival.ts';
 import { openPool, type Pool, type PoolOptions, seedWorkersOf } from './workers/pool.ts';
 import type { SubjectSource } from './workers/tasks.ts';
 
@@ -46,7 +47,7 @@ export interface ExplorationOptions extends PoolOptions {
   readonly shrinkRuns: number;
   /** Ends the exploration early and keeps its findings. */
   readonly signal: AbortSignal | undefined;
-  readonly listener: SeedListener & { onStart?(subjects: readonly Subject[]): void };
+  readonly listener: SeedListener & ShrinkListener & { onStart?(subjects: readonly Subject[]): void };
 }
 
 /** The most rounds for `untilCovered`. */
@@ -116,7 +117,7 @@ export async function explore(plan: ExploreTarget, options: ExplorationOptions):
     tool,
     plan: explorationFingerprint(plan, options),
     subjects,
-    seeds: options.seeds,
+    seeds: options.forMs === undefined ? options.seeds : undefined,
     shard: options.shard,
     wantsCoverage: options.untilCovered,
     runs,
@@ -238,7 +239,12 @@ async function recordFailures(
   const groups = groupFailures({ subjects, runs: loop.runs });
   await loop.record(failedRuns(groups, 0, 1));
   if (options.shrinkRuns === 0) return;
-  const shrunk = groups.filter(({ subject }, index) => index < maxShrunkGroups || subjects[subject]?.faultClasses);
+  const cellOfGroup = ({ subject, runs }: FailureGroup) => cellOf(runs[0]!.result, subjects[subject]);
+  const shrunk = groups.filter((group, index) => {
+    const cell = cellOfGroup(group);
+    if (cell === undefined) return index < maxShrunkGroups;
+    return !alsoFailsWithoutFaults(cell, groups.filter(({ subject }) => subject === group.subject).map(cellOfGroup));
+  });
   const fastest = shrunk.flatMap((group) => caughtFailuresOf(group, loop).slice(0, 1));
   await shrinkFailures(fastest, loop, pool, options);
   if (loop.isInterrupted || performance.now() >= options.endMs) return;

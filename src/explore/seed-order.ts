@@ -7,7 +7,7 @@ import { classesOfSeed, seedsPerRound, singleClassSeeds } from '../chaos/index.t
 import type { RunResult } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import { isInShard, type Shard, type Subject } from './findings.ts';
-import { failedRuns, rowOf, rowOfClasses } from './survival.ts';
+import { failedRuns, isEligibleSeed, rowOf, rowOfClasses } from './survival.ts';
 
 /** A row that has failed, or whose faults never happen, runs only one in this many of its seeds. */
 const throttle = 3;
@@ -44,7 +44,8 @@ export class SeedOrder {
       const seed = String(this.#firstSeed + ++this.#index);
       // Seeds cycle through the classes in rounds. A shard (one machine) takes whole rounds, to get all classes.
       if (!isInShard(allowed === null ? this.#index : Math.floor(this.#index / seedsPerRound), this.#shard)) continue;
-      if (allowed === null || this.#isWanted(classesOfSeed(seed).classes, allowed)) return seed;
+      if (allowed === null) return seed;
+      if (isEligibleSeed(seed, allowed) && this.#isWanted(classesOfSeed(seed).classes)) return seed;
     }
   }
 
@@ -58,8 +59,7 @@ export class SeedOrder {
     this.#idleRows = new Set([...new Set(seedRows)].filter(isIdle));
   }
 
-  #isWanted(classes: readonly FaultClass[], allowed: readonly FaultClass[]): boolean {
-    if (!classes.every((name) => allowed.includes(name))) return false;
+  #isWanted(classes: readonly FaultClass[]): boolean {
     const isThrottled = (row: string) => this.#failedRows.has(row) || this.#idleRows.has(row);
     if (classes.length > 1 && classes.some(isThrottled)) return false;
     const row = rowOfClasses(classes);

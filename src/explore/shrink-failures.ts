@@ -5,22 +5,37 @@ import { onEachWorker, type SeedLoop } from '../batch/seed-loop.ts';
 import type { Pool } from './workers/pool.ts';
 
 /**
- * A run of programs takes about a second, and an exploration may have many different failures. `tutti shrink` goes
- * further.
+ * A run of programs takes about a second, so their failures share a total number of runs, within limits for each one.
+ * `tutti shrink` goes further.
  */
-const maxProgramShrinkRuns = 80;
+const programShrinkRuns = { total: 240, min: 20, max: 80 };
+
+export interface ShrinkListener {
+  /** `waiting` counts the failures that come after this one. */
+  onShrinkStart?(waiting: number): void;
+}
+
+interface ShrinkLimits {
+  readonly shrinkRuns: number;
+  readonly endMs: number;
+  readonly listener: ShrinkListener;
+}
 
 /** Shrinks recorded failures until `endMs`, a time of `performance.now()`. Each gets an equal share of the time. */
 export async function shrinkFailures(
   failures: readonly CaughtFailure[],
   loop: SeedLoop,
   pool: Pool,
-  { shrinkRuns, endMs }: { readonly shrinkRuns: number; readonly endMs: number },
+  { shrinkRuns, endMs, listener }: ShrinkLimits,
 ): Promise<void> {
   const queue = [...failures];
+  const { total, min, max } = programShrinkRuns;
+  const ofPrograms = failures.filter(({ failure }) => failure.folder !== undefined).length;
+  const programRuns = Math.min(shrinkRuns, max, Math.max(min, Math.floor(total / ofPrograms)));
   const shrink = async (caught: CaughtFailure, worker: number) => {
     const { subject, failure } = caught;
-    const runs = failure.folder === undefined ? shrinkRuns : Math.min(shrinkRuns, maxProgramShrinkRuns);
+    const runs = failure.folder === undefined ? shrinkRuns : programRuns;
+    listener.onShrinkStart?.(queue.length);
     const share = Math.min(1, pool.size / (queue.length + 1));
     const untilMs = Date.now() + (endMs - performance.now()) * share;
     const reply = await pool.run({ kind: 'shrink', subject, failure, runs, untilMs }, worker);

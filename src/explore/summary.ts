@@ -15,7 +15,15 @@ import { counterNames } from '../faults/index.ts';
 import { type Batch, type FailureReport, signatureOf } from '../run/index.ts';
 import { elementsOf } from '../shrink/elements.ts';
 import type { Findings, Subject } from './findings.ts';
-import { type Cell, cellOf, resultsByFinding, rowsOf, type Survival, survivalOf } from './survival.ts';
+import {
+  alsoFailsWithoutFaults,
+  type Cell,
+  cellOf,
+  resultsByFinding,
+  rowsOf,
+  type Survival,
+  survivalOf,
+} from './survival.ts';
 
 /** An unexpected failure. */
 export interface FoundFailure {
@@ -23,7 +31,7 @@ export interface FoundFailure {
   readonly signature: string;
   /** Its cell in the survival table (class of faults, kind of finding). Undefined if the subject has no table. */
   readonly cell: Cell | undefined;
-  /** An earlier failure has the same signature, and needs the same kinds of faults. */
+  /** An earlier failure has the same signature, and needs the same kinds of faults, or none. */
   readonly isRepeat: boolean;
   readonly description: string;
   /** Has a timeline if the failure was recorded. */
@@ -83,7 +91,9 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
     return isComparable ? `${subject.file} ${signature} ${shapeOf(file.caught, 'fault')}` : undefined;
   });
   return failures.map((failure, index) => {
-    return { ...failure, isRepeat: keys[index] !== undefined && keys.indexOf(keys[index]) < index };
+    const cells = failures.filter(({ subject }) => subject === failure.subject).map(({ cell }) => cell);
+    const hasEarlier = keys[index] !== undefined && keys.indexOf(keys[index]) < index;
+    return { ...failure, isRepeat: hasEarlier || alsoFailsWithoutFaults(failure.cell, cells) };
   });
 }
 

@@ -53,6 +53,25 @@ export function resultsByFinding(result: RunResult, subject: TableSubject | unde
   return Array.from(kinds, (kind) => ({ ...result, violations: withKindFirst(result.violations, kind) }));
 }
 
+/**
+ * Whether the same kind of finding also happens without faults. Such a cell most likely has the same cause, so its
+ * failure is saved, but neither shrunk nor printed.
+ */
+export function alsoFailsWithoutFaults(cell: Cell | undefined, cells: readonly (Cell | undefined)[]): boolean {
+  if (cell === undefined || cell.row === noFaults) return false;
+  return cells.some((other) => other?.row === noFaults && other.column === cell.column);
+}
+
+/** With fewer classes, the seed without faults of each round would take too much of the time. */
+const fewClasses = 4;
+
+/** Whether an exploration of these classes may run the seed. */
+export function isEligibleSeed(seed: string, allowed: readonly FaultClass[]): boolean {
+  const { classes, round } = classesOfSeed(seed);
+  if (classes.length > 0) return classes.every((name) => allowed.includes(name));
+  return allowed.length === 0 || allowed.length >= fewClasses || round % 4 === 0;
+}
+
 export function failedRuns(results: readonly RunResult[]): readonly RunResult[] {
   return results.filter(({ verdict }) => verdict === 'violated' || verdict === 'stuck');
 }
@@ -90,12 +109,12 @@ export interface Survival {
   readonly untried: readonly FaultClass[];
   /** Classes that were drawn, but none of their faults happened. */
   readonly unexercised: readonly FaultClass[];
-  /** Undefined if the system fails without drawn faults, or if no run has held. */
+  /** Undefined if the system fails without drawn faults, or if no class has held. */
   readonly passing: PassingSettings | undefined;
   /** Classes that hold alone, and are left out of `passing` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
-  /** Runs in which too little happened. They are no proof for their rows. */
-  readonly vacuousRuns: number;
+  /** The seeds of runs in which too little happened. They are no proof for their rows. */
+  readonly vacuousSeeds: readonly string[];
   /** Weaker guarantees that tolerate every finding of some rows. */
   readonly weaker: { readonly claims: readonly string[]; readonly rows: readonly string[] } | undefined;
 }
@@ -131,7 +150,7 @@ export function survivalOf(
     rows,
     untried: missing.filter((name) => !drawn.has(name)),
     unexercised: missing.filter((name) => drawn.has(name)),
-    vacuousRuns: results.filter(({ verdict }) => verdict === 'vacuous').length,
+    vacuousSeeds: results.filter(({ verdict }) => verdict === 'vacuous').map(({ seed }) => seed),
     passing,
     failsInMix: greenClasses(subject, rows).filter((name) => passing?.chaos.includes(name) === false),
     weaker: weakerGuarantees(results[0]!.guarantees, rows),
@@ -152,10 +171,11 @@ function passingSettings(
 ): PassingSettings | undefined {
   if (rows.some(({ faults, findings }) => faults === noFaults && findings.length > 0)) return undefined;
   let chaos = greenClasses(subject, rows);
-  const isEligible = (seed: string) => classesOfSeed(seed).classes.every((name) => chaos.includes(name));
+  const isEligible = (seed: string) => isEligibleSeed(seed, chaos);
   for (const failed of failedRuns(results)) {
     if (isEligible(failed.seed)) chaos = chaos.filter((name) => name !== exercisedClasses(failed, subject).at(-1));
   }
+  if (chaos.length === 0 && subject.faultClasses?.length !== 0) return undefined;
   const verdicts = new Map(results.map(({ seed, verdict }) => [seed, verdict]));
   const firstSeed = results.reduce((first, { seed }) => Math.min(first, Number(seed)), Infinity);
   const eligibleVerdicts: (string | undefined)[] = [];

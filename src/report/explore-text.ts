@@ -93,7 +93,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
     `${shortDuration(virtualUs)} of virtual time, ${pluralize(events, 'event')}`,
   ];
   const speed = [
-    `${formatCount(runsPerS)} runs and ${formatCount(eventsPerS)} events per second`,
+    `${runsPerS < 0.1 ? '' : `${formatCount(runsPerS)} runs and `}${formatCount(eventsPerS)} events per second`,
     workers === 0 ? 'in one thread' : `by ${pluralize(workers, 'worker')}`,
     `in ${shortDuration(wallMs * 1000)}`,
   ];

@@ -12,6 +12,7 @@ export class ExplorationProgress {
   #runs = 0;
   #last = '';
   #shrinking: string | undefined;
+  #waiting = 0;
   readonly #files = new Set<string>();
 
   /** `seeds` is per scenario; `nowMs` is a clock. */
@@ -35,6 +36,11 @@ export class ExplorationProgress {
     this.#files.add(file);
   }
 
+  /** The number of failures that still wait for shrinking. */
+  setWaiting(failures: number): void {
+    this.#waiting = failures;
+  }
+
   /** Called before each run that shrinks a failure. `elements` counts the faults, operations and random values left. */
   setShrinkStatus(elements: number | undefined, runs: number): void {
     const left = elements === undefined ? '' : `, ${pluralize(elements, 'element')} left`;
@@ -46,7 +52,8 @@ export class ExplorationProgress {
     const elapsedMs = this.#nowMs() - this.#startMs;
     if (this.#shrinking !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
-      return [this.#shrinking, ...left, ...found].join('  ');
+      const waiting = this.#waiting === 0 ? [] : [`${formatCount(this.#waiting)} still to shrink; Ctrl-C skips that`];
+      return [this.#shrinking, ...left, ...found, ...waiting].join('  ');
     }
     const parts = [
       this.#total === undefined

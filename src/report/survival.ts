@@ -31,7 +31,7 @@ export function survivalGrid({ columns, rows }: Survival, out: string): readonly
 const minConvincingRuns = 20;
 
 export function survivalNotes(survival: Survival): readonly string[] {
-  const { rows, untried, unexercised, failsInMix, vacuousRuns, weaker } = survival;
+  const { rows, untried, unexercised, failsInMix, vacuousSeeds, weaker } = survival;
   const hasFewRuns = rows.some(
     ({ faults, runs, findings }) => faults !== 'no faults' && findings.length === 0 && runs < minConvincingRuns,
   );
@@ -40,7 +40,8 @@ export function survivalNotes(survival: Survival): readonly string[] {
     unexercised.length > 0 && `${unexercised.join(', ')}: drawn, but no such fault happened`,
     failsInMix.length > 0 && `${failsInMix.join(', ')}: held alone, but not in a mix; left out of the lines below`,
     hasFewRuns && `a green row with fewer than ${minConvincingRuns} runs proves little: explore for longer`,
-    vacuousRuns > 0 && `vacuous: ${pluralize(vacuousRuns, 'run')}, in which too little happened to prove anything`,
+    vacuousSeeds.length > 0 &&
+      `vacuous: ${pluralize(vacuousSeeds.length, 'run')} with too little to check; \`tutti run --seed ${vacuousSeeds[0]}\` says why`,
     weaker &&
       `${weaker.rows.join(', ')}: if this is by design, claim ${weaker.claims.join(' and ')}, and explore again`,
   ];
@@ -51,8 +52,10 @@ export function survivalNotes(survival: Survival): readonly string[] {
 export function passingAdvice({ subject, rows, passing }: Survival): { sentence: string; lines: readonly string[] } {
   if (passing === undefined) {
     const failsAlways = rows.some(({ faults, findings }) => faults === 'no faults' && findings.length > 0);
-    const reason = failsAlways ? 'The programs fail without any drawn fault' : 'Too few runs have held';
-    return { sentence: `${reason}, so there are no settings for CI yet.`, lines: [] };
+    const sentence = failsAlways
+      ? 'The programs fail without any drawn fault. Fix that first: the same findings in other rows are only saved.'
+      : 'No class of faults has held, so there are no settings for CI yet.';
+    return { sentence, lines: [] };
   }
   const { chaos, guarantees, firstSeed, seeds } = passing;
   // Leave out the `--set` options that would override the suggested lines.

@@ -213,7 +213,7 @@ export class LossCheck {
     }
     const server = this.stored.get(message);
     const where = server === undefined ? "in the room's history" : `on the disk of ${nameOfNode(server)}`;
-    return { description: `${name} is stored ${where}, but no client ever got it`, nodes: [node, server] };
+    return { description: `${name} is stored ${where}, but ${nameOfNode(node)} never got it`, nodes: [node, server] };
   }
 }
 

@@ -236,7 +236,11 @@ export class MessageChecker {
     if (receiver.joinedAt === never && sentUs >= (receiver.provenFromUs ?? 0)) receiver.joinedAt = at;
     const latencyUs = (atUs ?? 0) - sentUs;
     if (!checksLatency || latencyUs <= latencyLimitUs || receiver.deliveries.has(message)) return;
-    if (sentAt < receiver.joinedAt || this.#faults.affects(message, receiver)) return;
+    if (sentAt < receiver.joinedAt) return;
+    if (this.#faults.affects(message, receiver)) {
+      this.#anomalies.tolerate('late', id);
+      return;
+    }
     const [latencyMs, limitMs] = [Math.ceil(latencyUs / 1000), latencyLimitUs / 1000];
     this.#report(
       'late',

@@ -120,6 +120,7 @@ export async function exploreScenarios(
       },
       listener: {
         onStart: (all) => subjects.push(...all),
+        onShrinkStart: (waiting) => progress.setWaiting(waiting),
         onRun: ({ result }) => {
           if (reporters.has('ndjson')) output.append(runsFileName(shardOption?.shard), runLine(result));
           progress.addRun(result);
@@ -159,7 +160,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
   const { untilCovered = false, stopOnFirst = false, shrink = true } = request;
   const shardOption = readShardOption(request.shard, environment);
   const forMs = request.for === undefined ? undefined : parseMs('--for', request.for);
-  if (forMs !== undefined && request.seeds !== undefined) throw conflictError('--for', '--seeds');
+  const seeds = request.seeds ?? (forMs === undefined ? String(defaultSeeds) : undefined);
   if (untilCovered && forMs !== undefined)
     throw conflictError('--until-covered', '--for', 'set the number of seeds in each round instead: --seeds 50');
   if (untilCovered && shardOption !== undefined) {
@@ -170,7 +171,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     shardOption,
     forMs,
     firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),
-    seeds: forMs === undefined ? parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, maxSeeds) : undefined,
+    seeds: seeds === undefined ? undefined : parseCount('--seeds', seeds, 1, maxSeeds),
     workers:
       request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers),
     selfCheckPpm: request.selfCheck === undefined ? defaultSelfCheckPpm : parsePpm('--self-check', request.selfCheck),

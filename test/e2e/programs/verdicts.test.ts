@@ -38,6 +38,11 @@ describe('reports of clients', () => {
     expect(outcomeOf(runChat('slow', { deadlines: { delivery: '1s' } }))).toBe('late');
   });
 
+  it('count as tolerated if a fault makes them late', () => {
+    const run = runChat('ids', { ...offline, deadlines: { delivery: '100ms' } });
+    expect([outcomeOf(run), Object.keys(run.counts.tolerated)]).toEqual(['held', ['late']]);
+  });
+
   it('are late although another client has a fault', () => {
     const faults = [{ at: '50ms', 'stop-reading': 'c2', for: '20s' }];
     const [late] = runChat('slow', { deadlines: { delivery: '1s' }, faults, ...oneSender }).violations;

@@ -126,6 +126,7 @@ describe('a seed loop', () => {
       const done = shrinkFailures(failures, loopOn(pool, false), pool, {
         shrinkRuns: 9,
         endMs: performance.now() + 40_000,
+        listener: {},
       });
       const deadlines = () => pool.open.map(({ task }) => task.kind === 'shrink' && task.untilMs);
       // Two at once, of four and then of three.

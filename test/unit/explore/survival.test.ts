@@ -59,6 +59,11 @@ describe('the order of seeds', () => {
     expect(mixes.join()).not.toContain('power-loss');
   });
 
+  it('spends little on runs without faults if there is only one class', () => {
+    const results = explore(10, sound, subjectWith({ faultClasses: ['disk-errors'] }));
+    expect(classesIn(results).filter((name) => name === '')).toHaveLength(2);
+  });
+
   it('gives each shard all classes, and seeds of its own', () => {
     const shards = [1, 2, 3].map((index) => explore(30, sound, subject, { index, of: 3 }));
     for (const results of shards) expect(classesIn(results)).toEqual(expect.arrayContaining([...faultClasses]));
@@ -69,6 +74,10 @@ describe('the order of seeds', () => {
 describe('the table', () => {
   const tableOf = (results: readonly RunResult[]) =>
     survivalOf(subject, results, ({ row, column }) => `${column}-${row}.json`);
+
+  it('advises nothing for CI if only the runs without faults hold', () => {
+    expect(tableOf(explore(8, (classes) => (classes.length > 0 ? 'lost' : undefined))).passing).toBeUndefined();
+  });
 
   it('reads as the answer to "what does my system survive?"', () => {
     const system: System = (classes) => (classes.includes('disconnects') ? 'duplicated' : unsynced(classes));
@@ -107,7 +116,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
   it('names the first seed if the exploration began later', () => {
     expect(tableOf(['18', '19', '23'].map((seed) => runOf(seed, unsynced))).passing).toMatchObject({
       firstSeed: 18,
-      seeds: 2,
+      seeds: 1,
     });
     expect(tableOf([runOf('6', unsynced)]).passing).toBeUndefined();
   });

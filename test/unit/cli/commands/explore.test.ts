@@ -130,7 +130,6 @@ describe('tutti explore', () => {
   });
 
   it.each<readonly [string, ExploreRequest, string]>([
-    ['two bounds', { for: '3s', seeds: '3' }, 'cannot go with --seeds'],
     ['a time that is none', { for: '3' }, '3 has no unit'],
     ['no seeds', { seeds: '0' }, 'expected a number from 1 to 1000000, found "0"'],
     ['too many workers', { workers: '257' }, 'expected a number from 0 to 256, found "257"'],
