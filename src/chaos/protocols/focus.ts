@@ -43,6 +43,7 @@ export type Feature = keyof typeof weights;
 const needs: Partial<Record<Feature, readonly Feature[]>> = {
   'disk-errors': ['restarts'],
   clocks: ['restarts', 'cuts'],
+  rot: ['commands', 'failovers', 'second-fault'],
   'second-fault': ['restarts', 'failovers'],
   'slow-links': ['restarts', 'failovers', 'short-terms'],
   'late-packets': ['restarts', 'failovers', 'short-terms'],

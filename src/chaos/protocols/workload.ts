@@ -72,7 +72,7 @@ export function drawOperations(
       const next = specs.find(({ name }) => name === spec.followedBy);
       for (let left = drawCount(draws.part(`${role} ${spec.name}`), spec, focus); left > 0; left--) {
         const own = draws.part(`${role} ${spec.name} ${left}`);
-        const context = { draws: own, node: own.oneOf(nodes), profile };
+        const context = { draws: own, node: own.oneOf(nodes), profile, focus };
         const atUs = own.integer(0, durationUs);
         // Other operations may follow within a few failovers.
         if (atUs + 5 * failoverUs > profile.scenario.limits.virtualUs) continue;
@@ -98,6 +98,7 @@ function drawCount(draws: Draws, spec: CommandSpec, { commands }: Focus): number
 }
 
 interface CommandContext {
+  readonly focus: Focus;
   readonly draws: Draws;
   readonly node: Profile['nodes'][number];
   readonly profile: Profile;
@@ -144,6 +145,8 @@ function drawReplicas(context: CommandContext): readonly boolean[] {
   const { draws } = context;
   const replicas = replicasOf(context);
   const certain = draws.oneOf(replicas);
+  // Without one replica, the number of voters is even: half of them are no quorum, and a damaged copy matters most.
+  if (context.focus.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== certain);
   const percent = draws.oneOf([0, 0, 40, 100, 100]);
   return replicas.map((replica) => draws.chance(percent) || replica === certain);
 }
