@@ -240,6 +240,9 @@ export function parseRunName(
   return file === undefined ? undefined : { file, mutant, seed };
 }
 
+/** A command needs a failure, and the named run has none. */
+export class NoFailureError extends InputError {}
+
 /** Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run holds. */
 function recordFailure(given: string, protocol: string | undefined): string {
   const { file = given, mutant, seed } = parseRunName(given) ?? {};
@@ -252,7 +255,9 @@ function recordFailure(given: string, protocol: string | undefined): string {
   if (problem !== undefined) throw InputError.of(given, problem);
   const failure = withInputErrors(prepared, () => newFailure(prepared, chosenSeed, tool));
   if (failure !== undefined) return writeFailure(failure, prepared);
-  throw InputError.of(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail');
+  throw new NoFailureError([
+    usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail'),
+  ]);
 }
 
 /** Writes the failure as `explore` does. Returns the path. @throws InputError if it cannot be written. */

@@ -113,11 +113,14 @@ export async function explore(plan: ExploreTarget, options: ExplorationOptions):
     await pool.close();
   }
   const { runs, lost, bug, setupErrors } = loop;
+  const seedsOfShard = Math.ceil(((options.seeds ?? 0) - shard.index + 1) / shard.of);
+  const made = [...runs, ...lost].filter(({ subject }) => subject >= plan.regressions.length).length;
+  const isCutShort = options.forMs !== undefined && made < seedsOfShard * scenarios.length;
   return {
     tool,
     plan: explorationFingerprint(plan, options),
     subjects,
-    seeds: options.forMs === undefined ? options.seeds : undefined,
+    seeds: isCutShort ? undefined : options.seeds,
     shard: options.shard,
     wantsCoverage: options.untilCovered,
     runs,

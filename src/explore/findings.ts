@@ -74,7 +74,7 @@ export interface Findings {
   /** A hash of scenarios, code and options, equal for all shards of an exploration. */
   readonly plan: string;
   readonly subjects: readonly Subject[];
-  /** Seeds per scenario. Undefined if a time limit was set. */
+  /** Seeds per scenario. Undefined if a time limit decided their number. */
   readonly seeds: number | undefined;
   /** Undefined if all seeds were run. */
   readonly shard: Shard | undefined;

@@ -71,7 +71,7 @@ export class ClientSockets {
       clientTracking: false,
       autoPong: false,
       maxPayload: limits.frame,
-      verifyClient: ({ origin }, done) => done(this.#allowsOrigin(origin), 403),
+      verifyClient: ({ origin, req }, done) => done(this.#allowsOrigin(req.headers.origin ?? origin), 403),
     });
     server.on('request', (_, response) =>
       response.writeHead(426, { connection: 'close' }).end('This port is for tutti/client.\n'),

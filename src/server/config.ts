@@ -85,8 +85,8 @@ const configSchema = mapping({
   origins: list(
     'origins',
     text().refine(
-      (value) => URL.canParse(value) && new URL(value).origin === value,
-      'expected an origin such as https://chat.example.org: lower case, without a path or a default port',
+      isOrigin,
+      'expected an origin such as https://chat.example.org: lower case, without a wildcard, a path or a default port',
     ),
   ).optional(),
   tls: mapping({ cert: text(), key: text(), ca: text().optional() }).optional(),
@@ -262,4 +262,11 @@ function tlsOf({ tls, pathOf, errorAt }: Config): Cluster['tls'] {
     throw errorAt(['tls', key], `${path} is empty`);
   };
   return tls && { cert: read('cert', tls.cert), key: read('key', tls.key), ca: tls.ca && read('ca', tls.ca) };
+}
+
+/** As a browser sends it. Apps and extensions have schemes of their own, such as `capacitor://localhost`. */
+function isOrigin(value: string): boolean {
+  if (!URL.canParse(value) || /^wss?:|[*A-Z]/.test(value)) return false;
+  const { protocol, host } = new URL(value);
+  return value === `${protocol}//${host}`;
 }

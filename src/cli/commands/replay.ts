@@ -5,7 +5,14 @@ import { type EventFilter, type EventList, eventListOf } from '../../run/event-l
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { openFailure, type PreparedFailure, parseRunName, runSyntax, withErrorsInFile } from '../inputs.ts';
+import {
+  NoFailureError,
+  openFailure,
+  type PreparedFailure,
+  parseRunName,
+  runSyntax,
+  withErrorsInFile,
+} from '../inputs.ts';
 import {
   allowOnly,
   conflictError,
@@ -77,7 +84,15 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     throw InputError.of('--step', 'needs an interactive terminal', advice);
   }
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
-  const openedFailure = openFailure(given, protocol, found);
+  let openedFailure: PreparedFailure;
+  try {
+    openedFailure = openFailure(given, protocol, found);
+  } catch (error) {
+    // `git bisect run` needs the same exit code as for a failure file whose bug is fixed.
+    if (!(error instanceof NoFailureError) || json || options.vitest === true) throw error;
+    terminal.log(error.message);
+    return ExitCode.asExpected;
+  }
   const { file, failure, prepared } = openedFailure;
   requireOtherFiles(pictureFiles(options), [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
   if (options.vitest === true) {

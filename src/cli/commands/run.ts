@@ -4,6 +4,7 @@ import { SeedLoop } from '../../batch/seed-loop.ts';
 import { failureFileName } from '../../failures/failure.ts';
 import { regressionExpectation } from '../../failures/file.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
+import { removeIfPossible } from '../../files/write.ts';
 import { runOptionsOf } from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import {
@@ -187,6 +188,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   const { expect, seed } = regression === undefined ? prepared.scenario : regressionExpectation;
   const subject = { expect, seed, isRegression: regression !== undefined };
   let caught: CaughtFailure | undefined;
+  const fileNameOf = ({ failure }: CaughtFailure) => failureFileName(failure, prepared.protocol.name);
   const loop = new SeedLoop([subject], worker, {
     tool,
     // The share of runs that are repeated and compared. The smallest share repeats only the first run.
@@ -198,7 +200,15 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
       return signature === undefined ? [] : [{ ran, signature, group: planned.name }];
     },
     isInterrupted: () => interrupts.isInterrupted,
-    listener: { onFailure: (failure) => (caught = failure) },
+    listener: {
+      // Saved at once, in case the process is killed. A faster failure replaces the file.
+      onFailure(faster) {
+        const [name, earlier] = [fileNameOf(faster), caught && fileNameOf(caught)];
+        saveFailure(output, name, faster.failure);
+        if (earlier !== undefined && earlier !== name) removeIfPossible(output.pathOf(earlier));
+        caught = faster;
+      },
+    },
   });
   await loop.run(runs.map(({ seed }, seedIndex) => ({ subject: 0, seedIndex, seed })).values());
   const records = loop.runs.map(({ result, selfCheck, ...ran }) => {
@@ -207,14 +217,13 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   });
   const unfinished = records.length < runs.length;
   const batch = records.length === 0 ? undefined : batchOf(subject, records, { unit: batchUnit(runs), unfinished });
-  return { loop, batch, failure: batch && caught && saveCaught(caught, batch, output) };
+  return { loop, batch, failure: batch && caught && savedFailureOf(caught, batch, output) };
 }
 
-function saveCaught({ failure, seed }: CaughtFailure, batch: Batch, output: OutputFolder): SavedFailure {
+function savedFailureOf({ failure, seed }: CaughtFailure, batch: Batch, output: OutputFolder): SavedFailure {
   const { scenario, protocol, mutant, runs } = batch;
   const { signature, description } = failure.violation;
   const name = failureFileName(failure, protocol);
-  saveFailure(output, name, failure);
   const file = output.failedFiles.has(name) ? null : output.pathOf(name);
   const seeds = runs.filter((run) => signatureOf(run) === signature).map((run) => run.seed);
   return { scenario, protocol, mutant, signature, description, seed, seeds, file, counterexample: null };

@@ -37,6 +37,7 @@ it.each([
   ['of-bob', 'of-ann', 9, 'ann has the same token'],
   ['bob:', '"ann:b":', 9, 'expected a name of letters'],
   ['# more', 'origins: [https://example.org/chat]', 10, 'expected an origin such as'],
+  ['# more', 'origins: [capacitor://localhost, "https://*.example.org"]', 10, 'without a wildcard'],
   ['# more', 'limit: {}', 10, 'did you mean "limits"'],
   ['# more', 'limits: { frame: 1KiB }', 10, 'at least 5120B'],
   ['# more', 'settings: { spare: 1 }', 10, 'did you mean "spares"'],

@@ -19,6 +19,17 @@ function notes(protocol: string, rest: string, other?: string): readonly string[
   );
 }
 
+it('says that a stated delivery deadline is not checked', () => {
+  const { scenario, protocol } = prepareText({
+    file: 'x.yaml',
+    text: '{ protocol: rooms, deadlines: { delivery: 1s } }',
+  }).prepared;
+  expect(unusedNotes(scenario, protocol, [])).toEqual([]);
+  expect(unusedNotes(scenario, { ...protocol, observes: [] }, [])).toEqual([
+    expect.stringContaining('deadlines.delivery'),
+  ]);
+});
+
 it('names each event once that faults wait for and the protocol never reports', () => {
   const faults = `faults: [
     { after: { observed: becameLeader }, crash: it, restart: 1ms },
