@@ -77,6 +77,8 @@ describe('a replica’s disk', () => {
           expect(world.reader.head()?.index ?? 0).toBe(log.last);
           expect(hardState.term).toBeGreaterThanOrEqual(voted.term);
           if (hardState.term === voted.term) expect(hardState.current).toEqual(voted);
+          // The log may be durable before its term. A leader of a lower term cannot be elected, so none appends to it.
+          if (hardState.term < log.lastPosition.term) hardState.set({ term: log.lastPosition.term, vote: 0 });
         }
         log.flush();
         expect(answers(world.reader)).toEqual(answers(world.whole()));

@@ -68,7 +68,9 @@ class Lonely {
   reboot(): void {
     const { durable } = this.#recovered.log;
     this.#recovered = this.#world.recovered();
-    const { image, log } = this.#recovered;
+    const { hardState, image, log } = this.#recovered;
+    // The log may be durable before its term. A leader of a lower term cannot be elected, so none appends to it.
+    if (hardState.term < log.lastPosition.term) hardState.set({ term: log.lastPosition.term, vote: 0 });
     expect(log.last).toBeGreaterThanOrEqual(durable);
     // What was not durable may be there or not, and so may what it was to replace.
     this.entries = [...this.entries.slice(0, durable), ...log.slice(durable, log.last)];
