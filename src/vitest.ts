@@ -4,7 +4,7 @@
  * the timeout of the test, and print what they have found.
  */
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
-import { type Exploration, keepFailure, type Run, replay, shrink } from './api/index.ts';
+import { type Exploration, type Run, replay, shrink, writeFailureFile } from './api/index.ts';
 import { rejectUnknownOptions } from './api/inputs.ts';
 import { currentTimeLimit, exploreShare, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
 import { checkedText, counterexampleText, runText } from './report/index.ts';
@@ -148,7 +148,7 @@ function failureText(run: Run, { shrinkRuns, failures }: FailureTextOptions): st
   try {
     const { name } = run.prepared.protocol;
     return counterexampleText(replayed, {
-      file: keepFailure(failure, { folder: failures, protocol: name, as: failureFound }),
+      file: writeFailureFile(failure, { folder: failures, protocol: name, as: failureFound }),
     });
   } catch (error) {
     // The report is worth more than the file.

@@ -51,7 +51,7 @@ export interface Exploration {
   readonly isInterrupted: boolean;
   /** The runs and the verdict of each scenario with at least one run, in the given order. */
   readonly batches: readonly Batch[];
-  /** For each scenario and each violated clause, the run that fails after the fewest events. */
+  /** For each scenario and each violated rule, the run that fails after the fewest events. */
   readonly failing: readonly Run[];
   /** Runs without a result, because their thread ran out of memory or did not answer for a minute. */
   readonly lost: readonly { readonly scenario: string; readonly seed: string; readonly why: string }[];
@@ -64,7 +64,7 @@ const heartbeatTimeoutMs = 60_000;
 
 /**
  * Runs scenarios with many seeds. The first seed of each scenario is run twice. If the two runs differ, the
- * scenario's batch reports it. With `tutti/vitest`, it ends before the timeout of the test that calls it.
+ * scenario's entry in `batches` reports it. With `tutti/vitest`, it ends before the timeout of the test that calls it.
  *
  * @throws InputError for a wrong scenario, protocol or option.
  * @example
@@ -82,6 +82,7 @@ export async function explore(
     prepareScenario(scenario, { protocol, set, mutant }),
   );
   const seedList = seedsOf(seeds);
+  // `subject` is the index of the scenario.
   const requests = prepared.flatMap((_, subject) => seedList.map((seed, seedIndex) => ({ subject, seed, seedIndex })));
   // Imported here, so that programs which only simulate do not load it.
   const { openPool, seedWorkersOf } = await import('../explore/workers/pool.ts');
@@ -136,7 +137,7 @@ function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, se
   };
 }
 
-/** For each violated `property/clause`, the run that fails after the fewest events. */
+/** For each violated rule (its name is the signature), the run that fails after the fewest events. */
 function earliestFailures(runs: readonly Run[]): readonly Run[] {
   const bySignature = new Map<string, Run>();
   const lengthOf = ({ violations, events }: Run) => violations[0]?.event ?? events;
@@ -162,15 +163,16 @@ function seedsOf(seeds: number | readonly (string | number)[]): readonly string[
   throw InputError.of('seeds', `expected a number or a list of seeds, found ${JSON.stringify(seeds)}`);
 }
 
-type Subject = PreparedScenario & { readonly input: ScenarioInput };
+type ScenarioWithInput = PreparedScenario & { readonly input: ScenarioInput };
 
-/** @throws InputError if a subject cannot be sent to a worker thread. */
-function sourcesFor(subjects: readonly Subject[], workers: number): readonly SubjectSource[] {
+/** @throws InputError if a protocol cannot be sent to a worker thread. */
+function sourcesFor(scenarios: readonly ScenarioWithInput[], workers: number): readonly SubjectSource[] {
   if (!Number.isSafeInteger(workers) || workers < 0) {
     throw InputError.of('workers', `expected a number of threads, or 0, found ${workers}`);
   }
-  if (workers === 0) return subjects.map((prepared) => ({ kind: 'prepared', prepared }));
-  return subjects.map(({ input, protocolSpecifier, fingerprint }) => {
+  if (workers === 0) return scenarios.map((prepared) => ({ kind: 'prepared', prepared }));
+  return scenarios.map(({ input, protocolSpecifier, fingerprint }) => {
+    // The hash of the code (`fingerprint`) is empty for a protocol that was passed as a value.
     if (fingerprint !== '') return { kind: 'scenario', input, protocolSpecifier };
     const message = `${protocolSpecifier} is a value, which cannot be sent to worker threads`;
     throw InputError.of('protocol', message, 'give its file, or workers: 0');

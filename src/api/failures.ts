@@ -42,7 +42,7 @@ export function loadFailure(file: string | URL): Failure {
 /**
  * Repeats the run of a failure. `outcome` tells whether it fails in the same way.
  *
- * @throws InputError if the protocol is missing, or scenario, protocol and schedule no longer fit each other.
+ * @throws InputError if the protocol is missing, or scenario, protocol and recorded run no longer fit each other.
  * @example
  * const { outcome, result } = replay('failures/lost.json');
  */
@@ -73,14 +73,14 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
 }
 
 /** Writes a failure file. Creates the folder if necessary. Returns the path. @throws FileError */
-export function keepFailure(failure: Failure, { folder, protocol, as = failure }: KeepOptions): string {
+export function writeFailureFile(failure: Failure, { folder, protocol, as = failure }: WriteFailureOptions): string {
   const file = join(folder, failureFileName(as, protocol));
   createFolder(dirname(file));
   writeWhole(file, [failureText(failure)]);
   return file.replaceAll('\\', '/');
 }
 
-interface KeepOptions {
+interface WriteFailureOptions {
   readonly folder: string;
   readonly protocol: string;
   /** The failure that gives the file its name. For a shrunk failure, this is the original one. */

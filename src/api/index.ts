@@ -1,7 +1,7 @@
 /** The library interface: load, simulate, explore, replay and shrink, from a program or a test. */
 
 export { type Exploration, type ExploreOptions, explore } from './explore.ts';
-export { type FailureOptions, keepFailure, loadFailure, replay, shrink } from './failures.ts';
+export { type FailureOptions, loadFailure, replay, shrink, writeFailureFile } from './failures.ts';
 export {
   InputError,
   LoadedScenario,

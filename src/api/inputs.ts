@@ -88,7 +88,7 @@ export function loadProtocol(file: string | URL): ChosenProtocol {
   try {
     return chooseProtocol(pathOf(file));
   } catch (error) {
-    throw error instanceof InputError ? new InputError(error.errors.map(asPropertyError)) : error;
+    throw error instanceof InputError ? new InputError(error.errors.map(withoutOptionDashes)) : error;
   }
 }
 
@@ -98,10 +98,12 @@ export function resolveProtocol(protocol: ProtocolSource): ChosenProtocol {
   if (typeof protocol === 'object' && protocol !== null && 'protocolSpecifier' in protocol) return protocol;
   const { name } = requireProtocol(protocol);
   const isBuiltIn = registry.get(name) === protocol;
+  // A value has no source file to hash, so its `fingerprint` is empty.
   return { protocolSpecifier: name, protocol, contractViolations: [], ...(!isBuiltIn && { fingerprint: '' }) };
 }
 
 interface PrepareOptions extends LoadOptions {
+  /** A variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
 }
 
@@ -114,7 +116,7 @@ export function prepareScenario(
   const { input, chosen } =
     protocol === undefined ? loadOwnProtocol(given) : { input: given, chosen: resolveProtocol(protocol) };
   const prepared = prepare(input, chosen);
-  if ('errors' in prepared) throw new InputError(prepared.errors.map(asPropertyError));
+  if ('errors' in prepared) throw new InputError(prepared.errors.map(withoutOptionDashes));
   return { ...prepared, input };
 }
 
@@ -185,8 +187,8 @@ function pathOf(file: string | URL): string {
   return typeof file === 'string' ? file : displayPath(fileURLToPath(file));
 }
 
-/** Renames options in errors: `--protocol` is `protocol` for a program. */
-function asPropertyError(error: ScenarioError): ScenarioError {
+/** Renames options in errors: `--protocol` is `protocol` for callers of the library. */
+function withoutOptionDashes(error: ScenarioError): ScenarioError {
   return error.line === 0 ? { ...error, file: error.file.replace(/^--(?=protocol$|mutant$|set )/, '') } : error;
 }
 

@@ -18,7 +18,7 @@ import {
 export interface SimulateOptions extends LoadOptions {
   /** Default: the scenario's own. */
   readonly seed?: string | number | undefined;
-  /** Random decisions as data, instead of a seed. */
+  /** The random choices of the run as data, instead of a seed. */
   readonly schedule?: Schedule | undefined;
   /** A variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
@@ -50,7 +50,7 @@ export interface Run extends RunResult {
  * @throws InputError for a wrong scenario, protocol or option.
  * @example
  * const run = simulate({ protocol: 'rooms', faults: [{ at: '500ms', crash: 'leader' }] }, { seed: 7 });
- * run.verdict; // 'held'
+ * run.verdict; // 'held': no guarantee was broken
  */
 export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}): Run {
   rejectUnknownOptions('simulate', options, optionNames);

@@ -1,6 +1,7 @@
 /**
  * The time that vitest gives the test that calls tutti. vitest ends a test at its timeout, and the report of a failure
- * that was found by then is lost. So `explore()` and `toHold()` stop earlier. `tutti/vitest` provides the limit.
+ * that was found by then is lost. So `explore()` and the matcher `toHold()` stop earlier. `tutti/vitest` provides the
+ * limit.
  */
 export interface TimeLimit {
   readonly timeoutMs: number;

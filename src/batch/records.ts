@@ -43,14 +43,14 @@ export interface CaughtFailure {
   readonly subject: number;
   readonly seedIndex: number;
   readonly seed: string;
-  /** The violated `property/clause`. */
+  /** The name of the violated rule: `property/clause`. */
   readonly signature: string;
   /** Equal for failures that count as the same until they are shrunk. */
   readonly group: string;
   /** Number of events up to the first violation. */
   readonly events: number;
   readonly failure: Failure;
-  /** With its timeline. */
+  /** The failure with its timeline, for printing. */
   readonly report?: FailureReport | undefined;
 }
 
@@ -67,7 +67,7 @@ export function batchOf(
   });
 }
 
-/** Undefined if the run did not fail, or its scenario expects the failure. */
+/** The name of the violated rule. Undefined if the run did not fail, or its scenario expects the failure. */
 export function unexpectedSignature({ result }: RunRecord, subject: BatchSubject | undefined): string | undefined {
   if (subject === undefined || subject.isRegression || !isFailure(subject.expect, result)) return undefined;
   return signatureOf(result);

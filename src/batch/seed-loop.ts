@@ -28,7 +28,7 @@ export interface SeedWorkers {
 /** An unexpected failure. Failures with the same `group` count as one. */
 export interface FailedRun {
   readonly ran: RunRecord;
-  /** The violated `property/clause`. */
+  /** The name of the violated rule: `property/clause`. */
   readonly signature: string;
   readonly group: string;
 }
@@ -75,6 +75,7 @@ export class SeedLoop {
   readonly #caught = new Map<string, CaughtFailure>();
   /** Groups with a recorded failure, or one in `#toRecord`. */
   readonly #knownGroups = new Set<string>();
+  /** Failures that wait for recording, each with the hashes taken during its run. */
   readonly #toRecord: (readonly [FailedRun, CompactCheckpoints | undefined])[] = [];
 
   constructor(subjects: readonly BatchSubject[], workers: SeedWorkers, options: SeedLoopOptions) {
@@ -194,7 +195,8 @@ export class SeedLoop {
     if (failure !== undefined) this.store({ subject, seedIndex, seed, signature, group, events, failure, report });
     if (selfCheck === undefined) return;
     this.#runs = this.#runs.map((each) => {
-      // An existing self-check is more precise: it could compare with the original run.
+      // An existing self-check is more precise: it compared with the original run, and found the range of events
+      // (`window`) where they differ.
       const isKnown = each.selfCheck?.divergence?.window !== undefined;
       return each.subject === subject && each.seedIndex === seedIndex && !isKnown ? { ...each, selfCheck } : each;
     });

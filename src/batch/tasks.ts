@@ -35,7 +35,7 @@ export interface RunRequest {
   /** An index into the subjects of the loop: its scenarios and regressions (failure files of fixed bugs). */
   readonly subject: number;
   readonly seedIndex: number;
-  /** Ignored for a regression, which has its own schedule. */
+  /** Ignored for a regression, which has its own recorded random choices (schedule). */
   readonly seed: string;
   /** The run is given up at this time of `Date.now()`. */
   readonly untilMs?: number | undefined;
@@ -52,8 +52,9 @@ interface RunTask extends RunRequest {
 /** Runs a failing seed again up to its violation, for the failure file. */
 export interface RecordTask extends Pick<RunRequest, 'subject' | 'seedIndex'> {
   readonly kind: 'record';
+  /** The result of the original run. */
   readonly found: CheckedResult;
-  /** The violated `property/clause`. */
+  /** The name of the violated rule: `property/clause`. */
   readonly signature: string;
   readonly tool: string;
   /** Hashes taken during the original run, to find where a repetition differs. */
@@ -90,7 +91,7 @@ export type SeedReply =
   | ErrorReply;
 
 /** A loaded scenario or regression. */
-export type Target = Regression | { readonly prepared: PreparedScenario };
+export type LoadedSubject = Regression | { readonly prepared: PreparedScenario };
 
 export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'> {
   /** Polled during a run. True gives the run up. */
@@ -101,9 +102,9 @@ export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'>
 }
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
-export function runSeedTask(task: SeedTask, target: Target, hooks: TaskHooks): SeedReply {
-  if (task.kind === 'record') return record(task, target.prepared, hooks);
-  return unlessGivenUp(() => run(task, target, hooks)) ?? { kind: 'given-up' };
+export function runSeedTask(task: SeedTask, subject: LoadedSubject, hooks: TaskHooks): SeedReply {
+  if (task.kind === 'record') return record(task, subject.prepared, hooks);
+  return unlessGivenUp(() => run(task, subject, hooks)) ?? { kind: 'given-up' };
 }
 
 /** Turns exceptions into replies. `locate` finds the file and line of a SetupError. */
@@ -120,19 +121,19 @@ export function catchErrors<Reply>(
   }
 }
 
-export function setupErrorOf(target: Target, error: SetupError): ScenarioError {
-  const inFailureFile = 'failureFile' in target ? setupErrorIn(target.failureFile, error) : undefined;
-  return inFailureFile ?? asScenarioError(error, target.prepared);
+export function setupErrorOf(subject: LoadedSubject, error: SetupError): ScenarioError {
+  const inFailureFile = 'failureFile' in subject ? setupErrorIn(subject.failureFile, error) : undefined;
+  return inFailureFile ?? asScenarioError(error, subject.prepared);
 }
 
 function run(
   { seed, untilMs = Infinity, isChecked, isExplained }: RunTask,
-  target: Target,
+  subject: LoadedSubject,
   hooks: TaskHooks,
 ): SeedReply {
-  const { prepared } = target;
+  const { prepared } = subject;
   const { tracer, keepGoing, onResult } = hooks;
-  const regression = 'failureFile' in target ? target : undefined;
+  const regression = 'failureFile' in subject ? subject : undefined;
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
   const named = (result: RunResult) => (regression ? asRegressionResult(result, regression.name) : result);
   const onProgress = (progress: Progress) => {
@@ -162,10 +163,10 @@ function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keep
   const { found, signature, tool } = task;
   const recorded = recordFailure(prepared, found, tool, onProgress);
   if (recorded?.failure.violation.signature === signature) return { kind: 'recorded', ...recorded };
-  // A time limit ends an endless handler, which may happen at another event.
+  // A handler that never returns is ended by a limit in real time, so the repeated run may end at another event.
   if (signature === 'contract/endless') return { kind: 'recorded', failure: undefined };
   const check = selfCheck({ ...runOptionsOf(prepared, scheduleOfSeed(found.seed)), keepGoing }, found);
-  // The repeated run may equal the original one, although the run before it did not.
+  // The recording differed from the original run, so the code is not deterministic even if this third run is equal.
   const { divergence = { cause: 'unrepeatable', firstDifference: undefined } as const } = check;
   const difference = divergence.firstDifference === undefined ? differenceFromFound(task, prepared) : undefined;
   return {
@@ -183,7 +184,7 @@ function differenceFromFound({ found, checkpoints }: RecordTask, prepared: Prepa
     checkpoints,
     compressCheckpoints(runWithCheckpoints(prepared, scheduleOfSeed(found.seed), { skipsCauses: true }).checkpoints),
   );
-  // The digest does not cover everything that leads to a violation. The runs differ at the violation at the latest.
+  // The hashes do not cover everything that leads to a violation. The runs differ at the violation at the latest.
   const { event } = violation;
   return difference !== undefined && difference.by <= event ? difference : { after: event - 1, by: event };
 }

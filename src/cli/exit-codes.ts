@@ -4,11 +4,11 @@ import type { Batch } from '../run/index.ts';
 export const ExitCode = {
   asExpected: 0,
   notAsExpected: 1,
-  /** Wrong options, a wrong scenario, a protocol that cannot be loaded or laid out. */
+  /** Wrong options, a wrong scenario, a protocol that cannot be loaded or cannot create its nodes. */
   usage: 2,
   /** Too little happened to mean anything. */
   vacuous: 3,
-  /** A replay or a self-check came out differently. */
+  /** A replayed or repeated run differs from the original one. */
   diverged: 4,
   /** A bug in tutti. */
   bug: 70,
@@ -32,6 +32,7 @@ export function mostSevere(codes: readonly ExitCode[]): ExitCode {
 }
 
 interface BatchOutcome {
+  /** The runs and the verdict of each scenario. */
   readonly batches: readonly Batch[];
   readonly errors: readonly unknown[];
   /** A bug in tutti. */

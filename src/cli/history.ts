@@ -6,7 +6,7 @@ import { type RunOptions, runWithDetails } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { Terminal } from './terminal.ts';
 
-/** @throws InputError if the run keeps no history by message. */
+/** @throws InputError if the run is too large to record each delivery. */
 export function historyLines({ checker, scenario, phases, simulator, budget }: Execution): Iterable<string> {
   if (checker.messages === undefined) {
     throw InputError.of('--history', 'this run has too many clients to keep each delivery', 'lower topology.clients');

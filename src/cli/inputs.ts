@@ -179,7 +179,7 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
       continue;
     }
     const given = { file, text, set: request.set, mutant: request.mutant };
-    // Neither a protocol nor its mutant can replace programs.
+    // Neither a protocol nor its mutant (a variant with a deliberate bug) can replace programs.
     const needsProtocol = chosenProtocol !== undefined || request.mutant !== undefined;
     if (needsProtocol && found.inFolders.has(file) && hasPrograms(given)) continue;
     const { input, chosen } = chosenProtocol ? { input: given, chosen: chosenProtocol } : loadOwnProtocol(given);
@@ -211,7 +211,7 @@ function isLinuxExample(path: string): boolean {
   return join(realpathSync(dirname(path)), basename(path), sep).startsWith(linuxExamplesFolder + sep);
 }
 
-/** A regression runs only with its own protocol, and never with a mutant. */
+/** A regression runs only with its own protocol, and never with `--mutant`. */
 function isApplicable(
   { failure }: FailureFile,
   { mutant }: ScenarioRequest,
@@ -243,7 +243,9 @@ export function parseRunName(
 /** A command needs a failure, and the named run has none. */
 export class NoFailureError extends InputError {}
 
-/** Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run holds. */
+/**
+ * Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run does not fail.
+ */
 function recordFailure(given: string, protocol: string | undefined): string {
   const { file = given, mutant, seed } = parseRunName(given) ?? {};
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };
@@ -274,7 +276,7 @@ function writeFailure(failure: Failure, { protocol }: PreparedScenario): string 
  * Reads a failure file and loads its protocol. `my.yaml:55` runs this seed, and writes its failure file first.
  * `isAsFound` gives the failure as it was before it was shrunk.
  *
- * @throws InputError if one of them is missing or wrong.
+ * @throws InputError if the file or the protocol is missing or wrong.
  */
 export function openFailure(given: string, protocol?: string, isAsFound = false): PreparedFailure {
   const file = parseRunName(given) === undefined ? given : recordFailure(given, protocol);

@@ -1,6 +1,7 @@
 /**
- * Runs the tasks of `tutti run` in the main thread, which can write a trace and show the progress within a run.
- * Ctrl-C ends the task under way.
+ * Runs the tasks of `tutti run` in the main thread, which can write a trace and show the progress within a run. Ctrl-C
+ * ends the task in progress. A task runs one seed or regression (the failure file of a fixed bug), or records a
+ * failure.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SeedWorkers } from '../batch/seed-loop.ts';
@@ -23,7 +24,7 @@ interface WorkerContext {
 
 export class MainThreadWorker implements SeedWorkers {
   readonly size = 1;
-  /** The virtual time of a run without a result yet. Undefined between runs. */
+  /** The virtual time that the run in progress has reached. Undefined between runs. */
   reachedUs: number | undefined;
   readonly #planned: ScenarioRuns;
   readonly #context: WorkerContext;
@@ -55,6 +56,7 @@ export class MainThreadWorker implements SeedWorkers {
     const run = runs[task.seedIndex] as PlannedRun;
     const prepared = scenarioOf(this.#planned.prepared, run);
     const { scenario, protocol, mutant } = prepared;
+    // The schedule gives the random choices of the run: recorded ones, or those of the seed.
     const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(run.seed);
     const tracer = trace?.begin({ scenario, protocol, schedule, mutant, seed: run.seed });
     let status = isRun ? `${task.seedIndex + 1} of ${runs.length}` : 'recording the failure';

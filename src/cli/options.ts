@@ -166,13 +166,13 @@ export const folderOption = {
 /** The paths that `orDefaultScenarios` finds, for `--help`. */
 export const defaultScenariosHelp = './tutti.yaml and ./scenarios, or else the scenarios that come with tutti';
 
-/** The argument and options of both `run` and `explore`. */
+/** The argument of both `run` and `explore`. */
 export const scenariosArgument = {
   syntax: '[file...]',
   help: `scenario files, folders with *.yaml and regressions/*.json, or a protocol file (default: ${defaultScenariosHelp})`,
 } as const;
 
-export const batchOptions = {
+export const runAndExploreOptions = {
   ...optionGroup('Seeds:', {
     seeds: {
       short: 'n',

@@ -113,7 +113,7 @@ export function unusedFileName(file: string): string {
 }
 
 /** The given file or one of its `-shrunk` siblings, if it has the same shrunk failure. */
-export function fileWithSame(shrunk: Failure, file: string): string | undefined {
+export function fileWithSameFailure(shrunk: Failure, file: string): string | undefined {
   if (hasSameFailure(file, shrunk)) return file;
   for (const each of possibleFileNames(file)) {
     if (!existsSync(each)) return undefined;
@@ -140,6 +140,7 @@ function readExisting(file: string): Failure | undefined {
   }
 }
 
+/** `fingerprint` is a hash of the code under test. Only a shrunk failure has a `counterexample`. */
 function isSmaller(existing: Failure, { counterexample, fingerprint, violation }: Failure): boolean {
   if (existing.fingerprint !== fingerprint || existing.violation.signature !== violation.signature) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
@@ -161,7 +162,7 @@ function hasSameFailure(file: string, shrunk: Failure): boolean {
   );
 }
 
-/** Equal for failures with the same schedule and violation. */
+/** Equal for failures with the same code, random choices (`schedule`) and violation. */
 function reproductionKey({ scenario, protocol, mutant, fingerprint, schedule, violation }: Failure): string {
   return JSON.stringify([scenario, protocol, mutant, fingerprint, schedule, violation]);
 }

@@ -42,7 +42,7 @@ export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command
   /** The names of the nodes of its violation. */
   readonly involved: readonly string[];
   /**
-   * The violated `property/clause`; undefined if the run holds. The run is executed again for the picture, and has to
+   * The name of the violated rule; undefined if the run passes. The run is executed again for the picture, and has to
    * end in the same way.
    */
   readonly signature: string | undefined;
@@ -61,7 +61,7 @@ export function pictureFiles(request: PictureRequest): (readonly [Format, string
  *
  * @throws InputError if one would overwrite an input or another output; FileError if a picture cannot be written.
  */
-export function requireOtherFiles(
+export function requireDistinctFiles(
   outputs: readonly (readonly [string, string])[],
   inputs: readonly (string | undefined)[],
 ): void {
@@ -134,6 +134,7 @@ export function reportPage(runs: readonly RunToDraw[], { notes, ...overview }: O
 
 export function failureToDraw(failure: Failure, options: RunOptions, command: string): RunToDraw {
   const { violation, counterexample, expect } = failure;
+  // `held` marks the failure file of a fixed bug, whose run must pass.
   const signature = expect === 'held' ? undefined : violation.signature;
   return {
     options,

@@ -1,6 +1,8 @@
 /**
  * Writes the reports of an exploration: text or JSON to stdout, annotations for GitHub, and other reports as files in
- * the folder of the failure files. Also finds out which shard (part of the seeds) this machine runs.
+ * the folder of the failure files. Also finds out which shard (part of the seeds) this machine runs. A *subject* is one
+ * scenario or regression, and a *batch* is all its runs. A *canary* is a deliberate bug (mutant) that the checks must
+ * catch. `survival` has the tables of findings by class of faults.
  */
 import { InputError } from '../api/inputs.ts';
 import { isMissed } from '../explore/canary.ts';
@@ -207,8 +209,8 @@ export interface ShardOption {
   readonly from: string;
 }
 
-/** Environment variables of batch systems. `first` is the lowest index, or the variable that has it. */
-const batchSystems: readonly {
+/** Environment variables of job schedulers. `first` is the lowest index, or the variable that has it. */
+const jobSchedulers: readonly {
   readonly index: string;
   readonly count: string;
   readonly first: string | number;
@@ -225,7 +227,7 @@ export function readShardOption(option: string | undefined, environment: Environ
   const set = (name: string) => (environment[name] === '' ? undefined : environment[name]);
   const ownVariable = set('TUTTI_SHARD');
   if (ownVariable !== undefined) return { shard: parseShard(ownVariable, 'TUTTI_SHARD'), from: 'TUTTI_SHARD' };
-  for (const { index, count, first } of batchSystems) {
+  for (const { index, count, first } of jobSchedulers) {
     const at = set(index);
     const of = set(count);
     if (at === undefined || of === undefined) continue;
@@ -236,11 +238,11 @@ export function readShardOption(option: string | undefined, environment: Environ
   return undefined;
 }
 
-/** A warning if a batch system sets the index of the shard, but not the count. */
+/** A warning if a job scheduler sets the index of the shard, but not the count. */
 export function missingShardVariable(environment: Environment): string | undefined {
   const isSet = (name: string) => (environment[name] ?? '') !== '';
   if (isSet('TUTTI_SHARD')) return undefined;
-  const incomplete = batchSystems.find(({ index, count }) => isSet(index) && !isSet(count));
+  const incomplete = jobSchedulers.find(({ index, count }) => isSet(index) && !isSet(count));
   return (
     incomplete &&
     `${incomplete.index} is set but ${incomplete.count} is not, so this machine runs all seeds; set ${incomplete.count}`

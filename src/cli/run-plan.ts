@@ -43,7 +43,7 @@ export function planRuns({ regressions, scenarios }: Plan, options: RunSelection
     ...regressions.map((regression) => {
       const { base } = regression.failureFile.failure.schedule;
       const { name, prepared } = regression;
-      // A failure with explicit decisions may have no seed. Its run is labelled `defaults`.
+      // A failure that lists its random choices (the schedule) may have no seed. Its run is labelled `defaults`.
       return { name, prepared, runs: [{ seed: base === 'defaults' ? base : base.seed }], regression };
     }),
     ...scenarios.map(({ prepared }) => {
@@ -73,11 +73,13 @@ function runsOf(prepared: PreparedScenario, seed: string, { everySync, atSync }:
   return points.map((syncPoint) => ({ seed, syncPoint }));
 }
 
+/** The scenario of one run: with the faults that `chaos` picks for the seed, and the power loss at the sync point. */
 export function scenarioOf(prepared: PreparedScenario, { seed, syncPoint }: PlannedRun): PreparedScenario {
   const drawn = scenarioForSchedule(prepared, scheduleOfSeed(seed));
   return syncPoint === undefined ? drawn : withPowerLossAt(drawn, syncPoint);
 }
 
+/** Whether the runs of a scenario (a batch) differ by seed or by sync point. */
 export function batchUnit([first]: readonly PlannedRun[]): BatchUnit {
   return first?.syncPoint === undefined ? 'seed' : 'sync';
 }

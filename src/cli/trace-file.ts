@@ -13,6 +13,7 @@ import { tool } from './terminal.ts';
 const maxPendingCharacters = 1 << 18;
 
 export interface TracedRun extends Pick<RunOptions, 'scenario' | 'protocol' | 'schedule'> {
+  /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | undefined;
   readonly seed: string;
 }
@@ -66,7 +67,7 @@ export function openTrace(path: string): TraceFile {
     },
     end(result) {
       write(traceEndLine(result));
-      // Before anything is printed: if nobody reads that, the process ends.
+      // Closes before results are printed, because printing to a closed pipe ends the process.
       close();
     },
     close,
@@ -76,7 +77,7 @@ export function openTrace(path: string): TraceFile {
 /** Reads a trace file line by line. */
 export interface TraceReader extends TraceLines {
   readonly header: TraceHeader;
-  /** From the last line. Undefined before that is read, and in an incomplete trace. */
+  /** The hash of the run, from the last line. Undefined before that is read, and in an incomplete trace. */
   digest(): string | undefined;
   /** Whether the end was reached without the last line of a complete trace. */
   isTruncated(): boolean;

@@ -4,7 +4,8 @@
  * the end, failures are recorded and shrunk. With a fixed number of seeds, the findings do not depend on the number of
  * workers.
  *
- * A *subject* is one scenario or regression. A *group* is the failures of a subject that violate the same condition.
+ * A *subject* is one scenario or regression. A *group* is the failures of a subject that violate the same rule; the
+ * *signature* is the name of that rule.
  */
 
 import type { CaughtFailure } from '../batch/records.ts';
@@ -22,7 +23,7 @@ import { alsoFailsWithoutFaults, cellOf } from './survival.ts';
 import { openPool, type Pool, type PoolOptions, seedWorkersOf } from './workers/pool.ts';
 import type { SubjectSource } from './workers/tasks.ts';
 
-export interface ExploreTarget {
+export interface ExplorePlan {
   readonly regressions: readonly Regression[];
   readonly scenarios: readonly { readonly input: ScenarioInput; readonly prepared: PreparedScenario }[];
 }
@@ -69,7 +70,7 @@ const graceMs = 8_000;
 const shrinkMs = 60_000;
 
 /** Errors in scenarios and protocols are returned in the findings, not thrown. */
-export async function explore(plan: ExploreTarget, options: ExplorationOptions): Promise<Findings> {
+export async function explore(plan: ExplorePlan, options: ExplorationOptions): Promise<Findings> {
   const startedMs = performance.now();
   const { shard = wholeShard, signal, tool, forMs = Number.POSITIVE_INFINITY } = options;
   const endMs = startedMs + forMs;
@@ -138,7 +139,7 @@ export async function explore(plan: ExploreTarget, options: ExplorationOptions):
 }
 
 /** A hash of scenarios, code and options. Shards with the same hash belong together. */
-function explorationFingerprint({ regressions, scenarios }: ExploreTarget, options: ExplorationOptions): string {
+function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
   const { seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered } = options;
   const optionsText = JSON.stringify({ seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered });
   const texts = [
@@ -154,7 +155,7 @@ function explorationFingerprint({ regressions, scenarios }: ExploreTarget, optio
   return fingerprintOf([['', optionsText], ...texts.map((text, at) => [`${at}`, JSON.stringify(text)] as const)]);
 }
 
-function subjectsOf({ regressions, scenarios }: ExploreTarget): readonly Subject[] {
+function subjectsOf({ regressions, scenarios }: ExplorePlan): readonly Subject[] {
   return [
     ...regressions.map(({ failureFile, prepared, name }) => {
       return { ...subjectOf(prepared, []), file: failureFile.file, name, isRegression: true, ...regressionExpectation };
@@ -211,6 +212,7 @@ async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: T
     }
   }
   const scenarios = new Set([...subjects.entries()].flatMap(([at, { isRegression }]) => (isRegression ? [] : [at])));
+  // For programs under `chaos`, the results of each batch of runs influence which seeds come next.
   const isAdaptive = [...scenarios].some((index) => subjects[index]?.faultClasses);
   for (let from = 0; from < seeds && (from === 0 || leftMs() > 0); ) {
     const to = isAdaptive ? Math.min(seeds, batchEndAfter(from, shard.of)) : seeds;
@@ -230,7 +232,9 @@ async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: T
   }
 }
 
-/** Records and shrinks the fastest failure of each group, then a few others, which may have another cause. */
+/**
+ * Records and shrinks the shortest failure (by events) of each group, then a few others, which may have another cause.
+ */
 async function recordFailures(
   loop: SeedLoop,
   pool: Pool,
@@ -242,16 +246,17 @@ async function recordFailures(
   const groups = groupFailures({ subjects, runs: loop.runs });
   await loop.record(failedRuns(groups, 0, 1));
   if (options.shrinkRuns === 0) return;
+  // A group's cell in the table of results: its class of faults and its kind of finding.
   const cellOfGroup = ({ subject, runs }: FailureGroup) => cellOf(runs[0]!.result, subjects[subject]);
   const shrunk = groups.filter((group, index) => {
     const cell = cellOfGroup(group);
     if (cell === undefined) return index < maxShrunkGroups;
     return !alsoFailsWithoutFaults(cell, groups.filter(({ subject }) => subject === group.subject).map(cellOfGroup));
   });
-  const fastest = shrunk.flatMap((group) => caughtFailuresOf(group, loop).slice(0, 1));
-  await shrinkFailures(fastest, loop, pool, options);
+  const shortest = shrunk.flatMap((group) => caughtFailuresOf(group, loop).slice(0, 1));
+  await shrinkFailures(shortest, loop, pool, options);
   if (loop.isInterrupted || performance.now() >= options.endMs) return;
-  // Each run with an endless handler waits for the time limit, so one failure of this kind is enough.
+  // Each run with a handler that never returns waits for the time limit, so one failure of this kind is enough.
   const others = failedRuns(
     shrunk.filter(({ signature }) => signature !== 'contract/endless'),
     1,
@@ -266,7 +271,7 @@ async function recordFailures(
   );
 }
 
-/** The recorded failures among the fastest of a group. */
+/** The recorded failures among the runs of a group with the fewest events. */
 function caughtFailuresOf({ signature, runs }: FailureGroup, loop: SeedLoop): readonly CaughtFailure[] {
   return runs.slice(0, maxPerGroup).flatMap((ran) => loop.caught(ran, signature) ?? []);
 }

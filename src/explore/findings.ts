@@ -5,7 +5,7 @@ import { inputHashOf } from '../failures/failure.ts';
 import type { PreparedScenario } from '../loader/prepare.ts';
 import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario/index.ts';
 
-/** A scenario or regression that is explored. */
+/** A scenario, or a regression (the failure file of a fixed bug), that is explored. */
 export interface Subject extends BatchSubject {
   readonly file: string;
   /** The name of the scenario, or of the regression's file. */
@@ -24,7 +24,7 @@ export interface Subject extends BatchSubject {
   /** All such events that the protocol can report. */
   readonly reachable: readonly string[];
   /**
-   * The fault classes that `chaos` may draw for its programs: the rows of the survival table. Null for a protocol,
+   * The fault classes that `chaos` may draw for its programs: the rows of the table of results. Null for a protocol,
    * without `chaos`, and if a failure is expected.
    */
   readonly faultClasses: readonly FaultClass[] | null;

@@ -10,10 +10,10 @@ import { isInShard, type Shard, type Subject } from './findings.ts';
 import { failedRuns, isEligibleSeed, rowOf, rowOfClasses } from './survival.ts';
 
 /** A row that has failed, or whose faults never happen, runs only one in this many of its seeds. */
-const throttle = 3;
+const throttleFactor = 3;
 
-/** A row counts as idle after this many runs without its faults. Random faults may be absent from a few runs. */
-const minRunsForIdle = 3;
+/** A row counts as faultless after this many runs without its faults. Random faults may be absent from a few runs. */
+const minRunsForFaultless = 3;
 
 /**
  * The end of the next batch. A `SeedOrder` adapts only between batches of runs, so that it does not depend on which
@@ -29,7 +29,7 @@ export class SeedOrder {
   readonly #shard: Shard;
   #index = -1;
   #failedRows: ReadonlySet<string> = new Set();
-  #idleRows: ReadonlySet<string> = new Set();
+  #faultlessRows: ReadonlySet<string> = new Set();
   readonly #skipCounts = new Map<string, number>();
 
   constructor(subject: Subject, firstSeed: number, shard: Shard) {
@@ -53,19 +53,19 @@ export class SeedOrder {
   learn(results: readonly RunResult[]): void {
     const seedRows = results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes));
     const actualRows = new Set(results.map((result) => rowOf(result, this.#subject)));
-    const isIdle = (row: string) =>
-      !actualRows.has(row) && seedRows.filter((each) => each === row).length >= minRunsForIdle;
+    const isFaultless = (row: string) =>
+      !actualRows.has(row) && seedRows.filter((each) => each === row).length >= minRunsForFaultless;
     this.#failedRows = new Set(failedRuns(results).map((result) => rowOf(result, this.#subject)));
-    this.#idleRows = new Set([...new Set(seedRows)].filter(isIdle));
+    this.#faultlessRows = new Set([...new Set(seedRows)].filter(isFaultless));
   }
 
   #isWanted(classes: readonly FaultClass[]): boolean {
-    const isThrottled = (row: string) => this.#failedRows.has(row) || this.#idleRows.has(row);
+    const isThrottled = (row: string) => this.#failedRows.has(row) || this.#faultlessRows.has(row);
     if (classes.length > 1 && classes.some(isThrottled)) return false;
     const row = rowOfClasses(classes);
     if (!isThrottled(row)) return true;
     const count = (this.#skipCounts.get(row) ?? 0) + 1;
     this.#skipCounts.set(row, count);
-    return count % throttle === 0;
+    return count % throttleFactor === 0;
   }
 }

@@ -1,7 +1,8 @@
 /**
  * Merges the findings of several machines, each of which has run one shard (part) of the seeds. Each machine writes a
  * blob: one line with everything but the runs, one line for each run, because all runs together may exceed the maximum
- * string length, and a checksum. Only the same version of tutti reads it.
+ * string length, and a checksum. Only the same version of tutti reads it. A *subject* is one scenario or regression. A
+ * *canary* is a deliberate bug that the checks must catch.
  */
 
 import { createHash } from 'node:crypto';
@@ -71,7 +72,7 @@ function joinFindings(
     wantsCoverage,
     runs: all.flatMap(({ runs }) => runs).sort(bySubjectAndSeed),
     lost: all.flatMap(({ lost }) => lost).sort(bySubjectAndSeed),
-    caught: fastestFailures(all.flatMap(({ caught }) => caught)),
+    caught: shortestFailures(all.flatMap(({ caught }) => caught)),
     canaries: all.flatMap(({ canaries }): readonly Canary[] => canaries),
     errors: [...errors.values()],
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
@@ -83,8 +84,8 @@ function joinFindings(
   };
 }
 
-/** Keeps as many failures of each group as one machine would have recorded. */
-function fastestFailures(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
+/** Of each group of equal failures, keeps those with the fewest events: as many as one machine would record. */
+function shortestFailures(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
   const sorted = [...caught].sort(
     (one, other) =>
       one.subject - other.subject ||

@@ -5,8 +5,8 @@ import { onEachWorker, type SeedLoop } from '../batch/seed-loop.ts';
 import type { Pool } from './workers/pool.ts';
 
 /**
- * A run of programs takes about a second, so their failures share a total number of runs, within limits for each one.
- * `tutti shrink` goes further.
+ * A run with real programs takes about a second. So all their failures together get `total` runs for shrinking, and
+ * each failure between `min` and `max`. `tutti shrink` goes further.
  */
 const programShrinkRuns = { total: 240, min: 20, max: 80 };
 
@@ -30,9 +30,11 @@ export async function shrinkFailures(
 ): Promise<void> {
   const queue = [...failures];
   const { total, min, max } = programShrinkRuns;
-  const ofPrograms = failures.filter(({ failure }) => failure.folder !== undefined).length;
-  const programRuns = Math.min(shrinkRuns, max, Math.max(min, Math.floor(total / ofPrograms)));
+  // Only failures of programs have a `folder`.
+  const programFailureCount = failures.filter(({ failure }) => failure.folder !== undefined).length;
+  const programRuns = Math.min(shrinkRuns, max, Math.max(min, Math.floor(total / programFailureCount)));
   const shrink = async (caught: CaughtFailure, worker: number) => {
+    // `subject` is the index of the failure's scenario.
     const { subject, failure } = caught;
     const runs = failure.folder === undefined ? shrinkRuns : programRuns;
     listener.onShrinkStart?.(queue.length);

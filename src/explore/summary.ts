@@ -1,9 +1,9 @@
 /**
  * Summarizes findings: results by scenario, distinct failures, and coverage.
  *
- * A *subject* is one scenario or regression, and a *batch* is all its runs. A failure's *signature* is the violated
- * `property/clause`. For programs under `chaos`, the *survival table* has a row for each class of faults and a column
- * for each kind of finding.
+ * A *subject* is one scenario or regression, and a *batch* is all its runs. A failure's *signature* is the name of the
+ * violated rule. For programs under `chaos`, the *survival table* has a row for each class of faults and a column for
+ * each kind of finding.
  */
 
 import type { CaughtFailure, RunRecord } from '../batch/records.ts';
@@ -88,7 +88,7 @@ type UnmarkedFailure = Omit<FoundFailure, 'isRepeat'>;
 function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailure[] {
   const keys = failures.map(({ subject, signature, cell, file }) => {
     const isComparable = cell !== undefined && file?.caught.failure.counterexample !== undefined;
-    return isComparable ? `${subject.file} ${signature} ${shapeOf(file.caught, 'fault')}` : undefined;
+    return isComparable ? `${subject.file} ${signature} ${neededKindsOf(file.caught, 'fault')}` : undefined;
   });
   return failures.map((failure, index) => {
     const cells = failures.filter(({ subject }) => subject === failure.subject).map(({ cell }) => cell);
@@ -100,29 +100,29 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
 function failuresOf(findings: Findings): readonly UnmarkedFailure[] {
   return groupFailures(findings).flatMap(({ subject: index, signature, key, runs }) => {
     const subject = findings.subjects[index];
-    const [fastest] = runs;
-    if (subject === undefined || fastest === undefined) return [];
+    const [shortest] = runs;
+    if (subject === undefined || shortest === undefined) return [];
     const bySeed = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
     const seeds = bySeed.map(({ result }) => result.seed);
     const caught = findings.caught.filter(({ group }) => group === key);
-    const cell = cellOf(fastest.result, subject);
+    const cell = cellOf(shortest.result, subject);
     const found = distinctCounterexamples(caught).map(
       (one): UnmarkedFailure => ({
         subject,
         signature,
         cell,
         description: one.failure.violation.description,
-        report: one.report ?? (runs.find(({ result }) => result.seed === one.seed) ?? fastest).result,
+        report: one.report ?? (runs.find(({ result }) => result.seed === one.seed) ?? shortest).result,
         seed: one.seed,
         seeds,
         file: { name: caughtFileName(one, subject), caught: one },
       }),
     );
-    const { seed, violations, reason } = fastest.result;
+    const { seed, violations, reason } = shortest.result;
     const description = violations[0]?.description ?? reason ?? signature;
     return found.length > 0
       ? found
-      : [{ subject, signature, cell, description, report: fastest.result, seed, seeds, file: undefined }];
+      : [{ subject, signature, cell, description, report: shortest.result, seed, seeds, file: undefined }];
   });
 }
 
@@ -153,7 +153,7 @@ export function groupFailures({ subjects, runs }: Pick<Findings, 'subjects' | 'r
   for (const { ran, signature, group: key } of runs.flatMap((each) => failedRunsOf(each, subjects[each.subject]))) {
     getOrCreate(groups, key, () => ({ key, subject: ran.subject, signature, runs: [] })).runs.push(ran);
   }
-  for (const { runs } of groups.values()) runs.sort(byFastest);
+  for (const { runs } of groups.values()) runs.sort(byFewestEvents);
   return [...groups.values()].sort((one, other) => one.subject - other.subject || (one.key < other.key ? -1 : 1));
 }
 
@@ -166,35 +166,35 @@ export function failedRunsOf(record: RunRecord, subject: Subject | undefined): r
   });
 }
 
-function byFastest(one: RunRecord, other: RunRecord): number {
+function byFewestEvents(one: RunRecord, other: RunRecord): number {
   return eventsToFailure(one) - eventsToFailure(other) || one.seedIndex - other.seedIndex;
 }
 
 /**
- * The fastest failure for each set of needed faults and operations. If none was shrunk, the fastest failure stands for
- * all.
+ * The failure with the fewest events for each set of needed faults and operations. If none was shrunk, the shortest
+ * failure stands for all.
  */
 export function distinctCounterexamples(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
-  const byShape = new Map<string, CaughtFailure>();
+  const byNeededKinds = new Map<string, CaughtFailure>();
   const shrunk = caught.filter(({ failure }) => failure.counterexample !== undefined);
   for (const one of shrunk.length > 0 ? shrunk : caught.slice(0, 1)) {
-    const shape = shapeOf(one);
-    if (!byShape.has(shape)) byShape.set(shape, one);
+    const neededKinds = neededKindsOf(one);
+    if (!byNeededKinds.has(neededKinds)) byNeededKinds.set(neededKinds, one);
   }
-  return [...byShape.values()];
+  return [...byNeededKinds.values()];
 }
 
-/** The kinds of elements that a failure needs, without numbers, nodes and times. */
-function shapeOf({ failure }: CaughtFailure, only?: 'fault'): string {
+/** The kinds of elements (faults, operations, random values) that a failure needs, without numbers, nodes and times. */
+function neededKindsOf({ failure }: CaughtFailure, only?: 'fault'): string {
   const elements = elementsOf(failure.schedule).filter(({ kind }) => only === undefined || kind === only);
   return [...new Set(elements.map((element) => elementKindOf(element.class)))].sort().join(', ');
 }
 
-/** For a fault, the verb at the start of its label. Otherwise the label without numbers. */
+/** For a fault, its kind (`crash`) at the start of its label. Otherwise the label without numbers. */
 function elementKindOf(label: string): string {
-  const verbs = counterNames.filter((name) => label === name || label.startsWith(`${name}-`));
+  const faultKinds = counterNames.filter((name) => label === name || label.startsWith(`${name}-`));
   return (
-    verbs.reduce((longest, name) => (name.length > longest.length ? name : longest), '') ||
+    faultKinds.reduce((longest, name) => (name.length > longest.length ? name : longest), '') ||
     label.replace(/\b\d+\b/g, 'n')
   );
 }
@@ -202,6 +202,7 @@ function elementKindOf(label: string): string {
 /** The coverage points (`sometimes`) that a protocol reached in all its scenarios. */
 export interface ProtocolCoverage {
   readonly protocol: string;
+  /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | null;
   /** Number of seeds by name, in the protocol's order. */
   readonly reached: ReadonlyMap<string, number>;

@@ -44,7 +44,7 @@ export function cellOf(failed: RunResult, subject: TableSubject | undefined): Ce
   return subject?.faultClasses ? { row: rowOf(failed, subject), column: columnOf(failed) } : undefined;
 }
 
-/** The run once for each cell that it makes red, with this finding first. Without a table, the run as it is. */
+/** One copy of the result for each kind of finding in it, with that kind first. Without a table, the run as it is. */
 export function resultsByFinding(result: RunResult, subject: TableSubject | undefined): readonly RunResult[] {
   if (!subject?.faultClasses || result.violations.length < 2) return [result];
   const kinds = new Set(result.violations.map(({ kind }) => kind));
@@ -62,7 +62,10 @@ export function alsoFailsWithoutFaults(cell: Cell | undefined, cells: readonly (
   return cells.some((other) => other?.row === noFaults && other.column === cell.column);
 }
 
-/** With fewer classes, the seed without faults of each round would take too much of the time. */
+/**
+ * Seeds cycle through the classes in rounds, and each round has one seed without faults. With fewer classes than this,
+ * that seed would take too much of the time, so only every fourth round runs it.
+ */
 const fewClasses = 4;
 
 /** Whether an exploration of these classes may run the seed. */
@@ -109,9 +112,9 @@ export interface Survival {
   readonly untried: readonly FaultClass[];
   /** Classes that were drawn, but none of their faults happened. */
   readonly unexercised: readonly FaultClass[];
-  /** Undefined if the system fails without drawn faults, or if no class has held. */
+  /** Undefined if the system fails without drawn faults, or if no class has passed. */
   readonly passing: PassingSettings | undefined;
-  /** Classes that hold alone, and are left out of `passing` because a mix with them has failed. */
+  /** Classes that pass alone, and are left out of `passing` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
   /** The seeds of runs in which too little happened. They are no proof for their rows. */
   readonly vacuousSeeds: readonly string[];

@@ -1,4 +1,7 @@
-/** The result of `tutti check` as text. */
+/**
+ * The result of `tutti check` as text. The verdict is `held` (no violation), `violated` or `vacuous` (nothing was
+ * delivered).
+ */
 import type { CheckResult, HistoryViolation } from '../history-files/check.ts';
 import { countsLine, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';

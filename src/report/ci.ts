@@ -1,7 +1,7 @@
 /**
  * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. A *mutant* is a
  * protocol with a deliberate bug, and a *canary* is a mutant that the checks must catch. A *batch* is the runs of one
- * scenario.
+ * scenario (the *subject*). It is *vacuous* if too little happened to prove anything.
  */
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -191,7 +191,10 @@ interface Problem {
   readonly scenario: string;
   /** The name of the protocol, and `+` and its mutant if there is one. */
   readonly protocol: string;
-  /** The title of a finding, or the kind of problem: `vacuous`, `self-check`, `no result`, `canary`. */
+  /**
+   * The title of a finding, or the kind of problem: `vacuous`, `self-check` (a repeated run differs), `no result`,
+   * `canary`.
+   */
   readonly title: string;
   readonly description: string;
   /** The shrunk failure, and the command that repeats it. */

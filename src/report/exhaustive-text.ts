@@ -1,6 +1,7 @@
 /**
  * The result of `tutti explore --exhaustive`, as text and as JSON. The search tries every run that deviates from the
- * default order of events at most a given number of times.
+ * default order of events at most a given number of times. Its verdict is `held` (no violation), `open` (not completed)
+ * or `vacuous` (no message was delivered).
  */
 
 import type { SearchResult } from '../explore/exhaustive/index.ts';
@@ -15,6 +16,7 @@ export interface ExhaustiveReport {
   readonly result: SearchResult;
   readonly scenario: string;
   readonly protocol: string;
+  /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | null;
   /** The most deviations from the default order in one run. */
   readonly deviations: number;
@@ -73,7 +75,7 @@ export function exhaustiveJson(
         ...of,
         signature,
         description,
-        // The run has no seed: every decision has its default value, except the deviations.
+        // The run has no seed: every random choice has its default value, except the deviations.
         seed: 'defaults',
         seeds: ['defaults'],
         file,

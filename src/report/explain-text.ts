@@ -125,6 +125,7 @@ export function differenceText(of: {
   ].join('\n');
 }
 
+/** A digest is the hash of a whole run. */
 function describeDivergence({ event, isHidden }: Difference): string {
   if (event === null)
     return 'all events look the same, but the digests differ: the difference is in data that traces leave out';
@@ -178,8 +179,8 @@ function shorten(text: string, at: number, columns: number): string {
   if (text.length <= columns) return text;
   const to = text.indexOf(' ', at);
   if (at === 0 || (to >= 0 && to < columns)) return `${text.slice(0, columns - 1)}…`;
-  const [subject = ''] = text.split(' (', 1);
-  const head = subject.length > maxHeadColumns ? text.slice(0, maxHeadColumns) : subject;
+  const [beforeFields = ''] = text.split(' (', 1);
+  const head = beforeFields.length > maxHeadColumns ? text.slice(0, maxHeadColumns) : beforeFields;
   const width = columns - head.length - 1;
   const start = Math.min(Math.max(at - contextColumns, head.length), text.length - width);
   const rest = text.slice(start, start + width);

@@ -1,7 +1,8 @@
 /**
  * The result of an exploration as text: scenarios, failures, and what was covered. A *subject* is a scenario or a saved
  * failure (regression) that was explored. `sometimes` names are coverage points. A *canary* is a protocol with a
- * deliberate bug (a mutant) that the checks must catch.
+ * deliberate bug (a mutant) that the checks must catch. A *batch* is all runs of a subject, and a *self-check* repeats
+ * a run to test determinism.
  */
 
 import type { CaughtFailure } from '../batch/records.ts';
@@ -67,7 +68,8 @@ function failureLines(
   const all = `${pluralize(seeds.length, 'seed')} (${shown}${seeds.length > 5 ? ', …' : ''})`;
   const filePath = file === undefined || unwritten.has(file.name) ? undefined : pathInFolder(out, file.name);
   const call = filePath === undefined ? rerunOf(subject, seed) : ({ command: 'replay', file: filePath } as const);
-  // Only failures of programs have a `cell`. They shrink slowly, so an exploration often leaves that unfinished.
+  // Only failures of programs have a `cell` in the table of results. They shrink slowly, so an exploration often leaves
+  // that unfinished.
   const canShrink = failure.cell && filePath !== undefined && file?.caught.failure.counterexample?.isMinimal !== true;
   return [
     isVariant

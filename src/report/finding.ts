@@ -8,9 +8,10 @@ type Counts = RunResult['counts'];
 export interface ReportedFinding {
   readonly kind?: FindingKind | undefined;
   readonly property: string;
+  /** The violated rule of the property. */
   readonly clause: string;
   readonly description: string;
-  /** The name of the client that lacks a message of the kind `not-delivered`. */
+  /** For the kind `not-delivered`: the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;
 }
 
@@ -45,7 +46,7 @@ export function countsLine({ sent, confirmed, violated, tolerated }: Counts): st
   return `${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed: ${anomalies}`;
 }
 
-/** `tolerated: 3 duplicated`. Empty if the guarantees allowed no anomaly that happened. */
+/** `tolerated: 3 duplicated`. Tolerated anomalies are those that the guarantees allow. Empty if there were none. */
 export function toleratedText(tolerated: Counts['tolerated']): string {
   const kinds = findingKinds.filter((kind) => tolerated[kind]);
   return kinds.length === 0 ? '' : `tolerated: ${listCounts(kinds, tolerated)}`;

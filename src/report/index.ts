@@ -19,7 +19,7 @@ export {
   runLine,
 } from './json.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
-export { isRepaired, listingLines, replayText, shrinkText } from './replay-text.ts';
+export { isFixed, listingLines, replayText, shrinkText } from './replay-text.ts';
 export {
   batchesSummary,
   batchText,

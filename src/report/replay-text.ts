@@ -1,6 +1,6 @@
 /**
  * Replays and shrunk failures as text. The *digest* is a hash of all events of a run, and *checkpoints* are its values
- * along the way.
+ * along the way. A run *holds* if it has no violation. A *decision* is a random choice that the failure file records.
  */
 import type { Replay } from '../failures/replay.ts';
 import type { PathStep } from '../run/index.ts';
@@ -61,7 +61,7 @@ export function listingLines(listed: readonly PathStep[], colors: Colors): strin
 }
 
 function describeOutcome(replay: Replay): string {
-  if (isRepaired(replay)) return 'no longer fails';
+  if (isFixed(replay)) return 'no longer fails';
   const { outcome, failure, divergence, violation } = replay;
   switch (outcome) {
     case 'reproduced':
@@ -88,7 +88,7 @@ function replayHeadline(replay: Replay, colors: Colors): string {
 }
 
 function holds(replay: Replay): boolean {
-  return replay.outcome === 'holds' || isRepaired(replay);
+  return replay.outcome === 'holds' || isFixed(replay);
 }
 
 /** A run that holds, or that equals the recorded one, has no difference worth printing. */
@@ -97,12 +97,12 @@ function hasDifference(replay: Replay): boolean {
 }
 
 /** Whether changed code passes. If the file has no hash of the code (`fingerprint`), the code counts as changed. */
-export function isRepaired({ outcome, violation, isChanged, failure }: Replay): boolean {
+export function isFixed({ outcome, violation, isChanged, failure }: Replay): boolean {
   return outcome === 'not-reproduced' && violation === undefined && (isChanged || failure.fingerprint === '');
 }
 
 function nextStepLines(replay: Replay): string[] {
-  if (!isRepaired(replay)) return [];
+  if (!isFixed(replay)) return [];
   return ['add "expect": "held" to the file and move it to scenarios/regressions: tutti run and explore then check it'];
 }
 

@@ -1,6 +1,8 @@
 /**
- * Results of runs as text. A batch (a scenario with its seeds) is one line. An unexpected result adds the
- * violation and the command that repeats it. A single batch is printed with all details.
+ * Results of runs as text. A batch (a scenario with its seeds) is one line. An unexpected result adds the violation and
+ * the command that repeats it. A single batch is printed with all details. A run has `held` if it has no violation, and
+ * is `vacuous` if too little happened to prove anything. A *self-check* repeats a run and compares the *digests*
+ * (hashes) of both.
  */
 
 import type { Replay } from '../failures/replay.ts';
@@ -198,6 +200,7 @@ export function runTitle(
   run: Pick<RunResult, 'scenario' | 'protocol' | 'mutant'> & { readonly seed?: string | undefined },
   colors: Colors = noColors,
 ): string {
+  // `defaults` stands for no seed.
   const { scenario, protocol, seed = 'defaults' } = run;
   return [
     colors.strong(scenario),
@@ -208,7 +211,7 @@ export function runTitle(
 
 function describeSeeds(seeds: readonly string[], each: BatchUnit = 'seed'): string {
   if (seeds.length > 1) return `${seeds.length} ${each}s`;
-  // `defaults` stands for a run that replays recorded decisions, and so has no seed.
+  // `defaults` stands for a run that replays recorded random choices, and so has no seed.
   return seeds[0] === 'defaults' ? 'recorded' : `seed ${seeds[0]}`;
 }
 

@@ -1,4 +1,7 @@
-/** The labelled sections of a text report: guarantees, what the runs exercised, warnings and notes. */
+/**
+ * The labelled sections of a text report: guarantees, what the runs exercised, warnings and notes. A run has `held` if
+ * it has no violation, and is `vacuous` if too little happened to prove anything.
+ */
 
 import { isAtomicBroadcast } from '../contract/index.ts';
 import type { Failure } from '../failures/failure.ts';
@@ -99,7 +102,7 @@ function latencySummary(quantiles: readonly Percentiles[]): string {
   return `half within ${shortDuration(only.p50)}, 99% within ${shortDuration(only.p99)}, all within ${slowest}`;
 }
 
-/** Random faults that never happened in a single run. For several runs, the verdict of the batch reports this. */
+/** Planned faults that never happened in a single run. For several runs, their common verdict reports this. */
 function missedFaults(runs: readonly RunResult[]): string[] {
   const [run] = runs;
   if (runs.length !== 1 || run === undefined || run.verdict !== 'held') return [];
@@ -119,7 +122,10 @@ function drawnLines(scenario: NonNullable<RunResult['drawn']>): string[] {
   });
 }
 
-/** Leaves out two keys that only switch a default off: the limit on refusals, and messages beside `operations`. */
+/**
+ * Leaves out two keys that only switch a default off: `refused: 100%` (no limit on refused messages) and `broadcasts:
+ * 0` (no random messages).
+ */
 function drawnWorkload(workload: unknown = {}): object | undefined {
   const isOff = (key: string, value: unknown) =>
     (key === 'refused' && value === '100%') || (key === 'broadcasts' && value === 0);

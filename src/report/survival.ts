@@ -1,4 +1,7 @@
-/** The survival table (runs and findings for each class of faults) as a grid, as text and as Markdown. */
+/**
+ * The survival table (runs and findings for each class of faults) as a grid, as text and as Markdown. Its `subject` is
+ * the explored scenario.
+ */
 import type { Guarantees } from '../contract/index.ts';
 import type { Survival } from '../explore/survival.ts';
 import { commandLine, pathInFolder } from './command.ts';

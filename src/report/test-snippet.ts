@@ -1,6 +1,7 @@
 /**
  * A failure as the source of a vitest test that fails until the bug is fixed. It contains everything but the protocol.
- * The *schedule* lists the faults, operations and random decisions of the run.
+ * The *schedule* lists the faults, operations and random values of the run. A *mutant* is a deliberate bug in the
+ * protocol.
  */
 import type { Operation } from '../contract/index.ts';
 import type { Failure } from '../failures/failure.ts';
@@ -44,7 +45,7 @@ export function testSnippet(failure: Failure, { protocolFile }: SnippetOptions):
   return `${lines.join('\n')}\n`;
 }
 
-/** Source text inside a value that is converted to source. */
+/** Code that `toSource` prints as it is, without quotes. */
 class SourceText {
   readonly text: string;
 

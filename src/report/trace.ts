@@ -1,7 +1,7 @@
 /**
- * A trace as JSON lines: a header that says what ran, one line for each event, and a last line with verdict and digest.
- * Each event has fields for `jq` and a description for people. Byte arrays are shown as text if printable, else as hex;
- * long ones are shortened.
+ * A trace as JSON lines: a header that says what ran, one line for each event, and a last line with verdict and digest
+ * (hash of the run). Each event has fields for `jq` and a description for people. Byte arrays are shown as text if
+ * printable, else as hex; long ones are shortened.
  */
 import type { RunOptions, RunResult } from '../run/index.ts';
 
@@ -11,6 +11,7 @@ export interface TraceHeader {
   readonly tool: string;
   readonly scenario: string;
   readonly protocol: string;
+  /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | null;
   readonly seed: string;
   /** Node names by id, from 1. */

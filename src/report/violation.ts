@@ -1,7 +1,7 @@
 /**
  * A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. An *element*
  * is one fault, operation or random value that a failure needs. A run is *vacuous* if too little happened to prove
- * anything.
+ * anything, and has *held* if it has no violation.
  */
 
 import type { Failure, NodeCounts } from '../failures/failure.ts';
@@ -111,15 +111,15 @@ function decisiveMomentLines({ moment }: FailureReport, colors: Colors): string[
 
 function otherViolationLines(others: FailureReport['violations'], colors: Colors): string[] {
   if (others.length === 0) return [];
-  const countsByClause = new Map<string, { readonly description: string; count: number }>();
+  const countsByTitle = new Map<string, { readonly description: string; count: number }>();
   for (const other of others) {
     const { description } = other;
     const name = findingTitle(other);
-    const known = countsByClause.get(name);
-    if (known === undefined) countsByClause.set(name, { description, count: 1 });
+    const known = countsByTitle.get(name);
+    if (known === undefined) countsByTitle.set(name, { description, count: 1 });
     else known.count++;
   }
-  const lines = [...countsByClause].map(
+  const lines = [...countsByTitle].map(
     ([name, { description, count }]) =>
       `${name}: ${description}${count === 1 ? '' : ` (and ${formatCount(count - 1)} more)`}`,
   );

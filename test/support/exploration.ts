@@ -1,5 +1,5 @@
 /** Explorations for tests: in this thread and with few seeds. */
-import { type ExplorationOptions, type ExploreTarget, explore } from '../../src/explore/explore.ts';
+import { type ExplorationOptions, type ExplorePlan, explore } from '../../src/explore/explore.ts';
 import type { Findings } from '../../src/explore/findings.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
 
@@ -25,14 +25,14 @@ export function optionsWith(given: Partial<ExplorationOptions> = {}): Exploratio
 }
 
 /** Scenarios of a few messages, by name: the text behind what all of them have. */
-export function planOf(texts: Readonly<Record<string, string>>, tried: PrepareOptions = {}): ExploreTarget {
+export function planOf(texts: Readonly<Record<string, string>>, tried: PrepareOptions = {}): ExplorePlan {
   const scenarios = Object.entries(texts).map(([name, text]) => {
     return prepareText({ file: `${name}.yaml`, text: `${small}${text}` }, tried);
   });
   return { regressions: [], scenarios };
 }
 
-export function runExploration(plan: ExploreTarget, given: Partial<ExplorationOptions> = {}): Promise<Findings> {
+export function runExploration(plan: ExplorePlan, given: Partial<ExplorationOptions> = {}): Promise<Findings> {
   return explore(plan, optionsWith(given));
 }
 

@@ -1,3 +1,4 @@
+/** `tutti explain`: compares a failing run with a similar run that holds (has no violation). */
 import { type Explanation, explain } from '../../explore/explain/index.ts';
 import { changedBinariesOf, isProtocolChanged } from '../../failures/replay.ts';
 import { changesSection, commandLine, explainText } from '../../report/index.ts';
@@ -51,6 +52,10 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
   return exitCode;
 }
 
+/**
+ * `path` is the timeline, `moment` the state of the disks when the message was lost, and `contrast` the comparison of
+ * both runs. `mutant` is a deliberate bug in the protocol.
+ */
 function explainJson(explanation: Explanation | undefined): object {
   if (explanation === undefined) return { reproduced: false };
   const { failure, isShrunk, result, contrast } = explanation;

@@ -1,8 +1,11 @@
-/** `explore --exhaustive`: tries every order of events, up to a number of deviations from the default order. */
+/**
+ * `explore --exhaustive`: tries every order of events, up to a number of deviations from the default order (lost or
+ * late packets, crashes, power losses).
+ */
 import { availableParallelism } from 'node:os';
 import { InputError } from '../../api/inputs.ts';
 import { ignoredSections } from '../../explore/exhaustive/deviations.ts';
-import { exhaust, type SearchProgress, type SearchResult } from '../../explore/exhaustive/index.ts';
+import { type SearchProgress, type SearchResult, searchExhaustively } from '../../explore/exhaustive/index.ts';
 import { failureFileName } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
 import { replay } from '../../failures/replay.ts';
@@ -82,7 +85,7 @@ export async function exploreExhaustively(
   const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
   const startedMs = performance.now();
   try {
-    const result = await exhaust(prepared, {
+    const result = await searchExhaustively(prepared, {
       deviations,
       workers,
       keepsGoing: request.keepGoing ?? false,
@@ -124,8 +127,9 @@ export async function exploreExhaustively(
 /** Writes a file for each failure, and replays it for the report. */
 function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): ExhaustiveReport['found'] {
   return found.map(({ failure, prepared }) => {
-    const [, clause = ''] = failure.violation.signature.split('/');
-    const name = failureFileName(failure, protocol, { seed: clause });
+    // The signature is `property/rule`. These runs have no seed, so the violated rule takes its place in the name.
+    const [, rule = ''] = failure.violation.signature.split('/');
+    const name = failureFileName(failure, protocol, { seed: rule });
     output.write(name, failureText(failure));
     return { replay: replay(failure, prepared), file: output.pathOf(name) };
   });
@@ -136,6 +140,7 @@ function searchExitCode(
   { scenario }: PreparedScenario,
   output: OutputFolder,
 ): ExitCode {
+  // `isEmpty`: no message was delivered. `lost`: parts of the search whose worker died.
   const { isInterrupted, isEmpty, lost } = result;
   const isExpected =
     found.length === 0 ? scenario.expect.kind === 'held' : found.every(({ replay }) => replay.result.asExpected);

@@ -1,3 +1,7 @@
+/**
+ * `tutti explore`: runs many seeds on all cores, and shrinks the failures. A *subject* is one scenario, or one
+ * regression (the failure file of a fixed bug). A *shard* is the part of the seeds that one machine runs.
+ */
 import { availableParallelism } from 'node:os';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import { type Subject, wholeShard } from '../../explore/findings.ts';
@@ -9,7 +13,6 @@ import { share } from '../../scenario/units.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import {
-  batchOptions,
   conflictError,
   defaultFolder,
   defineCommand,
@@ -21,6 +24,7 @@ import {
   parseMs,
   parseQuantity,
   requireMode,
+  runAndExploreOptions,
   scenariosArgument,
   workersOption,
 } from '../options.ts';
@@ -39,7 +43,7 @@ import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.t
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
-  ...batchOptions,
+  ...runAndExploreOptions,
   ...optionGroup('Seeds:', {
     for: { value: 'time', help: 'run as many seeds as fit in this time, and shrink what fails, for example --for 30s' },
     untilCovered: { help: 'continue until every event listed under `sometimes` has happened' },
@@ -149,6 +153,7 @@ type ExploreSettings = Omit<ExplorationOptions, 'signal' | 'listener' | 'onOutpu
 };
 
 const defaultSeeds = 100;
+/** The share of runs that are repeated to check determinism, in parts per million. */
 const defaultSelfCheckPpm = 20_000;
 const defaultHeartbeatTimeoutMs = 120_000;
 

@@ -109,7 +109,7 @@ const protocolTemplates: readonly Template[] = [
   { name: 'echo-room.ts', text: protocolTemplate, about: 'a protocol: one server and its clients' },
 ];
 
-/** The service and its client are those of a shipped scenario. */
+/** The service and its client are those of a scenario that comes with tutti. */
 function programTemplates(): readonly Template[] {
   const shipped = (name: string) => readText(join(shippedFolder, 'programs/http-chat', name));
   return [
@@ -162,7 +162,7 @@ function serverExample(server: string): ServerExample {
   );
 }
 
-/** Without its `expect`, the shipped scenario fails until the user fixes it. */
+/** Removes `expect` from the example, so that its bug fails the run until the user fixes it. */
 function serverTemplates({ scenario, files }: ServerExample): readonly Template[] {
   const path = join(linuxExamplesFolder, scenario);
   const text = readText(path).replace(/^(?:# yaml-language-server|name|expect):.*\n/gm, '');

@@ -68,14 +68,16 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly st
   protocols: () => [...registry.values()].map(protocolItem),
   properties: () => {
     const protocolProperties = [...registry.values()].flatMap(({ properties = [] }) => properties);
+    // The clauses of a property are the single rules that it checks.
     return [...commonProperties, ...protocolProperties].map(({ name, summary, clauses }) => {
       return { name, columns: [], summary, details: Object.entries(clauses) };
     });
   },
   faults: () =>
     catalogue.map(({ name, category, summary, setting, default: defaultValue, decisionId, budget, scenario }) => {
+      // `decisionId` names the random choice that triggers the fault.
       const decisionDetails = decisionId === undefined ? [] : [['decided by', decisionId] as const];
-      const budgetDetails = budget === undefined ? [] : [['budget', budgetWords[budget]] as const];
+      const budgetDetails = budget === undefined ? [] : [['budget', faultBudgetTexts[budget]] as const];
       const columns: readonly Fact[] = [
         ['of', category],
         ['shown by', scenario],
@@ -96,7 +98,7 @@ function keyItem({ path, summary, defaultValue = '' }: KeyDescription): Item {
 }
 
 /** How a fault counts against a protocol's fault budget: the damage that it claims to survive. */
-const budgetWords = {
+const faultBudgetTexts = {
   'bad-copy': 'counts as a bad copy; drawn at random only for protocols that survive one',
   'lost-node': 'counts as a lost node if it hits a replica',
   beyond: 'more than any protocol survives; never drawn at random',
@@ -127,6 +129,7 @@ function scenarioItems(folders: readonly string[]): readonly Item[] {
   });
 }
 
+/** `observes`: events that it reports to the checker. `sometimes`: coverage points. `mutants`: deliberate bugs. */
 function protocolItem(protocol: Protocol): Item {
   const { name, summary, observes = [], commands = {}, sometimes = [], settings = {}, mutants = {} } = protocol;
   const about = (label: string, words: readonly string[]) => {

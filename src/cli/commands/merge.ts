@@ -1,3 +1,7 @@
+/**
+ * `tutti merge`: combines the results of an exploration that several machines ran, each with one shard (part) of the
+ * seeds.
+ */
 import { InputError } from '../../api/inputs.ts';
 import { mergeShards, readBlob, type ShardFile } from '../../explore/shards.ts';
 import { summarize } from '../../explore/summary.ts';
@@ -62,7 +66,7 @@ function readShards(folder: string): ShardFiles {
   return { shards, errors };
 }
 
-/** A blob is the file with the findings of one shard (one machine's part of the seeds). */
+/** A blob is the file with the results of one shard. */
 function findBlobs(folder: string): readonly string[] {
   const found = filesIn(folder).filter((path) => /(^|[/\\])shard-\d+-of-\d+\.json$/.test(path));
   if (found.length > 0) return found.sort();

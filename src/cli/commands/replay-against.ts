@@ -1,4 +1,7 @@
-/** `replay --against`: finds the first event at which two runs differ. */
+/**
+ * `replay --against`: finds the first event at which two runs differ. A *side* is one of the two: a scenario with a
+ * seed, a failure file, or a trace file.
+ */
 import { InputError, withInputErrors } from '../../api/inputs.ts';
 import { type Difference, differenceOf, LineComparison } from '../../failures/difference.ts';
 import { replayOptionsOf } from '../../failures/replay.ts';
@@ -48,7 +51,10 @@ export async function compareRuns(
   return exitCode;
 }
 
-/** @throws InputError if the trace ends too early, before any other difference: `rest` has its lines from there on. */
+/**
+ * @throws InputError if the trace ends too early, and no other difference comes first. `rest`: its lines from the first
+ * difference on.
+ */
 function requireCompleteTrace(side: Side, rest: Difference['first'] = []): void {
   if (side.kind !== 'trace' || rest.length > 0 || !side.trace.isTruncated()) return;
   const message = 'this trace ends before its run did, and is the same as the other run up to there';
@@ -144,6 +150,7 @@ async function openSide(given: string, options: SideOptions): Promise<Side> {
   if (kind === 'special') throw InputError.of(given, 'this pipe contains no trace', 'only traces can be piped');
   const opened = openFailure(given, options.protocol);
   const { prepared, failure } = opened;
+  // The schedule holds the random choices of the run. With the base `defaults`, it has no seed.
   const { base } = failure.schedule;
   const description = runTitle({ ...labelsOf(prepared), seed: base === 'defaults' ? undefined : base.seed });
   const run = replayOptionsOf(failure, prepared);

@@ -1,6 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
-import { commandLine, isRepaired, listingLines, replayText, testSnippet } from '../../report/index.ts';
+import { commandLine, isFixed, listingLines, replayText, testSnippet } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
@@ -24,7 +24,7 @@ import {
   requireMode,
   setOption,
 } from '../options.ts';
-import { failureToDraw, pictureFiles, pictureOptions, requireOtherFiles, writePictures } from '../pictures.ts';
+import { failureToDraw, pictureFiles, pictureOptions, requireDistinctFiles, writePictures } from '../pictures.ts';
 import { processStepTerminal, stepThrough } from '../stepper.ts';
 import { type Terminal, tool } from '../terminal.ts';
 import { compareRuns } from './replay-against.ts';
@@ -94,7 +94,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     return ExitCode.asExpected;
   }
   const { file, failure, prepared } = openedFailure;
-  requireOtherFiles(pictureFiles(options), [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
+  requireDistinctFiles(pictureFiles(options), [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
   if (options.vitest === true) {
     terminal.print(vitestSnippet(openedFailure).trimEnd());
     return ExitCode.asExpected;
@@ -157,14 +157,18 @@ function listEvents(
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
 
-/** Like a test: 0 only if the run holds. */
+/** Like a test: 0 only if the run holds (has no violation). `isChanged`: the code differs from the recorded one. */
 function replayExitCode(result: Replay): ExitCode {
   const { outcome, isChanged } = result;
-  if (outcome === 'holds' || isRepaired(result)) return ExitCode.asExpected;
+  if (outcome === 'holds' || isFixed(result)) return ExitCode.asExpected;
   const stillFails = outcome === 'reproduced' || outcome === 'fails' || (outcome === 'diverged' && isChanged);
   return stillFails ? ExitCode.notAsExpected : ExitCode.diverged;
 }
 
+/**
+ * A *digest* is the hash of a run, and a *decision* is a recorded random choice. `path` is the timeline, and `moment`
+ * the state of the disks when the message was lost.
+ */
 function replayJson(
   { outcome, failure, result, violation: found, divergence, isChanged, changedBinaries, unusedDecisions }: Replay,
   { file, exitCode, listing }: { file: string; exitCode: ExitCode; listing: EventList | undefined },

@@ -1,3 +1,7 @@
+/**
+ * `tutti run`. A *batch* is all runs of one scenario or regression (the failure file of a fixed bug). A *signature*
+ * names the rule that a run violated.
+ */
 import { InputError } from '../../api/inputs.ts';
 import { batchOf, type CaughtFailure, unexpectedSignature } from '../../batch/records.ts';
 import { SeedLoop } from '../../batch/seed-loop.ts';
@@ -28,11 +32,11 @@ import { rerunWithMoreHeap } from '../heap.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import { MainThreadWorker } from '../main-thread-worker.ts';
 import {
-  batchOptions,
   defaultFolder,
   defineCommand,
   type OptionValues,
   optionGroup,
+  runAndExploreOptions,
   scenarioOptions,
   scenariosArgument,
 } from '../options.ts';
@@ -42,7 +46,7 @@ import {
   pictureOptions,
   type RunToDraw,
   reportPage,
-  requireOtherFiles,
+  requireDistinctFiles,
   writePictures,
 } from '../pictures.ts';
 import { batchUnit, type PlannedRun, planRuns, runLabel, type ScenarioRuns, scenarioOf } from '../run-plan.ts';
@@ -50,7 +54,7 @@ import { type Interrupts, stopSignals, type Terminal, tool, watchInterrupts } fr
 import { openTrace } from '../trace-file.ts';
 
 const runOptions = {
-  ...batchOptions,
+  ...runAndExploreOptions,
   ...optionGroup('Output:', {
     verbose: { short: 'v', help: 'print all details, also of scenarios that hold' },
     reporter: { short: 'r', value: 'name', help: 'html: write report.html, with a picture of each failure' },
@@ -186,6 +190,7 @@ export async function runScenarios(
 async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interrupts: Interrupts, output: OutputFolder) {
   const { prepared, regression, runs } = planned;
   const { expect, seed } = regression === undefined ? prepared.scenario : regressionExpectation;
+  // The loop can run several scenarios (subjects). Here it has one, with index 0.
   const subject = { expect, seed, isRegression: regression !== undefined };
   let caught: CaughtFailure | undefined;
   const fileNameOf = ({ failure }: CaughtFailure) => failureFileName(failure, prepared.protocol.name);
@@ -201,12 +206,12 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
     },
     isInterrupted: () => interrupts.isInterrupted,
     listener: {
-      // Saved at once, in case the process is killed. A faster failure replaces the file.
-      onFailure(faster) {
-        const [name, earlier] = [fileNameOf(faster), caught && fileNameOf(caught)];
-        saveFailure(output, name, faster.failure);
+      // Saved at once, in case the process is killed. A failure with fewer events replaces the file.
+      onFailure(shorter) {
+        const [name, earlier] = [fileNameOf(shorter), caught && fileNameOf(caught)];
+        saveFailure(output, name, shorter.failure);
         if (earlier !== undefined && earlier !== name) removeIfPossible(output.pathOf(earlier));
-        caught = faster;
+        caught = shorter;
       },
     },
   });
@@ -249,18 +254,18 @@ function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: R
       `give one scenario and one seed${option === 'html' ? ', or use --reporter html' : ''}`,
     );
   }
-  requireOtherFiles(
+  requireDistinctFiles(
     options.reporter === undefined ? outputs : [...outputs, ['reporter', output.pathOf(reportName)]],
     planned.flatMap(({ prepared }) => [prepared.file, prepared.protocolSpecifier]),
   );
 }
 
 /** The first run of each kind of failure. If the command makes only one run, that one. */
-function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnly: boolean, request: RunRequest): RunToDraw[] {
+function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): RunToDraw[] {
   const signatures = runs.map(signatureOf);
   return runs.flatMap((result, nth) => {
     const planned = one.runs[nth] as PlannedRun;
-    if (!isOnly && (signatures[nth] === undefined || signatures.indexOf(signatures[nth]) < nth)) return [];
+    if (!isOnlyRun && (signatures[nth] === undefined || signatures.indexOf(signatures[nth]) < nth)) return [];
     const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
     const options = runOptionsOf(scenarioOf(one.prepared, planned), schedule);
     const names = nodeNamesOf(options);

@@ -10,7 +10,7 @@ import { shrinkInWorker } from '../../shrink/in-worker.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, runSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
-import { fileWithSame, tryWrite, unusedFileName } from '../output-folder.ts';
+import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.ts';
 import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
 
 const shrinkOptions = {
@@ -101,14 +101,15 @@ async function shrinkUntilInterrupted(
   { runs, protocol, signal, terminal }: ShrinkContext,
 ): Promise<string> {
   const startedMs = performance.now();
-  let smallestSoFar = 'shrinking';
+  let progressText = 'shrinking';
   const shrinking = shrinkInWorker({ file, text, protocol, runs }, ({ elements, events, runs: done }) => {
-    smallestSoFar = `${elements} elements, ${events} events, after ${done} runs`;
+    // Elements are the faults, operations and random values that are left.
+    progressText = `${elements} elements, ${events} events, after ${done} runs`;
   });
   signal.addEventListener('abort', () => shrinking.stop());
   const clock = setInterval(() => {
     const passed = shortDuration((performance.now() - startedMs) * 1_000);
-    terminal.progress(`${file}  ${smallestSoFar}  ${passed}`);
+    terminal.progress(`${file}  ${progressText}  ${passed}`);
   }, 200);
   try {
     const smallest = await shrinking.text;
@@ -130,7 +131,7 @@ function saveCounterexample(
   shrunk: Failure,
   { text, file, out: givenOut }: { readonly text: string; readonly file: string; readonly out: string | undefined },
 ): SavedFile {
-  const existing = givenOut === undefined ? fileWithSame(shrunk, file) : undefined;
+  const existing = givenOut === undefined ? fileWithSameFailure(shrunk, file) : undefined;
   if (existing !== undefined) return { out: existing, state: 'existing', problem: undefined };
   const out = givenOut ?? unusedFileName(file);
   const problem = tryWrite(out, text);

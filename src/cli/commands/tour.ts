@@ -12,7 +12,7 @@ import { defaultFolder, defineCommand } from '../options.ts';
 import { runPage } from '../pictures.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** People talk. A server loses power right after it has applied the 20th message. */
+/** People talk. A server loses power right after it has applied the 20th message; `it` names that server. */
 const powerLoss = {
   name: 'tour',
   summary: 'A server loses power while people talk.',
@@ -21,6 +21,7 @@ const powerLoss = {
   faults: [{ after: { observed: 'applied' }, nth: 20, 'power-loss': 'it', restart: '10ms..30ms' }],
 };
 
+/** `rooms` is the Raft chat that comes with tutti. */
 const largeRoom = {
   name: 'large-room',
   summary: 'A leader crashes while 10,000 people are in one room.',
@@ -51,6 +52,7 @@ async function showLostMessage(terminal: Terminal): Promise<void> {
     colors.strong('1. A chat server confirms messages before they are on its disk. Then the power fails.'),
   );
   await nextTurn();
+  // A mutant is a variant of the protocol with a deliberate bug.
   const scenario = { ...powerLoss, protocol: 'chat-server', mutant: 'ack-before-sync' };
   let run: Run;
   let seed = 0;

@@ -29,7 +29,7 @@ export interface Branch {
 }
 
 export interface BranchOptions {
-  /** The time at which faults end. */
+  /** The time at which all faults end (heal). */
   readonly healAtUs: number;
   /** States that earlier runs have reached. Undefined: runs are never abandoned, and states not collected. */
   readonly knownStates: KnownStates | undefined;
@@ -39,7 +39,7 @@ export interface BranchOptions {
 
 export interface FailingRun {
   readonly deviations: readonly Deviation[];
-  /** The violated `property/clause`. */
+  /** The name of the violated rule: `property/clause`. */
   readonly signature: string;
 }
 
@@ -133,7 +133,7 @@ function executeOne(
   const tracer = new StateTracer({ afterEvent }, deviations.at(-1)?.position ?? startOfRun);
   const execution = executeDeviations(prepared, deviations, healAtUs, tracer);
   if (tracer.isAbandoned && execution.checker.hasViolation) {
-    // The run was going on only to classify its violation, and needs its end for that.
+    // The run has a violation, whose kind is known only at the end. Repeat the run, and do not abandon it.
     return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
   }
   const signature = tracer.isAbandoned ? undefined : signatureOfExecution(execution);
@@ -147,7 +147,7 @@ function possibleDeviationsOf(
   { healAtUs }: BranchOptions,
 ): readonly Deviation[] {
   let possible: PossibleDeviations | undefined;
-  const probe: StateProbe = {
+  const inspector: RunInspector = {
     onStart(simulator) {
       possible = new PossibleDeviations(simulator, healAtUs);
       simulator.schedule(healAtUs, () => simulator.stop());
@@ -158,7 +158,7 @@ function possibleDeviationsOf(
       return true;
     },
   };
-  executeDeviations(prepared, deviations, healAtUs, new StateTracer(probe, startOfRun));
+  executeDeviations(prepared, deviations, healAtUs, new StateTracer(inspector, startOfRun));
   return possible?.all ?? [];
 }
 
@@ -175,14 +175,15 @@ export function executeDeviations(
 /** Undefined if the run did not fail. */
 export function signatureOfExecution({ end, checker, phases }: Execution): string | undefined {
   const { violations } = checker.findings(phases.isFinished);
-  const unmetProperty = phases.stuck?.undecidedClause ?? null;
-  if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedClause: unmetProperty });
-  const isStuck = unmetProperty !== null || end === 'events' || end === 'virtual-time';
-  return signatureOf({ verdict: isStuck ? 'stuck' : 'held', violations, undecidedClause: unmetProperty });
+  // The rule that a stuck run could not satisfy.
+  const unmetRule = phases.stuck?.undecidedClause ?? null;
+  if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedClause: unmetRule });
+  const isStuck = unmetRule !== null || end === 'events' || end === 'virtual-time';
+  return signatureOf({ verdict: isStuck ? 'stuck' : 'held', violations, undecidedClause: unmetRule });
 }
 
 /** Inspects a run after each event, until faults end. */
-interface StateProbe {
+interface RunInspector {
   onStart?(simulator: Simulator): void;
   /** The nth entry of the trace. */
   onEntry?(entry: TraceEntry, nth: number): void;
@@ -190,11 +191,11 @@ interface StateProbe {
   afterEvent(position: RunPosition, node: NodeId): boolean;
 }
 
-/** Calls the probe from a position on, until faults end. */
+/** Calls the inspector from a position on, until faults end. */
 export class StateTracer implements Tracer {
-  /** Whether the probe ended the run. */
+  /** Whether the inspector ended the run. */
   isAbandoned = false;
-  readonly #probe: StateProbe;
+  readonly #inspector: RunInspector;
   readonly #start: RunPosition;
   #simulator: Simulator | undefined;
   #entries = 0;
@@ -204,14 +205,14 @@ export class StateTracer implements Tracer {
   #state = 0;
   #eventsAtState = 0;
 
-  constructor(probe: StateProbe, start: RunPosition) {
-    this.#probe = probe;
+  constructor(inspector: RunInspector, start: RunPosition) {
+    this.#inspector = inspector;
     this.#start = start;
   }
 
   started(simulator: Simulator): void {
     this.#simulator = simulator;
-    this.#probe.onStart?.(simulator);
+    this.#inspector.onStart?.(simulator);
   }
 
   /** A digest of the current state. It includes the order of disk syncs, because durability checks depend on it. */
@@ -230,7 +231,7 @@ export class StateTracer implements Tracer {
     if (what === 'disk' && name === 'sync') this.#syncs = mix32(this.#syncs ^ node);
     if (what === 'heal') this.#isOver = true;
     if (this.#isOver) return;
-    this.#probe.onEntry?.(entry, this.#entries);
+    this.#inspector.onEntry?.(entry, this.#entries);
     if (!isEvent(entry) || comparePositions([atUs, 1, this.#entries], this.#start) < 0) return;
     this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
   }
@@ -238,7 +239,7 @@ export class StateTracer implements Tracer {
   #afterEvent(node: NodeId): void {
     const simulator = this.#simulator;
     if (simulator === undefined || this.#isOver) return;
-    if (this.#probe.afterEvent([simulator.nowUs, 1, this.#entries], node)) return;
+    if (this.#inspector.afterEvent([simulator.nowUs, 1, this.#entries], node)) return;
     this.isAbandoned = true;
     this.#isOver = true;
     simulator.stop();

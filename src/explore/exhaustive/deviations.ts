@@ -1,7 +1,7 @@
 /**
  * Deviations from the default order: a packet is lost or arrives after the receiver's next event; a node crashes, or
- * loses power during a sync. Each deviation overrides a few random decisions and adds at most one fault, so a run with
- * deviations replays like any other.
+ * loses power during a sync. Each deviation overrides a few decisions (named random choices of the simulator) and adds
+ * at most one fault, so a run with deviations replays like any other.
  */
 
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
@@ -40,7 +40,7 @@ export function comparePositions(one: RunPosition, other: RunPosition): number {
 
 export const startOfRun: RunPosition = [0, 0, 0];
 
-/** The default order with these deviations. Faults end at `healAtUs`. */
+/** The decisions and faults of a run in the default order with these deviations. Faults end at `healAtUs`. */
 export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): Schedule {
   const overrides = deviations.flatMap((deviation) => deviation.overrides);
   const faults: ScheduledFault[] = [];
@@ -88,7 +88,7 @@ interface SentPacket {
 }
 
 interface NodeActivity {
-  /** Number of packets and observations. */
+  /** Number of packets sent and of events reported to the checker. */
   outputs: number;
   /** Outputs and disk state at its last possible crash, as a string. */
   lastCrashState: string;
@@ -137,6 +137,7 @@ export class PossibleDeviations {
       activity.outputs++;
       if (what === 'send' && node !== other) this.#sent(entry, nth);
     } else if (what !== 'violation' && what !== 'duplicate' && what !== 'straggler') {
+      // The excluded entries happen within another event. A straggler is a late copy of a packet.
       activity.eventsUs.push(atUs);
       if (what === 'receive') this.#received(entry, activity);
       if (what === 'disk' && syncOperations.has(name)) this.#addPowerLosses(node, activity.atRisk, atUs);
@@ -157,7 +158,7 @@ export class PossibleDeviations {
   }
 
   #addPowerLosses(id: NodeId, { kept, inFlight }: PowerLossDecisions, atUs: number): void {
-    // 0 answers the decisions "is this unsynced write kept?" and "has this operation landed on the disk?" with no.
+    // 0 means no: an unsynced write is not `kept`, and an operation in flight has not `landed` on the disk.
     const lostOverrides = (operations: PowerLossDecisions['inFlight']) =>
       [...kept, ...operations.map(({ operationId }) => `${operationId} landed`)].map((decision) => ({
         decision,

@@ -68,16 +68,17 @@ export interface SearchResult {
   readonly isInterrupted: boolean;
   /** Whether the default order delivers no message. */
   readonly isEmpty: boolean;
-  /** For each signature (the violated `property/clause`), a failure with the fewest deviations, and its scenario. */
+  /** For each signature (the name of the violated rule), a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
   /** For each branch (a run to extend by one more deviation) whose worker died, the reason. */
   readonly lost: readonly string[];
 }
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
-export async function exhaust(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
+export async function searchExhaustively(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
   const { keepsGoing, prunes = true, signal, tool } = options;
   rejectStartOrder(prepared);
+  // All faults end (heal) at `healAtUs`.
   const { nodes, lastEffectUs: healAtUs, isEmpty } = defaultOrder(withFaultsFor(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
   const searched = withFaultsFor(prepared, allOutages);
@@ -159,7 +160,10 @@ function totalOf(runs: readonly number[]): number {
   return runs.reduce((sum, count) => sum + count, 0);
 }
 
-/** Turns a failing run into a failure whose counterexample is the deviations. `runs`: how many the search took. */
+/**
+ * Turns a failing run into a failure whose counterexample has one element for each deviation. `runs`: how many the
+ * search took.
+ */
 function failureOfDeviations(
   prepared: PreparedScenario,
   deviations: readonly Deviation[],
@@ -243,7 +247,7 @@ export interface DefaultOrder {
 /** Effects are expected within this time after the last operation. */
 const afterLastOperationUs = 1_000_000;
 
-/** Observations and disk operations that count as effects. */
+/** Events that processes report, and disk operations, that count as effects. */
 const effects: ReadonlySet<string | undefined> = new Set([
   'applied',
   'delivered',
@@ -255,8 +259,9 @@ const effects: ReadonlySet<string | undefined> = new Set([
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
-  const subject = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
-  const { operations, statistics } = execute({ ...subject, keepGoing: false }, {});
+  // The schedule `defaults` has no seed: every random choice takes its default value.
+  const options = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
+  const { operations, statistics } = execute({ ...options, keepGoing: false }, {});
   const lastUs = operations.at(-1)?.atUs ?? 0;
   let lastEffectUs = lastUs;
   let isHealed = false;
@@ -265,7 +270,7 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
     else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs);
   };
   const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
-  const { simulator } = execute({ ...subject, schedule, keepGoing: false }, { tracer: { record } });
+  const { simulator } = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
   return {
     nodes: simulator.nodes.flatMap((node) => node?.name ?? []),
     lastEffectUs: lastEffectUs + 1,

@@ -1,7 +1,7 @@
 /**
- * Compares a failing run with the most similar run that holds. Candidates are the runs without one element (a fault, an
- * operation or a random decision); the one that stays equal for longest is used. The comparison lists the events that
- * only one run has.
+ * Compares a failing run with the most similar run that holds (has no violation). Candidates are the runs without one
+ * element (a fault, an operation or a random value in the run's schedule); the one that stays equal for longest is
+ * used. The comparison lists the events that only one run has.
  */
 
 import type { FailureViolation } from '../../failures/failure.ts';
@@ -14,7 +14,7 @@ import { divergenceView, type Execute } from '../../run/self-check.ts';
 import { type Element, elementsOf, withoutElements } from '../../shrink/elements.ts';
 import { describeElements } from '../../shrink/shrinker.ts';
 
-/** Events of the two runs at the same time. */
+/** Events of the two runs at the same time. A `PathStep` is one line of a timeline. */
 export interface ContrastRow {
   readonly atUs: number;
   readonly failing: PathStep | undefined;
@@ -79,7 +79,7 @@ export function contrastOf(
     [...stepsOf(failing, violationEvent, follow), ...stepsOf(holding, undefined, follow)].map(keyOf);
   const { rows, alike: sameEvents } = sideBySide(stepsOf(failing, violationEvent), stepsOf(holding));
   const isShort = rows.length <= maxRows.first + maxRows.last;
-  const relatedKeys = isShort ? [] : followedItems(violation).map((follow) => keysOf(follow));
+  const relatedKeys = isShort ? [] : messageAndPosition(violation).map((follow) => keysOf(follow));
   const shownRows = relatedKeys.length === 0 ? rows : rowsAbout(rows, new Set(relatedKeys.flat()));
   const count = shownRows.length - maxRows.first - maxRows.last;
   return {
@@ -93,14 +93,14 @@ export function contrastOf(
 }
 
 /** The message of a violation, and the room position concerned. */
-function followedItems({ messageId, room, position }: Partial<FailureViolation>): readonly string[] {
+function messageAndPosition({ messageId, room, position }: Partial<FailureViolation>): readonly string[] {
   return [
     ...(messageId === undefined ? [] : [messageId]),
     ...(room === undefined || position === undefined ? [] : [`${room}#${position}`]),
   ];
 }
 
-/** Keeps faults, violations and rows about the followed items, and as many others as fit. */
+/** Keeps faults, violations and the rows whose keys are in `about`, and as many others as fit. */
 function rowsAbout(rows: readonly ContrastRow[], about: ReadonlySet<string>): readonly ContrastRow[] {
   const isRelated = (step: PathStep | undefined) =>
     step !== undefined && (step.mark !== undefined || about.has(keyOf(step)));

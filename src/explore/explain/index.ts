@@ -17,7 +17,10 @@ export interface Explanation {
   /** Whether the failure had to be shrunk first. */
   readonly isShrunk: boolean;
   readonly result: RunResult;
-  /** Undefined if the run fails whichever single fault, operation or random decision is removed. */
+  /**
+   * The comparison of both runs. Undefined if the run fails whichever single element (a fault, an operation or a random
+   * value) is removed.
+   */
   readonly contrast: Contrast | undefined;
 }
 

@@ -4,11 +4,12 @@
  */
 import { setFlagsFromString } from 'node:v8';
 
-/** Measured with `rooms` in Node 20: together they save 10 to 20% of the processor time of 100 seeds. */
+/** Measured with the built-in Raft chat in Node 20: together they save 10 to 20% of the processor time of 100 seeds. */
 const flags = [
   // A run spreads its time over a thousand functions. With the default of 920, compiling takes a quarter of the time.
   '--max-inlined-bytecode-size-cumulative=200',
-  // Packets on a clogged link live long. V8 then allocates all packets in the old generation, in later runs too.
+  // Delayed packets live long. V8 then allocates all packets in the old generation, in later runs
+  // too.
   '--no-allocation-site-pretenuring',
   // Each full collection drops the compiled code of closures. The limit of the heap still holds.
   '--heap-growing-percent=500',

@@ -43,13 +43,14 @@ export interface Pool {
 }
 
 /**
- * The pool with the narrower type that the loop over seeds needs. That loop never sends `expand`, the only task with
- * another kind of reply.
+ * The pool with the narrower type that the loop over seeds needs. Only the tasks of an exhaustive search have another
+ * kind of reply, and that loop never sends them.
  */
 export function seedWorkersOf(pool: Pool): SeedWorkers {
   return { size: pool.size, run: (task, worker) => pool.run(task, worker) as Promise<SeedReply> };
 }
 
+/** `sources` are the scenarios and failure files that tasks refer to by index. */
 export function openPool(sources: readonly SubjectSource[], options: PoolOptions): Pool {
   return options.workers === 0 ? singleThreadPool(sources, options) : new ThreadPool(sources, options);
 }

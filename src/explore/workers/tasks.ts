@@ -5,11 +5,11 @@
 
 import {
   catchErrors,
+  type LoadedSubject,
   runSeedTask,
   type SeedReply,
   type SeedTask,
   setupErrorOf,
-  type Target,
 } from '../../batch/tasks.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { prepareRegression, type Regression, readRegression } from '../../failures/file.ts';
@@ -28,8 +28,8 @@ import { type ShrinkProgress, shrink } from '../../shrink/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 
 /**
- * A scenario or regression to run. Worker threads load scenarios and protocols from text; only the main thread takes
- * prepared ones.
+ * A subject is a scenario, or a regression (the failure file of a fixed bug). Worker threads load scenarios and
+ * protocols from text; only the main thread takes prepared ones.
  */
 export type SubjectSource =
   | { readonly kind: 'prepared'; readonly prepared: PreparedScenario }
@@ -39,7 +39,7 @@ export type SubjectSource =
 /** `subject` is an index into the list of sources. */
 export type Task =
   | SeedTask
-  /** Extend one run of `explore --exhaustive`. */
+  /** For `explore --exhaustive`: make every run that adds one fault to the given run (`branch`). */
   | { readonly kind: 'expand'; readonly subject: number; readonly branch: Branch; readonly options: BranchOptions }
   | {
       readonly kind: 'shrink';
@@ -55,7 +55,7 @@ export type TaskResult = SeedReply | { readonly kind: 'expanded'; readonly expan
 /** Progress of shrinking, sent before each run. */
 export interface ShrinkStatus {
   readonly kind: 'progress';
-  /** Number of elements left. Undefined before the first reduction. */
+  /** Number of faults, operations and random values left. Undefined before the first reduction. */
   readonly elements: number | undefined;
   readonly runs: number;
 }
@@ -72,7 +72,7 @@ export interface TaskRunner {
 /** `isStopped` is called during runs and during shrinking. */
 export function openTaskRunner(sources: readonly SubjectSource[], isStopped: () => boolean): TaskRunner {
   const protocols = new Map<string, ChosenProtocol>();
-  const targets = sources.map((source): (() => Target) => {
+  const subjects = sources.map((source): (() => LoadedSubject) => {
     if (source.kind === 'regression') {
       const regression = openRegression(source);
       return () => regression;
@@ -86,11 +86,11 @@ export function openTaskRunner(sources: readonly SubjectSource[], isStopped: () 
   });
   return {
     run(task, report) {
-      const target = targets[task.subject];
-      if (target === undefined) throw new Error(`there are ${targets.length} subjects, and no ${task.subject}`);
+      const subject = subjects[task.subject];
+      if (subject === undefined) throw new Error(`there are ${subjects.length} subjects, and no ${task.subject}`);
       return catchErrors(
-        () => runTask(task, target(), report, isStopped),
-        (error) => setupErrorOf(target(), error),
+        () => runTask(task, subject(), report, isStopped),
+        (error) => setupErrorOf(subject(), error),
       );
     },
   };
@@ -98,15 +98,15 @@ export function openTaskRunner(sources: readonly SubjectSource[], isStopped: () 
 
 function runTask(
   task: Task,
-  target: Target,
+  subject: LoadedSubject,
   report: (status: ShrinkStatus | Heartbeat) => void,
   isStopped: () => boolean,
 ): TaskResult {
-  const { prepared } = target;
+  const { prepared } = subject;
   switch (task.kind) {
     case 'run':
     case 'record':
-      return runSeedTask(task, target, { isStopped, onProgress: () => report({ kind: 'alive' }) });
+      return runSeedTask(task, subject, { isStopped, onProgress: () => report({ kind: 'alive' }) });
     case 'expand':
       return { kind: 'expanded', expansion: expandBranch(prepared, task.branch, task.options) };
     case 'shrink': {

@@ -4,6 +4,7 @@ import { ignoreReportedRejections } from '../../loader/rejections.ts';
 import { openTaskRunner, type SubjectSource, type Task } from './tasks.ts';
 
 export interface WorkerData {
+  /** The scenarios and failure files that tasks refer to by index. */
   readonly sources: readonly SubjectSource[];
   /** One 32-bit word. A value other than 0 ends runs and shrinking. */
   readonly stop: Int32Array<SharedArrayBuffer>;

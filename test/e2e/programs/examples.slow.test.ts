@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { keepFailure } from '../../../src/api/failures.ts';
+import { writeFailureFile } from '../../../src/api/failures.ts';
 import { loadFailure, replay, simulate } from '../../../src/index.ts';
 import '../../../src/vitest.ts';
 import { portableFiles, shipped } from '../../support/shipped.ts';
@@ -29,7 +29,10 @@ it('a failure of programs repeats from any folder, and reports that their code h
   const failure = simulate(join(folder, 'tests/http-chat.yaml')).failure();
   if (failure === undefined) throw new Error('the chat loses no message');
   // As if tutti had run in this folder.
-  const file = keepFailure({ ...failure, folder: 'tests' }, { folder: join(folder, 'failures'), protocol: 'programs' });
+  const file = writeFailureFile(
+    { ...failure, folder: 'tests' },
+    { folder: join(folder, 'failures'), protocol: 'programs' },
+  );
   expect(replay(file)).toMatchObject({ outcome: 'reproduced', isChanged: false });
 
   const server = join(folder, 'tests/http-chat/server.mjs');

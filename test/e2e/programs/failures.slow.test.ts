@@ -1,7 +1,7 @@
 /** Failures that need a fault of programs: their timeline, shrinking, and the replay from a file. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { keepFailure } from '../../../src/api/failures.ts';
+import { writeFailureFile } from '../../../src/api/failures.ts';
 import { replay, shrink, simulate } from '../../../src/index.ts';
 import '../../../src/vitest.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -32,7 +32,7 @@ it.each([
   expect(small.violation.description).toContain(word);
   expect(small.schedule.faults).toHaveLength(1);
   expect(small.counterexample?.isMinimal).toBe(true);
-  const file = keepFailure(small, { folder: temporaryFolder(), protocol: 'programs' });
+  const file = writeFailureFile(small, { folder: temporaryFolder(), protocol: 'programs' });
   expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
 });
 

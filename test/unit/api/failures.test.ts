@@ -1,6 +1,6 @@
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { keepFailure } from '../../../src/api/index.ts';
+import { writeFailureFile } from '../../../src/api/index.ts';
 import {
   counterexampleText,
   loadFailure,
@@ -28,7 +28,7 @@ describe('replay()', () => {
     if (failure === undefined) throw new Error('it fails with seed 2');
     expect(replay(failure).outcome).toBe('reproduced');
     const folder = join(temporaryFolder(), 'new', 'folder');
-    const file = keepFailure(failure, { folder, protocol: 'chat-server' });
+    const file = writeFailureFile(failure, { folder, protocol: 'chat-server' });
     expect(dirname(file)).toBe(folder);
     expect(basename(file)).toMatch(/^forgets-chat-server\+ack-before-sync-[a-z-]+-2-[0-9a-f]{6}\.json$/);
     expect(loadFailure(file)).toEqual(failure);

@@ -6,7 +6,12 @@ import {
   signatureOfExecution,
 } from '../../../src/explore/exhaustive/branch.ts';
 import { endOfRun, withFaultsFor } from '../../../src/explore/exhaustive/deviations.ts';
-import { defaultOrder, exhaust, type SearchOptions, type SearchResult } from '../../../src/explore/exhaustive/index.ts';
+import {
+  defaultOrder,
+  type SearchOptions,
+  type SearchResult,
+  searchExhaustively,
+} from '../../../src/explore/exhaustive/index.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { type PreparedScenario, prepare } from '../../../src/loader/prepare.ts';
 
@@ -20,7 +25,7 @@ function world(protocol: string, { mutant, rest = tiny }: { mutant?: string; res
 }
 
 async function exhausted(prepared: PreparedScenario, options: Partial<SearchOptions> = {}): Promise<SearchResult> {
-  return exhaust(prepared, {
+  return searchExhaustively(prepared, {
     deviations: 1,
     workers: 0,
     keepsGoing: false,

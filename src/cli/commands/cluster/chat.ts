@@ -96,8 +96,8 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
   }
 }
 
-/** Backpressure: piped input pauses at this many unconfirmed lines, so that the outbox refuses none. */
-const maxUnanswered = 64;
+/** Backpressure: piped input pauses at this many unconfirmed lines, so that the client's send queue never overflows. */
+const maxUnconfirmed = 64;
 
 function helpOf({ rooms }: ChatClient): string {
   return `"/room NAME" changes the room (${rooms.join(', ')}). Ctrl-D ends the chat.`;
@@ -158,7 +158,7 @@ async function sendLines(
         exitCode = ExitCode.notAsExpected;
         screen.note(`${line}\n  ${outcome === 'refused' ? 'not sent' : 'perhaps not sent'}: ${reason}`);
       });
-      if (sending.push(sent.catch((error) => stop.abort(error))) > maxUnanswered) await sending.shift();
+      if (sending.push(sent.catch((error) => stop.abort(error))) > maxUnconfirmed) await sending.shift();
     }
     screen.prompt(`${client.user} in ${room}> `);
   }

@@ -113,7 +113,7 @@ async function serveNode(
 }
 
 async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
-  // The loader of protocol files brings the whole simulator with it.
+  // Imported only when needed, because the loader of protocol files imports the whole simulator.
   const protocol = /[./\\]/.test(name)
     ? (await import('../../../loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
     : registry.get(name);
@@ -143,7 +143,7 @@ async function serveLocal(
   const start = (name: string) => spawnServer([file, '--node', name], terminal.log);
   const servers = new Map(names.map((name) => [name, start(name)]));
   const { signal } = stop;
-  // Nodes keep no state in memory that they need, and a paused one would not handle SIGTERM.
+  // SIGKILL is safe, because nodes recover from their disks. A paused node would not handle SIGTERM.
   const killAll = () => servers.forEach(({ child }) => void child.kill('SIGKILL'));
   signal.addEventListener('abort', killAll);
   const failures = (await Promise.all([...servers.values()].map(({ isListening }) => isListening))).filter(

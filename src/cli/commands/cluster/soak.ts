@@ -18,6 +18,7 @@ import { defaultFolder, defineCommand, mutantOption, parseMs } from '../../optio
 import { stopSignals, watchInterrupts } from '../../terminal.ts';
 import { checkFiles } from '../check.ts';
 
+/** By verdict. `held`: no guarantee was broken. `vacuous`: too little happened to prove anything. */
 const exitCodes = {
   held: ExitCode.asExpected,
   violated: ExitCode.notAsExpected,
