@@ -8,8 +8,8 @@ export type Outcome = 'accepted' | 'refused' | 'unknown';
 /**
  * The reports of a process to the checker, made as things happen. They cost the protocol nothing and change nothing in
  * the run. The table `observations` says which role may make each report. A report by another role, a report that the
- * protocol does not declare in `observes`, and one with invalid arguments (position NaN) violate the contract, and do
- * not reach the checker.
+ * protocol does not declare in `observes`, and one with invalid arguments (position NaN) fail the run as a misuse of
+ * this interface, and do not reach the checker.
  */
 export interface Observer {
   /** A requested broadcast begins. Once per message id (`messageId`), in the order of the requests. */
@@ -29,7 +29,7 @@ export interface Observer {
   connected(gateway: NodeId): void;
   /** The session is over. */
   disconnected(): void;
-  /** The server has confirmed that this client gets the room's messages from now on. For `to: connected`. */
+  /** The server has confirmed that this client gets the room's messages from now on. For pub/sub guarantees. */
   subscribed(room: RoomId): void;
   /** The subscription has ended, for example with its connection. */
   unsubscribed(room: RoomId): void;
@@ -40,7 +40,7 @@ export interface Observer {
    * `oldest` the oldest retained one (`head + 1` if there is none).
    */
   readReturned(read: number, from: number, items: readonly Message[], head: number, oldest: number): void;
-  /** The replica applies the message at this position. Consecutive within an incarnation, from 1. */
+  /** The replica applies the message at this position. Consecutive from 1 after each boot. */
   applied(room: RoomId, position: number, message: Message): void;
   /**
    * A snapshot or the disk covers everything up to `position`, all of which some replica has applied. The
@@ -57,7 +57,7 @@ export interface Observer {
   /**
    * The room is deleted after `position`, its last message (0 if it has none), and loses its members. An operator
    * requested this, by a command with the room's name among its arguments. A room that is created again is another room
-   * (`general~2`). It needs no report, and has no members until they join.
+   * (`general~2`), which needs no report and has no members until they join.
    */
   roomDeleted(room: RoomId, position: number): void;
   /** The room has moved to the shard of this node. `moveCount` numbers the moves of the room, from 1. */
@@ -93,7 +93,7 @@ export type ArgumentKind =
 export interface ObservationSpec {
   /** Which nodes may report it; undefined: all. */
   readonly role?: Role;
-  /** Identifies the observation in digests, so it never changes. Numbers below 32 are kinds of events. */
+  /** Stands for the observation in the hash of a run, so it never changes. The simulator uses the numbers below 32. */
   readonly tag: number;
   readonly arguments: readonly (readonly [name: string, kind: ArgumentKind])[];
 }

@@ -35,9 +35,9 @@ export interface Host<Packet extends AnyPacket> {
   readonly id: NodeId;
   /** Microseconds since 1970. May be skewed, drift, jump or freeze. */
   wallClockUs(): number;
-  /** Microseconds since an unknown time. May drift or freeze, but never goes back within an incarnation. */
+  /** Microseconds since an unknown time. May drift or freeze, but never goes back while the process runs. */
   monotonicUs(): number;
-  /** A random number in [0, 1). Depends on the name and on how often it was used in this incarnation. */
+  /** A random number in [0, 1). Depends on the name and on how often this process has used that name. */
   random(name: string): number;
   /** Sends a packet, without any guarantee. A node may send to itself. */
   send(to: NodeId, packet: Packet): void;
@@ -46,6 +46,7 @@ export interface Host<Packet extends AnyPacket> {
   /** Does nothing if no timer with this name is set. */
   clearTimer(name: string): void;
   readonly disk: Disk;
+  /** Reports events, such as a delivery, to the checker. */
   readonly observe: Observer;
 }
 
@@ -55,8 +56,9 @@ export interface Codec<Packet extends AnyPacket> {
   /** Undefined for any invalid bytes; never throws. Use a checksum to detect flipped bits. */
   decode(bytes: Uint8Array): Packet | undefined;
   /**
-   * Tells packets of one kind apart in the ids of random decisions (`send s1>s3 append 3/17 #1`), which helps
-   * shrinking. Must have no spaces, and not depend on unrelated events. Undefined: packets of a kind are only counted.
+   * Tells packets of one kind apart, so that a replay applies a recorded loss or delay to the same packet. This helps
+   * shrinking. The key must have no spaces, and not depend on unrelated events. Without a key, the packets of a kind
+   * are numbered in order of sending.
    */
   key?(packet: Packet): string | undefined;
 }

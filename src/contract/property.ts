@@ -42,7 +42,7 @@ export interface History {
   outcomeOf(messageId: MessageId): Outcome | undefined;
   /** Whether the client is a member at this position, as far as joins and leaves have been reported. */
   isMember(room: RoomId, client: NodeId, position: number): boolean;
-  /** 0 before the first boot. */
+  /** How often the node has booted. */
   incarnationOf(node: NodeId): number;
   isUp(node: NodeId): boolean;
 }
@@ -54,12 +54,12 @@ export interface PropertyContext {
   readonly rooms: readonly RoomSpec[];
   /** The minimum number of messages that a room retains. */
   readonly retention: number;
-  /** The observations that the protocol declares, including the required ones. */
+  /** The kinds of events that the protocol reports to the checker, including the required ones. */
   readonly observes: ReadonlySet<ObservationName>;
   readonly deadlines: Deadlines;
   readonly history: History;
   nowUs(): number;
-  /** Records a violation at the current event. `clause` is a key of `PropertyFactory.clauses`. */
+  /** Records a violation at the current event. `clause` names the violated part of the guarantee. */
   reportViolation(clause: string, finding: Finding): void;
 }
 
@@ -84,7 +84,7 @@ export interface EnvironmentEvents {
    * be restarted. Several reasons may overlap.
    */
   degraded(node: NodeId): void;
-  /** One of these reasons has ended. A crash ends those of the process. */
+  /** One reason for `degraded` has ended. A crash ends the reasons that lie in the process, such as slowness. */
   recovered(node: NodeId): void;
   /**
    * The node is permanently removed: it is never restarted or healed. It may be wiped, down, partitioned or paused, or
@@ -102,11 +102,14 @@ export interface EnvironmentEvents {
    * connected.
    */
   healed(): void;
-  /** All expected deliveries and responses have arrived, or their deadline has passed. Final reads follow. */
+  /**
+   * All expected deliveries and responses have arrived, or their deadline has passed. Next, clients read the rooms'
+   * histories.
+   */
   settled(): void;
   /** The run has ended without a violation. Check the whole history once more here. */
   ended(): void;
-  /** A process broke the rules of the contract. */
+  /** A process broke the contract: the rules that protocol code must follow to run in the simulator. */
   contractBroken(node: NodeId, violation: ContractViolation): void;
 }
 
@@ -150,7 +153,7 @@ export interface ContractViolation {
 export interface Property extends Partial<Observations>, Partial<EnvironmentEvents> {
   /** Describes an open liveness obligation ("c7 lacks general#41"); undefined if there is none. Called often. */
   pending?(): string | undefined;
-  /** The recovery deadline has passed. Reports a violation for each open obligation. */
+  /** The time to recover after the last fault is over. Reports a violation for each open obligation. */
   onDeadline?(): void;
 }
 
@@ -160,7 +163,7 @@ export interface PropertyFactory {
   readonly summary: string;
   /** The parts of the guarantee: a description of each, by name. Names must not change. */
   readonly clauses: Readonly<Record<string, string>>;
-  /** The clauses that demand progress. Not reported if faults beyond the protocol's `FaultBudget` explain them. */
+  /** The clauses that demand progress. Not reported after more damage than the protocol claims to survive. */
   readonly livenessClauses?: readonly string[];
   create(context: PropertyContext): Property;
   /** The parts that cannot be checked, because the protocol does not report enough; one sentence each. */

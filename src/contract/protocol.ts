@@ -1,4 +1,4 @@
-// The declaration of a protocol: its nodes, settings, commands, tolerated faults and mutants.
+// The declaration of a protocol: its nodes, settings, commands, tolerated faults and buggy variants.
 
 import type { DiskReader } from './disk.ts';
 import type { ObservationName } from './observer.ts';
@@ -36,7 +36,9 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   admits?(packet: Packet, rights: ClientRights): boolean;
   /** Reads a node's log from its durable bytes; undefined for a node without a log. */
   diskReader?(node: NodeSpec<Packet>): DiskReader | undefined;
-  /** The observations that it reports besides `broadcast`, `outcome` and `delivered`. Each allows more checks. */
+  /**
+   * The events that it reports to the checker besides `broadcast`, `outcome` and `delivered`. Each allows more checks.
+   */
   readonly observes?: readonly ObservationName[];
   /**
    * `consecutive` (default): deliveries have the positions 1, 2, 3 and so on. `sparse`: positions ascend with gaps, and
@@ -138,8 +140,8 @@ export interface Mutant<Packet extends AnyPacket> {
 
 /**
  * The damage that a protocol claims to survive. It must also survive any number of crashes, power losses, disk errors,
- * stalls, full disks and torn sectors. In a shard with more damage, only safety is checked. Lying syncs, misdirected
- * writes, rolled-back files and bit rot in the last synced data exceed every budget.
+ * stalls, full disks and torn sectors. In a shard with more damage, only safety is checked. Syncs that falsely report
+ * success, misdirected writes, rolled-back files and bit rot in the last synced data exceed every budget.
  */
 export interface FaultBudget {
   /** The number of a shard's current voters on which a log entry or a vote record may be corrupted. */

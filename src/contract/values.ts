@@ -5,8 +5,8 @@ export type NodeId = number;
 
 /**
  * The role of a node. Clients are the users' programs, which rely on the guarantees. Replicas store the rooms; the only
- * server of a small protocol is a replica. Gateways connect the two. A `server` is a program that is not a client: it
- * has no shard, and tutti does not know what it stores.
+ * server of a small protocol is a replica. Gateways connect the two. A `server` is an unchanged program, such as Redis:
+ * it has no shard, and tutti does not know what it stores.
  */
 export type Role = (typeof roles)[number] | 'server';
 
@@ -46,7 +46,7 @@ export type MessageId = string;
 
 /**
  * The location of an entry in a replicated log. `epoch` is the protocol's leadership number (Raft: term; 0 if there is
- * none), and `index` counts from 1. Only a `DiskReader` can compare slots.
+ * none), and `index` counts from 1. Only the protocol's `DiskReader` can tell whether a log contains a slot.
  */
 export interface Slot {
   readonly log: string;
@@ -99,7 +99,7 @@ export type Operation =
   | { readonly kind: 'join'; readonly room: RoomId; readonly request: MessageId }
   | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId }
   | { readonly kind: 'connect' }
-  /** Only programs get `isSilent`: their machine loses every packet, and the process is not notified. */
+  /** `isSilent`: the machine loses every packet, and the process is not notified. Not used for a `Protocol`. */
   | { readonly kind: 'disconnect'; readonly isSilent?: true }
   | {
       readonly kind: 'read';

@@ -54,7 +54,8 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
   const guarantees = completeGuarantees(options.guarantees ?? logged ?? {});
   const checksLatency = latencyMs !== undefined;
   const isOneFile = files.length === 1;
-  const hasStart = isOneFile || !isUnfinished;
+  // Several files of an unfinished recording may each begin at another time.
+  const coversStart = isOneFile || !isUnfinished;
   const checker = new MessageChecker({
     guarantees,
     checksLatency,
@@ -64,7 +65,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     nameOfNode: (node) => recording.nodes.texts[node]!,
     nameOfMessage,
   });
-  for (const event of eventsOf(recording, { isComplete, hasStart })) checker.record(event);
+  for (const event of eventsOf(recording, { isComplete, coversStart })) checker.record(event);
   const whyUnfinished = [
     ...(isUnfinished ? ['the recording is unfinished'] : []),
     ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
@@ -82,7 +83,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
       ...findNotChecked(recording, { guarantees, checksLatency, isComplete }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
       ...whyUnfinished.map(
-        (why) => `whether the ${hasStart ? 'last' : 'first and last'} messages reach everyone: ${why}`,
+        (why) => `whether the ${coversStart ? 'last' : 'first and last'} messages reach everyone: ${why}`,
       ),
     ],
   };

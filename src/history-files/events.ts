@@ -9,11 +9,11 @@ import type { Recording } from './recording.ts';
 /** The event number (`at`) of events that the log implies, and that happened before its first line. */
 export const beforeLog = -1;
 
-export interface Coverage {
+export interface LogCompleteness {
   /** The log has every broadcast, join and fault, so none is implied. */
   readonly isComplete: boolean;
-  /** A client without a line `joined` has logged all its deliveries since the first broadcast. */
-  readonly hasStart: boolean;
+  /** The log reaches back to the first broadcast: a client without a line `joined` was a member since then. */
+  readonly coversStart: boolean;
 }
 
 const outcomeKinds: readonly EventKind[] = ['accepted', 'refused', 'unknown'];
@@ -28,14 +28,14 @@ const memberKinds: readonly EventKind[] = [
   'unsubscribed',
 ];
 
-export function* eventsOf(recording: Recording, { isComplete, hasStart }: Coverage): Iterable<HistoryEvent> {
+export function* eventsOf(recording: Recording, { isComplete, coversStart }: LogCompleteness): Iterable<HistoryEvent> {
   const isOneFile = recording.files.length === 1;
   yield* earlierMessages(recording, isComplete);
   // Restarts are passed twice: here they end a sender's FIFO order, and below they let a receiver get messages again.
   if (!isOneFile) yield* linesOf(recording, (kind) => kind === 'broadcast' || kind === 'restarted');
   // An outcome may be in an earlier file than its broadcast.
   if (!isOneFile) yield* linesOf(recording, (kind) => outcomeKinds.includes(kind));
-  if (!isComplete) yield* impliedJoins(recording, hasStart);
+  if (!isComplete) yield* impliedJoins(recording, coversStart);
   yield* linesOf(recording, (kind) => isOneFile || !(senderKinds.includes(kind) || kind === 'read'));
   if (!isOneFile) yield* linesOf(recording, (kind) => kind === 'read');
 }
@@ -49,7 +49,7 @@ function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<H
   }
 }
 
-function* impliedJoins(recording: Recording, hasStart: boolean): Iterable<HistoryEvent> {
+function* impliedJoins(recording: Recording, coversStart: boolean): Iterable<HistoryEvent> {
   const seen = new Set<number>();
   for (let at = 0; at < recording.length; at++) {
     const kind = recording.kindOf(at);
@@ -63,7 +63,7 @@ function* impliedJoins(recording: Recording, hasStart: boolean): Iterable<Histor
       type: 'joined',
       node,
       room: recording.rooms.texts[room]!,
-      at: hasStart && kind !== 'subscribed' ? beforeLog : at,
+      at: coversStart && kind !== 'subscribed' ? beforeLog : at,
     };
   }
 }
@@ -102,7 +102,7 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
     case 'fault':
     case 'recovered':
       return { type, scope: recording.detailsOf<typeof type>(at).scope, node: node < 0 ? undefined : node, at, atUs };
-    case 'exempt':
+    case 'exempt': // The node need not get the message.
     case 'stored':
       return { type, node, message, at, atUs };
     case 'read':
@@ -112,6 +112,7 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
   }
 }
 
+/** `extent` says which part of the history was read. `baseline` is the result of the same read without faults. */
 function readAt(recording: Recording, at: number) {
   const { extent, baseline, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(at);
   const items = recording

@@ -13,7 +13,8 @@ const maxFaultLines = 3;
 
 /**
  * Returns the indices of the events that show a finding, in recording order: those of its messages, and the faults
- * between the first of them and the violation. Deliveries count only at its nodes, and at one other for comparison.
+ * between the first of them and the violation. Deliveries are shown only for the nodes of the finding, and for one
+ * other node to compare with.
  */
 export function findEvidence(
   recording: Recording,
@@ -28,6 +29,7 @@ export function findEvidence(
     if (kind === 'fault' && events.length > 0 && event < (at ?? recording.length)) {
       if (recording.detailsOf<'fault'>(event).scope !== 'client' || nodes.includes(node)) faults.push(event);
     }
+    // An `exempt` line only says that a node need not get the message.
     if (!messages.includes(recording.messageOf(event)) || kind === 'exempt') continue;
     if (kind === 'delivered' && shownNodes.size < 2) shownNodes.add(node);
     if (kind !== 'delivered' || shownNodes.has(node)) events.push(event);

@@ -14,9 +14,10 @@ export interface ExportedRun {
 /** Line 1 has the options. */
 const firstEventLine = 2;
 
-/** Each line has its line end. */
+/** Yields the lines, each with its newline. */
 export function* exportHistory({ events, scenario, isFinished, nameOf }: ExportedRun): Iterable<string> {
   const { guarantees, deadlines } = scenario;
+  // Latency is checked only if the scenario sets a limit itself.
   const latencyMs = deadlines.isDeliveryStated === true ? deadlines.deliveryUs / 1_000 : undefined;
   yield format({ event: 'options', ...guarantees, latencyMs, complete: true, unfinished: !isFinished });
   for (const event of events) yield format({ ...lineOf(event, nameOf), time: event.atUs! / 1_000 });
@@ -26,34 +27,41 @@ function format(line: HistoryLine): string {
   return `${JSON.stringify(line)}\n`;
 }
 
-function lineOf(fact: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine {
-  switch (fact.type) {
+function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine {
+  switch (event.type) {
     case 'sent':
-      return { event: 'broadcast', node: nameOf(fact.node!), room: fact.room, ...itemOf(fact) };
+      return { event: 'broadcast', node: nameOf(event.node!), room: event.room, ...itemOf(event) };
     case 'delivered':
-      return { event: fact.type, node: nameOf(fact.node), room: fact.room, ...itemOf(fact), position: fact.position };
+      return {
+        event: event.type,
+        node: nameOf(event.node),
+        room: event.room,
+        ...itemOf(event),
+        position: event.position,
+      };
     case 'outcome':
-      return { event: fact.outcome, message: fact.message };
+      return { event: event.outcome, message: event.message };
     case 'restarted':
-      return { event: fact.type, node: nameOf(fact.node), durable: fact.isDurable };
+      return { event: event.type, node: nameOf(event.node), durable: event.isDurable };
     case 'fault':
     case 'recovered':
-      return { event: fact.type, scope: fact.scope, node: fact.node === undefined ? undefined : nameOf(fact.node) };
-    case 'exempt':
+      return { event: event.type, scope: event.scope, node: event.node === undefined ? undefined : nameOf(event.node) };
+    case 'exempt': // The node need not get the message.
     case 'stored':
-      return { event: fact.type, node: nameOf(fact.node), message: fact.message };
+      return { event: event.type, node: nameOf(event.node), message: event.message };
     case 'read':
       return {
-        event: fact.type,
-        node: nameOf(fact.node),
-        room: fact.room,
-        messages: fact.items.map(itemOf),
-        extent: fact.extent,
-        startLine: firstEventLine + fact.startedAt,
-        baseline: fact.baseline?.slice(),
+        event: event.type,
+        node: nameOf(event.node),
+        room: event.room,
+        messages: event.items.map(itemOf),
+        extent: event.extent,
+        startLine: firstEventLine + event.startedAt,
+        // The result of the same read in a run without faults.
+        baseline: event.baseline?.slice(),
       };
     default:
-      return { event: fact.type, node: nameOf(fact.node), room: fact.room };
+      return { event: event.type, node: nameOf(event.node), room: event.room };
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The format of recorded histories: JSON lines, one event each. `broadcast` and `delivered` are enough. Other fields
- * are ignored, so that a line may also have a host or a log level.
+ * The format of recorded histories: JSON lines, one event each. A log needs only the events `broadcast` and
+ * `delivered`. Unknown fields are ignored, so that a line may also have a host or a log level.
  */
 import { z } from 'zod';
 import { guaranteeValues } from '../contract/index.ts';
@@ -17,7 +17,7 @@ const message = name.describe('the id of the message, unique in the history');
 const room = name.optional().describe(`default: the room in which the message was broadcast, or ${defaultRoom}`);
 const body = z.string().optional().describe('the text of the message, or a hash of it: shows whether it was altered');
 
-// Logs often have fields of these two names in other formats. Such values are ignored.
+// Logs often have a `time` or `position` in another format. Such values are ignored.
 const time = z.unknown().optional().describe('milliseconds, or an ISO 8601 date and time');
 const position = z.unknown().optional().describe("the system's own number for the message; numbers may have holes");
 const fault = {

@@ -14,58 +14,70 @@ export function findNotChecked(
   { guarantees, checksLatency, isComplete }: Settings,
 ): readonly string[] {
   const { delivery, order, to, persisted } = guarantees;
-  const isSplit = recording.files.length > 1;
+  const hasSeveralFiles = recording.files.length > 1;
   const noOrder = 'several files have no common order';
-  const lacksFaults = !isComplete || isSplit;
+  const lacksFaults = !isComplete || hasSeveralFiles;
   const excusesEveryLoss = lacksFaults && !persisted && (to !== 'connected' || delivery === 'at-most-once');
   const isPubSub = to === 'connected' && !excusesEveryLoss;
   const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
-  const { isCompared, idle, unlinked } = surveySessions(recording);
+  const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
   const parts: readonly (readonly [isMissing: boolean, what: string, why: string])[] = [
     [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
     [recording.countOf('accepted') === 0, 'confirmed messages are kept', 'no line has the event `accepted`'],
     [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
-    [order === 'total' && !isCompared, 'all get the same order', 'no room has two nodes with deliveries'],
+    [order === 'total' && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
     [
-      order === 'total' && persisted && !isComplete && unlinked.length > 0,
-      `anything is missing before ${listNames(unlinked)}`,
+      order === 'total' && persisted && !isComplete && withoutPredecessor.length > 0,
+      `anything is missing before ${listNames(withoutPredecessor)}`,
       'no node was there before and after',
     ],
-    [excusesEveryLoss, 'messages are lost without a fault', isSplit ? noOrder : 'log all faults, and use --complete'],
     [
-      isPubSub && (isSplit || (lacksFaults && recording.countOf('subscribed') === 0)),
+      excusesEveryLoss,
+      'messages are lost without a fault',
+      hasSeveralFiles ? noOrder : 'log all faults, and use --complete',
+    ],
+    [
+      isPubSub && (hasSeveralFiles || (lacksFaults && recording.countOf('subscribed') === 0)),
       'subscribers get every message',
-      isSplit ? noOrder : 'no line has the event `subscribed`',
+      hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
     ],
     [
-      checksLatency && (isSplit || !recording.hasTimes),
+      checksLatency && (hasSeveralFiles || !recording.hasTimes),
       'messages are late',
-      isSplit ? noOrder : 'no line has a `time`',
+      hasSeveralFiles ? noOrder : 'no line has a `time`',
     ],
-    [isSplit && order === 'total', 'messages of different senders keep the order in which they were sent', noOrder],
     [
-      isSplit && to === 'members' && order !== 'total' && recording.countOf('joined') > 0,
+      hasSeveralFiles && order === 'total',
+      'messages of different senders keep the order in which they were sent',
+      noOrder,
+    ],
+    [
+      hasSeveralFiles && to === 'members' && order !== 'total' && recording.countOf('joined') > 0,
       'clients get every message after `joined`',
       noOrder,
     ],
-    [isSplit && to === 'members' && idle.length > 0, `${listNames(idle)} missed anything after joining`, noOrder],
+    [
+      hasSeveralFiles && to === 'members' && idleNodes.length > 0,
+      `${listNames(idleNodes)} missed anything after joining`,
+      noOrder,
+    ],
   ];
   return parts.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
 }
 
 /**
- * A session is one node's time in a room since its join. `isCompared`: some room has deliveries at two nodes. `idle`:
- * nodes without a delivery since their last join. `unlinked`: messages that are first in some session, and that no
- * session has after another message.
+ * A session is one node's time in a room since its join. `hasTwoReceivers`: some room has deliveries at two nodes.
+ * `idleNodes`: nodes without a delivery since their last join. `withoutPredecessor`: messages that are first in some
+ * session, and that no session has after another message.
  */
-function surveySessions(recording: Recording) {
+function analyzeSessions(recording: Recording) {
   const { nodes, messages } = recording;
   const firstDeliveries = new Map<number, number>();
   const hasDelivered = new Map<number, boolean>();
   const starts = new Set<number>();
-  const isLinked = new Uint8Array(messages.texts.length);
-  let isCompared = false;
+  const hasPredecessor = new Uint8Array(messages.texts.length);
+  let hasTwoReceivers = false;
   for (let event = 0; event < recording.length; event++) {
     const kind = recording.kindOf(event);
     if (kind !== 'joined' && kind !== 'delivered') continue;
@@ -73,21 +85,23 @@ function surveySessions(recording: Recording) {
     const session = room * nodes.texts.length + node;
     if (kind === 'delivered') {
       if (!firstDeliveries.has(room)) firstDeliveries.set(room, event);
-      isCompared ||= recording.nodeOf(firstDeliveries.get(room)!) !== node;
-      if (hasDelivered.get(session)) isLinked[recording.messageOf(event)] = 1;
+      hasTwoReceivers ||= recording.nodeOf(firstDeliveries.get(room)!) !== node;
+      if (hasDelivered.get(session)) hasPredecessor[recording.messageOf(event)] = 1;
       else starts.add(recording.messageOf(event));
     }
     hasDelivered.set(session, kind === 'delivered');
   }
   // One message of each room is its first.
-  const unlinked = [...starts].filter(
-    (message) => !isLinked[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
+  const withoutPredecessor = [...starts].filter(
+    (message) => !hasPredecessor[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
   );
-  const idle = [...hasDelivered].flatMap(([session, has]) => (has ? [] : nodes.texts[session % nodes.texts.length]!));
+  const idleNodes = [...hasDelivered].flatMap(([session, has]) =>
+    has ? [] : nodes.texts[session % nodes.texts.length]!,
+  );
   return {
-    isCompared,
-    idle: [...new Set(idle)],
-    unlinked: unlinked.map((message) => nameOfMessage(messages.texts[message]!)),
+    hasTwoReceivers,
+    idleNodes: [...new Set(idleNodes)],
+    withoutPredecessor: withoutPredecessor.map((message) => nameOfMessage(messages.texts[message]!)),
   };
 }
 

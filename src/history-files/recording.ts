@@ -1,6 +1,6 @@
 /**
- * A recorded history in memory. Logs may have millions of lines, so an event is a row of numbers.
- * Nodes, rooms and messages are numbered from 0, in the order in which the files name them.
+ * A recorded history in memory. Logs may have millions of lines, so each field of the events is stored as a column of
+ * numbers. Nodes, rooms and messages are numbered from 0, in the order in which the files name them.
  */
 import { digest } from '../bytes/index.ts';
 import { findContradiction } from '../contract/index.ts';
@@ -22,7 +22,7 @@ const encoder = new TextEncoder();
 
 let encoded = new Uint8Array(1024);
 
-/** Uses one array for all texts: a new one for each would cost a third of the time for checking a history. */
+/** Reuses one buffer for all texts: a new buffer for each would cost a third of the time for checking a history. */
 function digestOf(text: string): number {
   const maxBytes = 3 * text.length;
   if (encoded.length < maxBytes) encoded = new Uint8Array(2 * maxBytes);
@@ -53,6 +53,7 @@ const none = -1;
 
 /** Interns strings: numbers them from 0. */
 class Names {
+  /** The strings, by number. */
   readonly texts: string[] = [];
   readonly #numbers = new Map<string, number>();
 
@@ -187,6 +188,7 @@ export class Recording {
     return this.#timesUs.find(event);
   }
 
+  /** The sequence number that the logged system gave to the message. */
   positionOf(event: number): number | undefined {
     return this.#positions.find(event);
   }

@@ -5,6 +5,7 @@ import type { Recording } from './recording.ts';
 
 /** Undefined if the log is unlikely to be the reason. */
 export function findRemedy(recording: Recording, finding: MessageFinding): string | undefined {
+  // `at` is the event that shows the finding, and `related` a second message that overtook or replaced the first.
   const { kind, clause, messageId, related, at, nodes, room } = finding;
   const [node = -1] = nodes;
   const name = recording.nodes.texts[node];
@@ -24,6 +25,7 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
     return `if ${name} started again with an empty screen, log \`restarted\` there`;
   }
+  // A client that shows its own messages early cannot break `sender-order`, the FIFO order of one sender.
   if (
     kind === 'out-of-order' &&
     clause !== 'sender-order' &&

@@ -70,8 +70,8 @@ function isOwnHost(header: string | undefined, { admin, address }: Server): bool
 }
 
 /**
- * A replica must reach a majority of its own shard, and a gateway a majority of every shard. Spares count as voters,
- * because only the protocol knows the current voters.
+ * A replica must reach a majority of its own shard, and a gateway a majority of every shard. Standby replicas count as
+ * voters too, because only the protocol knows the current voters.
  */
 function reachesMajorities({ servers, shape }: Cluster, self: Server, unreachable: readonly string[]): boolean {
   const replicas = servers.map(({ spec }) => spec).filter(({ role }) => role === 'replica');
@@ -110,5 +110,6 @@ function choicesOf(kind: CommandArgument, { shape, servers }: Cluster, self: Ser
   if (kind === 'room') return shape.rooms;
   if (kind === 'shard') return upTo(shape.shards);
   if (kind === 'replicas') return upTo(servers.filter(({ spec }) => spec.shard === self.spec.shard).length);
+  // `next room` is the name of a room that does not exist yet.
   return kind === 'next room' ? undefined : kind.map(String);
 }

@@ -1,6 +1,7 @@
 /**
  * The server side of the clients' WebSockets. Clients are untrusted: a client needs a token, its packets must decode
- * and pass the protocol's `admits`, and their size and rate are limited. `client/login.ts` describes the handshake.
+ * and pass the protocol's authorization check (`admits`), and their size and rate are limited. The client's first frame
+ * is its token, and the server answers with a `Welcome`.
  */
 import http from 'node:http';
 import https from 'node:https';
@@ -16,7 +17,7 @@ import { corkUntilNextTick, type OnPacket } from './peers.ts';
 
 /** The send buffer of one client. Further packets are dropped, and the protocol retransmits them. */
 const maxBufferedBytes = 1 << 20;
-const maxSilentTicks = 3;
+const maxMissedPings = 3;
 /** The limit before authentication. It is enough for a token and a close frame. */
 const maxLoginBytes = 1_024;
 /** The rate limit counts this many bytes, sent or received, as one packet: a small request can get a large response. */
@@ -27,7 +28,7 @@ interface Connection {
   /** The TCP or TLS socket below the WebSocket. */
   readonly raw: Socket;
   readonly user: User;
-  silentTicks: number;
+  missedPings: number;
 }
 
 export class ClientSockets {
@@ -138,7 +139,7 @@ export class ClientSockets {
       if (this.#connections.has(user.id))
         return this.#reject(socket, user.name, 'taken', 'another connection uses this token');
       this.listener.markAuthenticated(raw);
-      connection = { socket, raw, user, silentTicks: 0 };
+      connection = { socket, raw, user, missedPings: 0 };
       this.#serve(connection);
     });
   }
@@ -154,7 +155,7 @@ export class ClientSockets {
       (data) => this.#isWithinRate(connection) && socket.bufferedAmount < maxBufferedBytes && socket.pong(data),
     );
     socket.on('pong', () => {
-      connection.silentTicks = 0;
+      connection.missedPings = 0;
       this.#isWithinRate(connection);
     });
     socket.on('message', (bytes: Buffer) => {
@@ -227,7 +228,7 @@ export class ClientSockets {
   #keepAlive(): void {
     for (const connection of this.#connections.values()) {
       const { socket } = connection;
-      if (++connection.silentTicks > maxSilentTicks) socket.terminate();
+      if (++connection.missedPings > maxMissedPings) socket.terminate();
       else if (socket.bufferedAmount <= maxBufferedBytes) {
         socket.ping();
         socket.send(new Uint8Array(0));

@@ -62,6 +62,7 @@ const configSchema = mapping({
     shards: count(1, 64).prefault(1),
     replicas: count(1, 7).prefault(3),
     gateways: count(0, 1_000).prefault(2),
+    // How many users the cluster can have. Each user takes one slot, by its number.
     slots: count(1, 1_000_000).prefault(100),
     rooms: list('room names', roomName())
       .refine(
@@ -123,6 +124,7 @@ export interface User {
 export interface Cluster extends Pick<Config, 'file' | 'secret' | 'origins' | 'limits' | 'errorAt'> {
   readonly protocol: Protocol;
   readonly codec: Codec<AnyPacket>;
+  /** The topology, with the protocol's settings. */
   readonly shape: ClusterShape;
   /** The values that are fixed at the first start. Stored data and packets depend on them. */
   readonly identity: Readonly<Record<string, unknown>>;
@@ -161,7 +163,7 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
   const { file, secret, origins, limits, errorAt, topology } = config;
   const { codec } = protocol;
   if (codec === undefined) throw errorAt(['protocol'], `${protocol.name} has no codec`, 'a real network carries bytes');
-  // A frame must hold the largest message, or a hello with a cursor for each room.
+  // A frame must hold the largest message, or a client's keep-alive packet with its position in each room.
   const minFrame = Math.max(limits.message, 100 * topology.rooms.length) + 1_024;
   if (limits.frame < minFrame)
     throw errorAt(['limits', 'frame'], `expected limits.frame of at least ${minFrame}B, found ${limits.frame}B`);
@@ -201,6 +203,7 @@ function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Pro
   return Object.fromEntries(Object.entries(known).map(([name, setting]) => [name, settings[name] ?? setting.default]));
 }
 
+/** The protocol's list of nodes for this topology. */
 function layOut({ errorAt }: Config, protocol: Protocol, shape: ClusterShape): readonly NodeSpec[] {
   try {
     return protocol.layout(topologyOf(shape));

@@ -10,7 +10,7 @@ import { privateFileMode, privateFolderMode, sync } from './disk.ts';
 import { isLockFile, lockFolder } from './lock.ts';
 
 /** Increment this version when older files can no longer be read. */
-const format = 1;
+const formatVersion = 1;
 const marker = 'node.json';
 /** Marks a folder whose `initFolder` was interrupted. A second attempt may overwrite its files. */
 const partialMarker = 'node.json.partial';
@@ -31,7 +31,7 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
       }
       await writeSynced(
         join(folder, partialMarker),
-        `${JSON.stringify({ format, node: spec.name, ...cluster.identity })}\n`,
+        `${JSON.stringify({ format: formatVersion, node: spec.name, ...cluster.identity })}\n`,
       );
       await sync(folder);
       const files = join(folder, 'files');
@@ -60,10 +60,10 @@ export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<
     const found = await readMarker(file);
     if (typeof found.format !== 'number')
       throw InputError.of(file, 'is damaged', 'copy it from another node, and correct "node"');
-    if (found.format !== format) {
+    if (found.format !== formatVersion) {
       throw InputError.of(
         file,
-        `the data has format ${found.format}, and this tutti reads format ${format}`,
+        `the data has format ${found.format}, and this tutti reads format ${formatVersion}`,
         'start it with the version of tutti that wrote it',
       );
     }

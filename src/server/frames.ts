@@ -1,4 +1,4 @@
-/** Splits a byte stream into the frames of `bytes/frame.ts`. */
+/** Splits a byte stream into frames: a length, a checksum and a payload each. */
 import { frameOverheadBytes, readFrame } from '../bytes/index.ts';
 
 export class FrameReader {

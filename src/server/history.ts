@@ -1,6 +1,7 @@
 /**
- * Writes observations as the JSON lines that `tutti check` reads. Each message that a replica applies is recorded as
- * a delivery to that replica. Lines are unbuffered, so a killed process loses at most its last one.
+ * Writes the events that a process reports (sends, confirmations, deliveries) as the JSON lines that `tutti check`
+ * reads. Each message that a replica applies is recorded as a delivery to that replica. Lines are unbuffered, so a
+ * killed process loses at most its last one.
  */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { digest } from '../bytes/index.ts';

@@ -42,6 +42,7 @@ export function ensureLocalCluster(folder: string, options: LocalOptions): Promi
   });
 }
 
+/** `slots` is how many users the cluster can have. `s1r2` is replica 2 of shard 1, and `gw1` is gateway 1. */
 function configText({ ports, users = defaultUsers, settings = {} }: LocalOptions): string {
   const free = [...ports];
   const address = () => `127.0.0.1:${free.shift()}`;

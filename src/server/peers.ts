@@ -22,14 +22,14 @@ const maxHandshakeBytes = 128;
 const maxFrameBytes = 64 << 20;
 const maxBufferedBytes = 8 << 20;
 const keepAliveMs = 1_000;
-const maxSilentTicks = 4;
+const maxSilentIntervals = 4;
 const backoffMs = { min: 25, max: 1_000 };
 const maxUnauthenticated = 256;
 const mismatch = 'another secret, cluster or topology';
 
 export type OnPacket = (from: NodeId, packet: AnyPacket) => void;
 
-/** Joins all writes of this tick into one system call. A server that falls behind handles many packets in a tick. */
+/** Joins all writes until `process.nextTick` into one system call. A server that falls behind makes many of them. */
 export function corkUntilNextTick(socket: Socket): void {
   if (socket.writableCorked > 0) return;
   socket.cork();
@@ -136,22 +136,22 @@ export class Peers {
   }
 
   /**
-   * Also closes a silent connection. The timeout counts ticks, not time, so a pause of this process does not trigger
-   * it.
+   * Also closes a silent connection. The timeout counts keep-alive intervals, not time, so a pause of this process does
+   * not trigger it.
    */
   #readFrames(socket: Socket, onFrame: (payload: Uint8Array) => void): FrameReader {
     const frames = new FrameReader(maxHandshakeBytes);
-    let silentTicks = 0;
-    const tick = setInterval(() => {
-      if (++silentTicks > maxSilentTicks) socket.destroy();
+    let silentIntervals = 0;
+    const timer = setInterval(() => {
+      if (++silentIntervals > maxSilentIntervals) socket.destroy();
       else if (socket.writableLength === 0) socket.write(writeFrame(new Uint8Array(0)));
     }, keepAliveMs);
     socket
       .setNoDelay(true)
       .on('error', () => socket.destroy())
-      .on('close', () => clearInterval(tick));
+      .on('close', () => clearInterval(timer));
     socket.on('data', (chunk: Buffer) => {
-      silentTicks = 0;
+      silentIntervals = 0;
       const problem = frames.push(chunk, (payload) => {
         if (payload.length > 0 && !socket.destroyed) onFrame(payload);
       });

@@ -1,4 +1,6 @@
-/** One server of a real cluster: its folder, its ports, and the process of the protocol on a real `Host`. */
+/**
+ * One server of a real cluster: its folder, its ports, and the protocol's process with real timers, network and disk.
+ */
 import { createSecureContext } from 'node:tls';
 import type { AnyPacket, NodeId, Observer, Process } from '../contract/index.ts';
 import { InputError } from '../scenario/errors.ts';
@@ -44,6 +46,7 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
   };
   const peers = new Peers(cluster, self, monitor, receive);
   const clients = self.websocket && new ClientSockets(cluster, self, monitor, receive);
+  // `admits` is the protocol's authorization check for packets from clients.
   if (clients && cluster.protocol.admits === undefined)
     options.log(`${cluster.protocol.name} has no admits: users can send any packet, also in the name of others`);
   const admin = adminListener({

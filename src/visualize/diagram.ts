@@ -1,6 +1,7 @@
 /**
- * Draws a timeline as a sequence diagram, on a canvas or as SVG. Nodes are columns, and each row has its own line, so
- * labels never overlap. Distances show order, not time. This file also runs in the browser.
+ * Draws a timeline as a sequence diagram, on a canvas or as SVG. Nodes are columns, and each event (a `Row` of the
+ * timeline) has its own line, so labels never overlap. Distances show order, not time. This file also runs in the
+ * browser.
  */
 import type { Row, Timeline } from './timeline.ts';
 
@@ -134,7 +135,10 @@ export class Diagram {
     pen.line([left, top + headerHeight, left + width, top + headerHeight], 'rule');
   }
 
-  /** A node that is down has no line. A link fault is a band, darker on the nodes that are cut off. */
+  /**
+   * Draws the faults with a duration. A node that is down has no line. A link fault is a band, darker on the nodes that
+   * are cut off.
+   */
   #drawSpans(pen: Pen, view: Viewport): void {
     // Spans are in order of their starts. Each shades only the part that is not shaded yet.
     const shadedTo = new Map<string, number>();
@@ -160,7 +164,7 @@ export class Diagram {
     }
   }
 
-  /** Between two lines if the event is hidden. */
+  /** The y of an event's line; between two lines if the event is hidden. */
   #yOfEvent(event: number): number {
     let [low, high] = [0, this.#rows.length];
     while (low < high) {
@@ -185,7 +189,8 @@ export class Diagram {
 
   #drawArrow(pen: Pen, sentLine: number, line: number): void {
     const { kind } = this.#rows[line] as Row;
-    // The arrow starts below the reports of its event and ends above its label, so that it crosses little text.
+    // The arrow starts below the other lines of the sending event, such as deliveries, and ends above its label, so
+    // that it crosses little text.
     let lastLine = sentLine;
     const isOwnObservation = (row?: Row) => row?.kind === 'observation' && row.event === this.#rows[sentLine]?.event;
     while (isOwnObservation(this.#rows[lastLine + 1])) lastLine++;

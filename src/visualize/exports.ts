@@ -1,4 +1,7 @@
-/** Exports a timeline in the formats of other tools. Both functions yield the chunks of a file. */
+/**
+ * Exports a timeline (the events of a run, one per row) in the formats of other tools. Both functions yield the chunks
+ * of a file.
+ */
 import { getOrCreate } from '../contract/maps.ts';
 import { formatTime } from './diagram.ts';
 import type { Row, Timeline } from './timeline.ts';

@@ -94,6 +94,7 @@ ${[...survivalNotes(survival), sentence].map((note) => markup`<p>${note}</p>`)}
 <pre>${lines.join('\n')}</pre>`;
 }
 
+/** The table row of one scenario. */
 function batchRow(batch: Batch): Markup {
   const { scenario, verdict, asExpected, problems, runs } = batch;
   const faults = formatCounts(sumCounts(runs.map((run) => run.faults))).join(', ');
@@ -119,9 +120,11 @@ const help = [
 function sectionOf({ result, timeline, counterexample, command }: PicturedRun, nth: number): Markup {
   const { scenario, seed, events, verdict } = result;
   const facts = [
+    // The kind of the failure, such as `persisted/accepted-lost`.
     signatureOf(result),
     scenario,
     protocolOf(result),
+    // A run without randomness has `defaults` in place of a seed.
     seed !== 'defaults' && `seed ${seed}`,
     pluralize(events, 'event'),
   ];
@@ -159,7 +162,7 @@ ${counterexample && elementsOf(counterexample)}
 
 const maxElements = 30;
 
-/** Lists the elements of a shrunk failure: the faults, operations and decisions that it needs. */
+/** Lists the elements of a shrunk failure: the faults, operations and random outcomes (a lost packet) that it needs. */
 function elementsOf({ elements, isMinimal }: Counterexample): Markup {
   const items = elements
     .slice(0, maxElements)
@@ -175,6 +178,7 @@ function headlineOf({ violations, reason }: RunResult): string {
   return violations[0]?.description ?? reason ?? 'every guarantee was kept';
 }
 
+/** A mutant is a variant of the protocol with a known bug. */
 function protocolOf({ protocol, mutant }: Pick<Batch, 'protocol' | 'mutant'>): string {
   return mutant === null ? protocol : `${protocol}+${mutant}`;
 }

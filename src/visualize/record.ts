@@ -1,4 +1,7 @@
-/** Executes a run again, up to its first violation, and keeps the end of its trace as a timeline. */
+/**
+ * Executes a run again, up to its first violation, and keeps the end of its trace as a timeline: the rows (one per
+ * line) and fault spans of a sequence diagram.
+ */
 import type { NodeId, Operation } from '../contract/index.ts';
 import { failureTitle, formatCount, pluralize } from '../report/index.ts';
 import { causesOf, type RunOptions, type RunResult, runWithDetails } from '../run/index.ts';
@@ -35,6 +38,7 @@ export function recordTimeline(
   const { nodes } = execution.simulator;
   const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
   const { columns, messageIds, spans, entries } = recorder;
+  // The chain of events that led to the violation.
   const { path } = causesOf(options, result);
   const rows = rowsOf(entries, { columns, nameOf, messageIds, path });
   const firstEvent = entries[0]?.event ?? 1;
@@ -110,9 +114,11 @@ class Recorder {
 
   record(entry: TraceEntry): void {
     const { what, node, other } = entry;
+    // `perform`: a process gets an operation of the workload.
     const operation = what === 'perform' ? (entry.detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.id);
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
+    // Links drop all packets (`cut`), hold them back (`clog`), or become slow and lossy (`grey`).
     const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
     // A packet from a hidden node is kept, without an arrow, because its handler may send other packets.
     if (!isLinkFault && !(isShown(node) && (isShown(other) || what === 'receive'))) return;
@@ -185,6 +191,7 @@ class Recorder {
         break;
       }
       case 'heal':
+        // All faults end. A node that is down stays down until it boots.
         end((key) => !key.endsWith(' down'));
     }
   }

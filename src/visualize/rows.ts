@@ -1,4 +1,7 @@
-/** Turns trace entries into rows: links each packet to its sender, finds message ids, and marks routine events. */
+/**
+ * Turns trace entries into the rows of a sequence diagram: links each packet to its sender, and finds message ids.
+ * Timers and packets without any effect are marked `routine`, so that a viewer can hide them.
+ */
 import type { NodeId } from '../contract/index.ts';
 import { describeEvent, type NameOf, type PathStep } from '../run/index.ts';
 import { eventKinds, type TraceEntry } from '../simulator/engine/events.ts';
@@ -30,11 +33,13 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const { what, event, cause, atUs, node, other } = entry;
     const description = describeEvent(entry, nameOf);
     const eventRow = rows[rowOfEvent.get(event) ?? -1];
+    // A straggler is a copy of a packet that arrives much later.
     if (what === 'send' || what === 'duplicate' || what === 'straggler') {
       if (eventRow !== undefined) eventRow.text += `\n${description}`;
       if (what !== 'send') copied.set(`${event} ${other} ${contentOf(entry)}`, false);
       continue;
     }
+    // `perform`: the process gets an operation of the workload.
     const request = what === 'perform' ? (entry.detail as { kind: string }).kind : undefined;
     if (request === 'disconnect') offline.add(node);
     if (request === 'connect' || what === 'boot') offline.delete(node);
@@ -43,6 +48,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
     if (copied.has(packet)) copied.set(packet, true);
     const step = causes.get(`${event} ${description}`);
+    // Message ids look like `c1-7`. Those of the messages that tutti sends after the last fault begin with `probe-`.
     const words = new Set(`${description} ${step ?? ''} ${content}`.match(/probe-[\w~+-]+(?:\.\d+)?|c\d+-s?\d+/g));
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;
@@ -50,7 +56,8 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
     const label = isPacket
       ? packetLabel(entry, kind, messageIds)
-      : withoutSubject(step ?? description + unsynced, nameOf(node));
+      : withoutNodeName(step ?? description + unsynced, nameOf(node));
+    // A negative number marks an entry within an event, such as a lost packet.
     if (eventKinds[what].number >= 0) rowOfEvent.set(event, rows.length);
     rows.push({
       event,
@@ -99,9 +106,9 @@ function packetLabel({ detail, name = '' }: TraceEntry, kind: Row['kind'], messa
 }
 
 /** The column already names the node. */
-function withoutSubject(description: string, node: string): string {
-  const subject = [' reports ', ' is ', ': ', ' '].find((words) => description.startsWith(node + words));
-  return subject === undefined ? description : description.slice(node.length + subject.length);
+function withoutNodeName(description: string, node: string): string {
+  const separator = [' reports ', ' is ', ': ', ' '].find((words) => description.startsWith(node + words));
+  return separator === undefined ? description : description.slice(node.length + separator.length);
 }
 
 /** As JSON. Bytes are shown as text, with a dot for each one that cannot be printed. */

@@ -45,9 +45,13 @@ export function svgOf(timeline: Timeline): Markup {
 ${shapes}</svg>\n`;
 }
 
-/** Selects rows group by group in order of importance, latest rows first, until the picture is full. */
+/**
+ * A row is one line of the diagram. Selects rows group by group in order of importance, latest rows first, until the
+ * picture is full.
+ */
 export function mainRows(timeline: Timeline): number[] {
   const { rows } = timeline;
+  // The rank `cause` marks the events that led to the violation.
   const causes = rows.filter(({ rank }) => rank === 'cause');
   // Packets and reads also carry messages that have no part in the failure.
   const messageIds = new Set(
@@ -55,6 +59,7 @@ export function mainRows(timeline: Timeline): number[] {
   );
   const nodes = new Set(causes.map(({ node }) => node));
   const isAboutMessage = (row: Row) => row.messageIds.some((messageId) => messageIds.has(messageId));
+  // Events in which an involved node reports one of these messages, for example as delivered.
   const observationEvents = new Set(
     rows.flatMap((row) => (row.kind === 'observation' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
   );
@@ -65,6 +70,7 @@ export function mainRows(timeline: Timeline): number[] {
     ({ kind, event }) => kind === 'fault' || (kind !== 'observation' && endsOfFaults.has(event)),
     ({ kind, event }) => kind === 'packet' && observationEvents.has(event),
     (row) => isAboutMessage(row) && nodes.has(row.node),
+    // If no message is involved: everything except idle timers and heartbeats.
     ({ rank }) => messageIds.size === 0 && rank === 'normal',
   ];
   const chosen = new Set<number>();

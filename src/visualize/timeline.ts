@@ -10,7 +10,7 @@ export interface Timeline {
   readonly omitted: readonly string[];
 }
 
-/** An event, or a report or a lost packet within an event. */
+/** One line of the diagram: an event, or something within an event, such as a delivery or a lost packet. */
 export interface Row {
   readonly event: number;
   readonly atUs: number;
@@ -36,7 +36,7 @@ export interface Row {
 /** A fault with a duration. */
 export interface Span {
   readonly kind: 'down' | 'slow' | 'link';
-  /** For links: the smaller side. */
+  /** For a fault of links between two groups of nodes: the smaller group. */
   readonly nodes: readonly number[];
   readonly fromEvent: number;
   /** Undefined if it lasts until the end. */

@@ -68,14 +68,14 @@ class Lonely {
   reboot(): void {
     const { durable } = this.#recovered.log;
     this.#recovered = this.#world.recovered();
-    const { hardState, image, log } = this.#recovered;
+    const { hardState, stateBytes, log } = this.#recovered;
     // The log may be durable before its term. A leader of a lower term cannot be elected, so none appends to it.
     if (hardState.term < log.lastPosition.term) hardState.set({ term: log.lastPosition.term, vote: 0 });
     expect(log.last).toBeGreaterThanOrEqual(durable);
     // What was not durable may be there or not, and so may what it was to replace.
     this.entries = [...this.entries.slice(0, durable), ...log.slice(durable, log.last)];
     const expected = this.#stateAt(log.base.index);
-    this.#state = image === undefined ? expected : readState(this.#stateOptions, image)!;
+    this.#state = stateBytes === undefined ? expected : readState(this.#stateOptions, stateBytes)!;
     expect(writeState(this.#state)).toEqual(writeState(expected));
     this.#snapshots = this.#taker();
     this.#apply();
@@ -116,7 +116,7 @@ class Lonely {
       ...this.#world.options,
       log: this.#recovered.log,
       snapshotBytes: 1,
-      append: 2,
+      chunkEntries: 2,
       onTaken,
     });
   }

@@ -40,6 +40,7 @@ export const chatServer: Protocol<Packet> = {
   commands: {},
   observes: ['connected', 'disconnected', 'applied', 'memberJoined', 'memberLeft', 'readStarted', 'readReturned'],
   layout: (topology) => layout(topology, 'sync'),
+  // Lets the checker see which messages are durable.
   diskReader: (node) => (node.role === 'replica' ? new LogReader(server) : undefined),
   mutants: {
     'ack-before-sync': {

@@ -61,7 +61,7 @@ export class Server implements Process<Packet> {
   }
 
   receive(from: NodeId, packet: Packet): void {
-    // Clients retry.
+    // Packets that arrive during recovery are dropped; clients retry.
     if (!this.#isRecovered) return;
     switch (packet.kind) {
       case 'changes': {

@@ -1,7 +1,7 @@
 /**
- * A social feed, for contrast: gateways gossip posts, and clients show them as they arrive. There
- * is no order, retry or history. That is enough for a feed and wrong for a chat room: the
- * properties hold only if no packet is lost and posts are far apart.
+ * A social feed, for contrast: gateways gossip posts, and clients show them as they arrive. There is no order, retry or
+ * history. That is enough for a feed and wrong for a chat room: tutti's guarantees hold only if no packet is lost and
+ * posts are far apart.
  */
 import { LayoutError, type NodeSpec, type Protocol } from '../../contract/index.ts';
 import { client } from './client.ts';

@@ -1,11 +1,11 @@
 /**
- * **commands-applied**: once faults have ended, the voters, the shard of each room and its deletion match the
+ * Checks that once faults have ended, the voters, the shard of each room and its deletion match the
  * operators' last commands.
  *
- * A command lives in the memory of the process that got it. It is *binding* while that process runs,
- * however long it is cut off, and once its effect was seen. Otherwise it may take effect or not. A
- * binding command *supersedes* earlier ones to the same process, and all whose effect was seen before
- * it was given. Other commands race. In the end the state is that of a command that is not superseded.
+ * A command lives in the memory of the process that got it. A command is *binding* if that process still runs (even if
+ * it is partitioned), or if the command's effect was seen. Any other command may take effect or not. A binding command
+ * *supersedes* the earlier commands to the same process, and all commands whose effect was seen before it was given.
+ * The final state must match a command that is not superseded.
  */
 import type {
   Finding,
@@ -84,7 +84,7 @@ class CommandsApplied implements Property {
   readonly #replicas = new Map<number, NodeInfo[]>();
   readonly #voters = new Map<number, Register>();
   /** By shard, the newest log entry that was seen on the disks of a majority. */
-  readonly #agreedSlots = new Map<number, Slot>();
+  readonly #majorityHeads = new Map<number, Slot>();
   readonly #placements = new Map<RoomId, Register>();
   readonly #moveCounts = new Map<RoomId, number>();
   readonly #deletions = new Map<RoomId, Register>();
@@ -156,7 +156,7 @@ class CommandsApplied implements Property {
     for (const shard of this.#voters.keys()) {
       const voters = this.#votersOf(shard);
       const unmet = voters.unmet();
-      // A change waits for its new voters, and a retired one never comes.
+      // A change waits for its new voters, so it never ends if one of them is gone for good.
       const isImpossible = unmet.some((each) => this.#wantedVoters.get(each)?.some((id) => this.#retired.has(id)));
       if (unmet.length > 0 && !isImpossible)
         yield ['voters', this.#finding(`the voters of shard ${shard} are`, voters)];
@@ -170,11 +170,11 @@ class CommandsApplied implements Property {
     }
   }
 
-  #finding(subject: string, register: Register): Finding {
+  #finding(prefix: string, register: Register): Finding {
     const unmet = register.unmet();
     const wanted = unmet.map(({ node, value }) => `${value} (the last command to ${this.#namesOf([node])})`);
     return {
-      description: `${subject} ${register.value}, not ${wanted.join(' or ')}`,
+      description: `${prefix} ${register.value}, not ${wanted.join(' or ')}`,
       nodes: unmet.map(({ node }) => node),
     };
   }
@@ -208,12 +208,12 @@ class CommandsApplied implements Property {
     const register = getOrCreate(this.#voters, shard, initial);
     for (const { disk } of replicas) {
       const head = disk?.head();
-      const { epoch = 0, index = 0 } = this.#agreedSlots.get(shard) ?? {};
+      const { epoch = 0, index = 0 } = this.#majorityHeads.get(shard) ?? {};
       if (disk === undefined || head === undefined || (head.epoch - epoch || head.index - index) <= 0) continue;
       const sets = disk.votersAt(head);
       const holds = (id: NodeId) => this.#context.nodes[id]?.disk?.holds(head);
       if (!sets.every((set) => set.filter(holds).length * 2 > set.length)) continue;
-      this.#agreedSlots.set(shard, head);
+      this.#majorityHeads.set(shard, head);
       register.observe(describe(sets));
     }
     return register;

@@ -10,7 +10,7 @@ import { ConfigurationHistory, type VoterSets } from './state/configuration.ts';
 import { configurationOf, type Entry, messageOfEntry } from './state/entry.ts';
 import { segmentNumber, snapshotIndex } from './storage/files.ts';
 import { LogReader } from './storage/log-reader.ts';
-import { noCoverage, readSnapshot, type Snapshot, type SnapshotHeader, termInSnapshot } from './storage/snapshot.ts';
+import { noSnapshot, readSnapshot, type Snapshot, type SnapshotHeader, termInSnapshot } from './storage/snapshot.ts';
 
 interface DurableEntry {
   readonly index: number;
@@ -26,7 +26,7 @@ export class RoomsDiskReader implements DiskReader {
   readonly #snapshots = new Map<number, FileImage>();
   /** The last file that changed. Usually the next change is in the same one. */
   #lastSegment = { file: '', number: 0 };
-  #snapshotHeader = noCoverage as SnapshotHeader;
+  #snapshotHeader = noSnapshot as SnapshotHeader;
   #logReader = this.#newLogReader();
   #configurations: ConfigurationHistory;
   #isStale = false;
@@ -123,7 +123,7 @@ export class RoomsDiskReader implements DiskReader {
     this.#messages = [];
     this.#rooms = new Map();
     const snapshot = this.#newestSnapshot();
-    this.#snapshotHeader = snapshot ?? noCoverage;
+    this.#snapshotHeader = snapshot ?? noSnapshot;
     for (const { entry } of snapshot?.entries ?? []) this.#addMessage(entry);
     return this.#messages.length;
   }

@@ -1,7 +1,7 @@
 /**
- * The chat protocol: rooms on replicated shards, gateways, and clients that retry and resume. A
- * shard is a Raft group (Ongaro and Ousterhout 2014) of 1, 3, 5 or 7 voting replicas, plus spares.
- * The README in this folder explains how the parts work together.
+ * The chat protocol: rooms on replicated shards, gateways, and clients that retry and resume. A shard is a Raft group
+ * (Ongaro and Ousterhout 2014) of 1, 3, 5 or 7 voting replicas, plus spares: replicas that do not vote until an
+ * operator adds them.
  */
 import {
   type DiskReader,
@@ -22,7 +22,7 @@ import { bootReplica } from './replica/replica.ts';
 import { correctRules, type Rules } from './state/rules.ts';
 import { readSettings, settingDefinitions, shardOf } from './state/settings.ts';
 import { hardStateFiles } from './storage/hard-state.ts';
-import { format } from './storage/recovery.ts';
+import { initialFiles } from './storage/recovery.ts';
 import { admits } from './wire/admits.ts';
 import { codec } from './wire/codec.ts';
 import type { Packet } from './wire/packets.ts';
@@ -66,7 +66,7 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
           role: 'replica',
           shard,
           boot: (host) => bootReplica(host, options),
-          initialFiles: format,
+          initialFiles,
           reader: () => new RoomsDiskReader(shard, voters),
         };
       });
@@ -79,6 +79,7 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
       };
     }),
     ...Array.from({ length: clients }, (_, nth): NodeSpec<Packet> | ReadableSpec => {
+      // The first `durable` clients store their deliveries on disk.
       const isDurable = nth < settings.durable;
       const boot: NodeSpec<Packet>['boot'] = (host) =>
         new Client(host, { rules, settings, gateways, rooms, isDurable });
@@ -142,7 +143,7 @@ const sometimes = [
   'signal-dropped',
 ];
 
-/** The protocol with these rules (its safety decisions, as functions). A mutant replaces one of them by a bug. */
+/** The protocol with these rules (its safety decisions, as functions). A mutant is a variant in which one has a bug. */
 export function roomsWith(rules: Rules): Protocol<Packet> {
   return {
     name: 'rooms',
@@ -177,12 +178,12 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'leaderHint',
       'hello',
       'helloResponse',
-      // A removed voter may never learn of its removal, and goes on asking for pre-votes (thesis, section 4.2.3).
+      // A removed voter may never learn of its removal, and goes on asking for pre-votes (Ongaro's thesis, 4.2.3).
       'requestVote',
       'requestVoteResponse',
     ],
     properties: [commandsApplied],
-    // The damage that the protocol must survive.
+    // The damage that the protocol must survive: one corrupted copy of each entry, and the loss of a minority.
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
     commands: {
       gateway: [
@@ -190,6 +191,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
         { name: 'serve' },
         { name: 'move', arguments: { room: 'room', to: 'shard' } },
         { name: 'delete', arguments: { room: 'room' }, followedBy: 'create' },
+        // `next room`: the deleted room's name with a new generation number, such as `general~2`.
         { name: 'create', arguments: { room: 'next room' } },
       ],
       replica: [{ name: 'voters', arguments: { replicas: 'replicas' } }, { name: 'lead' }, { name: 'drain' }],

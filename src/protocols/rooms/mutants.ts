@@ -1,6 +1,6 @@
 /**
- * Mutants: variants of the protocol with a known bug, most of them from other systems. Each replaces a rule, or wraps
- * the processes of a role. The summaries cite the original reports.
+ * Mutants: variants of the protocol with a known bug, most of them from other systems. Each replaces a rule (a function
+ * with a part of the safety logic), or wraps the processes of a role. The summaries cite the original reports.
  */
 import {
   type Disk,
@@ -244,6 +244,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
     breaks: ['liveness', ...lossProperties],
     wrap: ['replica', onDisk(forgetsRenames)],
   },
+  // The nonce is the random number that identifies a client's process.
   'nonce-from-wall-clock': {
     summary: 'A client identifies its process by the time of its start, and a stopped clock gives the same time twice.',
     breaks: ['persisted', 'exactly-once', 'all-or-nothing'],
@@ -331,7 +332,10 @@ export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly
   return Object.fromEntries(Object.entries(table).map(([name, entry]) => [name, asMutant(entry)]));
 }
 
-/** A client that accepts pages of its former connections as the next messages, whatever they contain. */
+/**
+ * A client that accepts pages (packets of consecutive messages) of its former connections as the next messages,
+ * whatever they contain.
+ */
 function acceptsStaleConnection(boot: Boot): Boot {
   return (host) => {
     const heads = new Map<RoomId, number>();
@@ -357,7 +361,7 @@ function acceptsStaleConnection(boot: Boot): Boot {
 }
 
 /**
- * A gateway that sends every second page (a packet of consecutive messages) to a client's former connection, and never
+ * A gateway that sends every second page to a client's former connection, and never
  * repeats one.
  */
 function mixesConnections(boot: Boot): Boot {
@@ -386,9 +390,9 @@ function mixesConnections(boot: Boot): Boot {
   };
 }
 
-/** A process whose disk is wrapped by `driver`. */
-function onDisk(driver: (disk: Disk) => Disk): (boot: Boot) => Boot {
-  return (boot) => (host) => boot(hostWith(host, { disk: driver(host.disk) }));
+/** A process whose disk is wrapped by `wrapDisk`. */
+function onDisk(wrapDisk: (disk: Disk) => Disk): (boot: Boot) => Boot {
+  return (boot) => (host) => boot(hostWith(host, { disk: wrapDisk(host.disk) }));
 }
 
 /** A process that does not draw the random number `name`, but computes it. The result is at least 0 and below 1. */

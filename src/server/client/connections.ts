@@ -48,6 +48,7 @@ const tickMs = 500;
 const maxTicks = (3 * keepAliveMs) / tickMs;
 const maxWaiting = 16;
 const maxBufferedBytes = 1 << 20;
+/** Close codes after which a retry would fail in the same way. */
 const finalCodes: readonly number[] = [closeCodes.token, closeCodes.version, closeCodes.packet];
 
 export class Connections {

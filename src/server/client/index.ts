@@ -55,7 +55,7 @@ export interface ConnectOptions {
   readonly timeoutMs?: number;
   /** The cluster's protocol, if it is not `rooms`. Its clients get no disk. */
   readonly protocol?: Protocol;
-  /** Receives all observations of the protocol, for example to record them for `tutti check`. */
+  /** Receives all events that the protocol reports, for example to record them for `tutti check`. */
   readonly observer?: Partial<Observer>;
 }
 
@@ -151,7 +151,7 @@ class Session implements ChatClient {
       observers: [options.observer ?? {}, this.#observer(options)],
     });
     this.#process = boot(this.#host, welcome, options);
-    // A position from another cluster would silently skip messages. A read returns the room's last position.
+    // A position from another cluster would silently skip messages. So read each room's last position, and compare.
     for (const [read, [room, from]] of Object.entries(options.after ?? {}).entries()) {
       if (from > 0) this.#process.perform?.({ kind: 'read', read, room, from, limit: 1 });
     }
@@ -237,13 +237,16 @@ function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }:
   const own = protocol?.layout(topologyOf(shape))[id - 1];
   if (own !== undefined) return own.boot(host);
   const settings = shape.settings as Settings;
+  // `flight` is the most requests in one packet. They must fit into a frame.
   const flight = Math.min(settings.flight, Math.floor(maxFrameBytes / (maxTextBytes + overheadBytes)));
   return new Client(host, {
+    // Tests replace these safety functions with buggy ones.
     rules: correctRules,
     settings: { ...settings, flight },
     rooms: shape.rooms,
     isDurable: false,
     gateways: urls.map(([gateway]) => gateway),
+    // Every user is a member from the start, which is join number 0.
     cursors: Object.entries(after).map(([room, position]) => ({ room, joinNumber: 0, position })),
   });
 }

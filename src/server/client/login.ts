@@ -12,7 +12,7 @@ export const keepAliveMs = 3_000;
 /** The id of a message is `USER:RANDOM`. */
 export const maxIdBytes = 100;
 
-/** Why a server closes a connection. A retry can succeed only after `taken`. */
+/** Why a server closes a connection. A retry can succeed only after `taken`: the token is in use. */
 export const closeCodes = { token: 4001, version: 4002, packet: 4003, taken: 4004 } as const;
 
 /** A topology with a fixed number of client nodes, called slots. Every slot is a member of every room. */

@@ -8,7 +8,7 @@ interface Fault {
   end(): unknown;
 }
 
-/** Pauses and cuts last from less than an election timeout to several. */
+/** Pauses and partitions (`cut`) last from less than an election timeout to several. */
 const randomDurationMs = () => randomInt(100, 1_100);
 
 const pick = <Item>(items: readonly Item[]): Item => items[randomInt(items.length)]!;
@@ -34,6 +34,7 @@ export const faults = {
   },
   cut({ proxies }, name) {
     const ends = pick([['from'], ['to'], ['from', 'to']] as const);
+    // The proxies hold bytes back (`silent`), or close their connections (`reset`).
     const state = pick(['silent', 'reset'] as const);
     const chosen = proxies.filter((proxy) => ends.some((end) => proxy[end] === name));
     if (!chosen.some(({ isInUse }) => isInUse)) return undefined;

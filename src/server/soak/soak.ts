@@ -22,20 +22,22 @@ export interface SoakOptions {
   /** Must be new or empty. */
   readonly folder: string;
   readonly forMs: number;
+  /** The name of a variant of the protocol with a known bug, to run in place of the correct one. */
   readonly mutant: string | undefined;
   readonly signal: AbortSignal;
-  readonly onProgress: (figures: SoakFigures) => void;
+  readonly onProgress: (stats: SoakStats) => void;
 }
 
-export interface SoakFigures {
+export interface SoakStats {
   /** A fault counts once a message that was sent after its end is accepted. */
   readonly faults: Readonly<Record<FaultKind, number>>;
+  /** For how long faults were injected. */
   readonly faultsMs: number;
   readonly outcomes: Readonly<Record<Outcome, number>>;
   readonly elections: number;
 }
 
-export interface SoakResult extends SoakFigures {
+export interface SoakResult extends SoakStats {
   readonly history: string;
   readonly log: string;
   /** Whether the clients had time to read everything after the restart. */
@@ -106,14 +108,14 @@ class Soak {
     const history = join(this.#options.folder, 'history.jsonl');
     writeWhole(history, this.#allLines(), privateFileMode);
     const problems = [...this.#cluster.crashes, ...this.#problems];
-    return { ...this.#figures, history, log: this.#log, isFinished, problems };
+    return { ...this.#stats, history, log: this.#log, isFinished, problems };
   }
 
   get #isStopped(): boolean {
     return this.#options.signal.aborted || this.#hasHistoryFailed || this.#cluster.crashes.length > 0;
   }
 
-  get #figures(): SoakFigures {
+  get #stats(): SoakStats {
     const { outcomes } = this.#clients;
     return { faults: this.#faults, faultsMs: this.#faultsMs, outcomes, elections: this.#cluster.leaders.length };
   }
@@ -142,12 +144,12 @@ class Soak {
       const endMs = () => forMs + (this.#faults[kind] < minFaults(forMs) ? maxOvertimeMs : 0);
       let dueMs = randomInt(1_500);
       for (; this.#faultsMs < endMs() && !this.#isStopped && this.#problems.size === 0; await sleep(20)) {
-        // On a slow machine, restarts would take the time of the other faults.
+        // No kind may get far ahead: on a slow machine, restarts would leave no time for the other faults.
         const isAhead = this.#faults[kind] > Math.min(...Object.values(this.#faults)) + 1;
         if (isAhead || this.#faultsMs < dueMs || !(await this.#inject(kind))) continue;
         this.#faults[kind]++;
         dueMs += randomInt(1_500, 3_500);
-        onProgress(this.#figures);
+        onProgress(this.#stats);
       }
     };
     await Promise.all((Object.keys(faults) as FaultKind[]).map(repeat)).finally(() => clearInterval(sendTimer));
@@ -177,17 +179,17 @@ class Soak {
     return !this.#isStopped;
   }
 
-  /** Waits until nothing is missing. The timeout counts ticks, so a pause of this process does not trigger it. */
+  /** Waits until nothing is missing. The timeout counts polls, so a pause of this process does not trigger it. */
   async #waitFor(goal: string, missing: () => number, maxIdleMs = stallTimeoutMs.clients): Promise<boolean> {
-    const tickMs = 20;
+    const pollMs = 20;
     for (let idleMs = 0; missing() > 0 && !this.#isStopped; ) {
       if (idleMs >= maxIdleMs) {
         this.#problems.add(`no progress in ${maxIdleMs / 1_000}s of waiting for ${goal}`);
         return false;
       }
       const before = missing();
-      await sleep(tickMs);
-      idleMs = missing() === before ? idleMs + tickMs : 0;
+      await sleep(pollMs);
+      idleMs = missing() === before ? idleMs + pollMs : 0;
     }
     return !this.#isStopped;
   }
@@ -199,7 +201,7 @@ class Soak {
   *#allLines(): Generator<string> {
     for (const file of [this.#config.pathOf('clients.jsonl'), ...this.#cluster.histories.filter(exists)])
       for (const line of readCompleteLines(file)) yield `${line}\n`;
-    // A follower may lag at the final kill. The `left` excuses it from the remaining messages.
+    // A follower may lag at the final kill. After a line `left`, the checker expects no more messages there.
     for (const [node, { websocket }] of Object.entries(this.#config.nodes))
       for (const room of websocket ? [] : this.#config.topology.rooms)
         yield `${JSON.stringify({ event: 'left', node, room })}\n`;

@@ -23,7 +23,7 @@ class Viewer {
   readonly #canvas: HTMLCanvasElement;
   readonly #mainRows: ReadonlySet<number>;
   #diagram: Diagram;
-  /** The index of a row. It is always shown. */
+  /** The index of the selected row (a line of the diagram). No filter hides it. */
   #selected: number;
 
   constructor(section: HTMLElement, timeline: Timeline) {
@@ -141,6 +141,7 @@ class Viewer {
       if (node !== '' && row.node >= 0 && ![row.node, rows[row.sentIn ?? -1]?.node].includes(Number(node)))
         return false;
       if (message !== '') return row.kind === 'fault' || row.messageIds.includes(message);
+      // `routine` rows are timers and heartbeats without any further effect.
       return level === 'main' && node === '' ? this.#mainRows.has(index) : level === 'all' || row.rank !== 'routine';
     };
     this.#diagram = new Diagram(this.#timeline, selectRows(this.#timeline, isShown), this.#scroller.clientWidth);
@@ -218,6 +219,7 @@ function canvasPen(context: CanvasRenderingContext2D): Pen {
       context.fill();
     },
     text(x, y, text, color) {
+      // An outline in the background colour keeps the text readable over lines.
       use('paper', 4);
       context.strokeText(text, x, y + 4);
       use(color);

@@ -11,7 +11,7 @@ import { type Colors, formatCount, pluralize } from '../../../report/format.ts';
 import { checkText } from '../../../report/index.ts';
 import { section } from '../../../report/sections.ts';
 import { InputError } from '../../../scenario/errors.ts';
-import { maxSoakMinutes, minFaults, type SoakFigures, type SoakResult, soak } from '../../../server/soak/soak.ts';
+import { maxSoakMinutes, minFaults, type SoakResult, type SoakStats, soak } from '../../../server/soak/soak.ts';
 import { pickOne } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { defaultFolder, defineCommand, mutantOption, parseMs } from '../../options.ts';
@@ -54,7 +54,7 @@ export const soakCommand = defineCommand({
     const interrupts = watchInterrupts([...stopSignals, 'SIGHUP'], () => stop.abort());
     try {
       terminal.progress(`starting a cluster in ${folder}`);
-      const onProgress = (figures: SoakFigures) => terminal.progress(faultsText(figures));
+      const onProgress = (stats: SoakStats) => terminal.progress(faultsText(stats));
       const result = await soak({ folder, forMs, mutant, signal: stop.signal, onProgress });
       const checked = checkFiles([result.history], { isUnfinished: !result.isFinished }, terminal);
       const verdict = verdictOf(result, checked, forMs);
@@ -73,7 +73,7 @@ function verdictOf({ problems, isFinished, faults }: SoakResult, { verdict }: Ch
   return Math.min(...Object.values(faults)) < minFaults(forMs) ? 'vacuous' : verdict;
 }
 
-function faultsText({ faults, faultsMs }: SoakFigures): string {
+function faultsText({ faults, faultsMs }: SoakStats): string {
   const counts = Object.entries(faults).map(([kind, count]) => pluralize(count, kind));
   return `${counts.join(', ')} in ${Math.round(faultsMs / 1_000)}s`;
 }

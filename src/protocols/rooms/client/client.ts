@@ -1,7 +1,7 @@
 /**
  * A chat client. It is connected to one gateway at a time, and repeats its requests until they are
  * committed. While its user is offline, requests wait in memory. A durable client stores delivered
- * messages on disk.
+ * messages on disk. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import { messageOf } from '../../../bytes/index.ts';
 import type { Host, NodeId, Operation, Outcome, Process, RoomId } from '../../../contract/index.ts';
@@ -17,11 +17,12 @@ import { ClientStore } from './store.ts';
 /** While the leader rejects requests as busy, the limit of the outbox (unanswered requests) is divided by this. */
 const busyDivisor = 8;
 
-/** The most pages (packets of consecutive messages) to keep until the gateway's `helloResponse` arrives. */
+/** The most pages (packets of consecutive messages) to keep until the gateway accepts the connection. */
 const maxEarlyPages = 4;
 const noPages: readonly never[] = [];
 
 export interface ClientOptions {
+  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   readonly settings: Settings;
   readonly gateways: readonly NodeId[];
@@ -226,7 +227,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     const { room } = request;
     const outbox = this.#outboxOf(room);
     const head = this.#rooms.headOf(room);
-    // After this many messages of others, the session has expired.
+    // A session expires after `settings.sessions` requests of other clients.
     const isIdle = outbox !== undefined && head - outbox.lastUsedAt >= this.#options.settings.sessions;
     if (isIdle || !this.#rooms.isFollowing(room)) outbox?.renewSession();
     outbox?.add(request, head);

@@ -21,6 +21,7 @@ export interface ConnectionOwner {
 export interface ClientConnectionOptions {
   readonly host: Host<Packet>;
   readonly settings: Settings;
+  /** A random number that identifies the client's process. */
   readonly nonce: number;
   readonly gateways: readonly NodeId[];
   readonly owner: ConnectionOwner;

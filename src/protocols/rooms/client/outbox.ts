@@ -2,8 +2,8 @@
  * A client's unanswered requests to one room. They are numbered within a session of the room, and repeated, through any
  * gateway, until they are known to be committed. If the session has expired, the client asks which of its requests were
  * applied, and sends the others in a new session. An outcome stays unknown only if the room no longer keeps the
- * messages of that time. Progress reports carry a digest of the requests, because another process may have used the
- * same numbers.
+ * messages of that time. Confirmations carry a digest (a running hash) of the requests, because another process may
+ * have used the same numbers. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, Outcome, RoomId } from '../../../contract/index.ts';
 import type { Request } from '../state/entry.ts';
@@ -13,6 +13,7 @@ import type { Packet, PacketOf, SessionProgress } from '../wire/packets.ts';
 
 export interface OutboxOptions {
   readonly host: Host<Packet>;
+  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   /** A random number that identifies the client's process. */
   readonly nonce: number;
@@ -24,7 +25,10 @@ export interface OutboxOptions {
 
 interface PendingRequest {
   readonly request: Request;
-  /** A lower bound: a position that the room had reached before the request. A message gets a higher position. */
+  /**
+   * A position (a message's number in the room) that the room had reached before the request. The request's message
+   * gets a higher one.
+   */
   readonly floor: number;
 }
 
@@ -154,7 +158,10 @@ export class Outbox {
     this.send();
   }
 
-  /** Learns the state of the session from a linearizable read. */
+  /**
+   * Learns the state of the session from a linearizable read. `isExact`: no request after `through` was applied.
+   * `isComplete`: at least no message was.
+   */
   onSessionStatus(packet: PacketOf<'sessionStatusResponse'>): void {
     const { session, isOpen, isExact, isComplete, through, joinRequest } = packet;
     if (!this.#isSessionUncertain || session !== this.#session) return;
@@ -209,8 +216,8 @@ export class Outbox {
   }
 
   /**
-   * The requests for one packet. A join or leave is the last one, because no message would show whether it was
-   * applied.
+   * The requests for one packet. A join or leave ends the packet: if the session expires, only the current membership
+   * shows whether it was applied.
    */
   #nextBatch(): readonly PendingRequest[] {
     const batch = this.#pending.slice(0, this.#options.maxPerPacket);

@@ -1,7 +1,8 @@
 /**
  * A client's delivery state: one cursor per room and membership. Each message is delivered once and in order, even if
  * pages (packets of consecutive messages) arrive late, twice or out of order. Pages that arrive early wait, up to a
- * window. A durable client delivers a message when it is on disk.
+ * window. A durable client delivers a message when it is on disk. `observe.sometimes` marks rare paths, to measure test
+ * coverage.
  */
 import type { Message, Observer, RoomId } from '../../../contract/index.ts';
 import type { DeliveryRules } from '../state/rules.ts';
@@ -35,6 +36,7 @@ interface RoomCursor {
 
 export interface ClientRoomsOptions {
   readonly observe: Observer;
+  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   /** Most messages that a gateway sends beyond the acknowledged cursor. */
   readonly window: number;
@@ -44,7 +46,9 @@ export interface ClientRoomsOptions {
   };
 }
 
-/** The most requests without an answer: the room may be deleted. If not, the next hello triggers retransmission. */
+/**
+ * The most requests without an answer: the room may be deleted. If not, the next keep-alive triggers retransmission.
+ */
 const maxRequests = 4;
 
 /** Shared by all cursors, because most never need a list of their own. */
@@ -105,7 +109,10 @@ export class ClientRooms {
     this.#leftRooms?.delete(name);
   }
 
-  /** Returns whether more messages are missing. */
+  /**
+   * Returns whether more messages are missing. The page's membership began after position `since`, and the room retains
+   * the positions `oldest` to `head`.
+   */
   takePage(page: Page): boolean {
     const { room: name, joinNumber, since, from, head, oldest } = page;
     let room = this.#latestRoom?.room === name ? this.#latestRoom : this.#rooms.get(name);

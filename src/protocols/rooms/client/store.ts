@@ -20,7 +20,7 @@ import type { Cursor } from '../wire/packets.ts';
 const storeFile = 'store';
 const temporaryFile = 'store.partial';
 
-/** A received message; without `bytes`, only a cursor. */
+/** A received message; without `bytes`, only a cursor. `joinNumber` tells a client's memberships of a room apart. */
 export interface StoredRecord extends Cursor {
   readonly bytes?: Uint8Array;
 }
@@ -167,7 +167,7 @@ function ifSuccessful<Value = undefined>(next: (value: Value) => void) {
   };
 }
 
-/** Tells the checker which messages a client has durably received. */
+/** Tells the checker which messages a client has durably received. A `Slot` is a message's index in the file. */
 export class ClientStoreReader implements DiskReader {
   readonly #image = new FileImage();
   #end = 0;

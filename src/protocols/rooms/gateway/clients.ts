@@ -1,6 +1,6 @@
 /**
  * The connections of a gateway's clients. Each client has one, the newest; packets of earlier ones
- * are ignored. A silent client is disconnected.
+ * are ignored. A silent client is disconnected. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
@@ -78,7 +78,7 @@ export class Connection implements ClientProcess {
   }
 }
 
-/** Distinguishes packets for a connection from packets for the client's earlier ones. */
+/** A gateway puts these on packets, so that a client can ignore packets for its earlier connections. */
 export interface GatewayEpoch {
   /** Names the gateway's process. Random, below 2^31. */
   readonly gatewayId: number;
@@ -137,7 +137,7 @@ export class GatewayClients implements GatewayEpoch {
       this.#host.send(client, { kind: 'redirect', nonce: packet.nonce, connectionNumber: packet.connectionNumber });
       return undefined;
     }
-    if (isNew && !this.#admits()) return undefined;
+    if (isNew && !this.#mayAcceptConnection()) return undefined;
     if (connection === undefined) {
       if (known !== undefined) this.#onClosed(known);
       connection = new Connection(client, packet);
@@ -159,6 +159,7 @@ export class GatewayClients implements GatewayEpoch {
     }
   }
 
+  /** Ends a `drain`. */
   serve(): void {
     this.#isDraining = false;
   }
@@ -169,7 +170,7 @@ export class GatewayClients implements GatewayEpoch {
   }
 
   /** Limits new connections per heartbeat, so that a reconnect storm does not block connected clients. */
-  #admits(): boolean {
+  #mayAcceptConnection(): boolean {
     const { arrivals: maxNewConnections, heartbeatUs } = this.#settings;
     const nowUs = this.#host.monotonicUs();
     if (nowUs - this.#windowStartUs >= heartbeatUs) {

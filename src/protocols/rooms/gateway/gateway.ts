@@ -5,6 +5,7 @@
  *
  * An *effect* is the change that a committed log entry made to a room. A client numbers its requests within a
  * *session*, and the session's *progress* says how many are committed. A `nonce` identifies a client's process.
+ * `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId, Operation, Process, RoomId } from '../../../contract/index.ts';
 import type { Effect } from '../state/entry.ts';
@@ -17,6 +18,7 @@ import { GatewayRoom } from './room.ts';
 import { GatewayShard, RoutingTable, type ShardOptions } from './shard.ts';
 
 export interface GatewayOptions {
+  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   readonly settings: Settings;
   readonly shards: readonly Omit<ShardOptions, 'settings'>[];
@@ -245,7 +247,7 @@ export class Gateway implements Process<Packet> {
   #applyEffect(shard: GatewayShard, { room: name, sender, change }: Effect, client: NodeId): void {
     const connection = this.#clients.get(client);
     if (sender !== undefined && connection?.nonce === sender.nonce) {
-      // All messages of a session have positions above its `floor`. Only the effect that opens the session has it.
+      // All messages of a session have positions above its `floor`. Only `sessionOpened` carries that number.
       const floor = change.kind === 'sessionOpened' ? change.floor : 0;
       const { session, number: through, digest } = sender;
       connection.recordProgress({ room: name, session, floor, through, digest });
@@ -300,7 +302,7 @@ export class Gateway implements Process<Packet> {
   }
 }
 
-/** Members shown as typing per room and window, and names in an answer about presence. */
+/** The most members shown as typing per room and time window, and the most names in an answer about presence. */
 const maxNames = 3;
 
 export interface GatewaySignalsOptions {
@@ -384,8 +386,9 @@ export class GatewaySignals {
   /** Whether this many more packets may go to clients in the current window. */
   #hasBudget(packets: number): boolean {
     const { host, settings } = this.#options;
+    const { signals: maxPackets } = settings;
     this.#renewWindow();
-    const isAllowed = this.#sentInWindow + packets <= settings.signals;
+    const isAllowed = this.#sentInWindow + packets <= maxPackets;
     if (isAllowed) this.#sentInWindow += packets;
     else host.observe.sometimes('signal-dropped');
     return isAllowed;

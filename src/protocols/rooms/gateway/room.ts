@@ -2,7 +2,8 @@
  * A room at a gateway: its newest messages, and the members connected here. Each member has one cursor, for catching up
  * and for live messages alike. The gateway sends pages (runs of consecutive messages) from there, at most a window
  * ahead of what the client has acknowledged. A slow client misses nothing and delays nobody. Messages that the gateway
- * does not have are fetched from a replica, once for all members.
+ * does not have are fetched from a replica, once for all members. `observe.sometimes` marks rare paths, to measure test
+ * coverage.
  */
 import { messageOf } from '../../../bytes/index.ts';
 import type { Host, Message, NodeId, RoomId } from '../../../contract/index.ts';
@@ -13,9 +14,9 @@ import type { Cursor, Packet, PacketOf, Page } from '../wire/packets.ts';
 import type { Connection, GatewayEpoch } from './clients.ts';
 
 /** A member that is connected here, and how far it has got. A position numbers the messages of a room, from 1. */
-interface Reader {
+interface Subscriber {
   readonly connection: Connection;
-  /** The client's membership, which began after position `since`. */
+  /** Identifies the client's membership: a later join has a higher number. It began after position `since`. */
   readonly joinNumber: number;
   readonly since: number;
   /** The client has delivered up to here. */
@@ -38,15 +39,17 @@ const maxFetchedPages = 8;
 export interface GatewayRoomOptions {
   readonly host: Host<Packet>;
   readonly settings: Settings;
+  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   readonly room: RoomId;
+  /** Put on each page, so that a client can tell pages for its earlier connections. */
   readonly gatewayEpoch: GatewayEpoch;
   readonly requestPage: (packet: PacketOf<'fetch'>) => void;
 }
 
 export class GatewayRoom {
   readonly #options: GatewayRoomOptions;
-  readonly #readers = new Map<NodeId, Reader>();
+  readonly #subscribers = new Map<NodeId, Subscriber>();
   /** Positions of the room's newest message, and of the oldest that the replicas keep. */
   #head = 0;
   #oldest = 1;
@@ -66,21 +69,21 @@ export class GatewayRoom {
 
   /** Whether no member is connected here. */
   get isIdle(): boolean {
-    return this.#readers.size === 0;
+    return this.#subscribers.size === 0;
   }
 
   get size(): number {
-    return this.#readers.size;
+    return this.#subscribers.size;
   }
 
   has(client: NodeId): boolean {
-    return this.#readers.has(client);
+    return this.#subscribers.has(client);
   }
 
   /** At most `limit` of the members here. */
   members(limit: number): readonly NodeId[] {
     const some: NodeId[] = [];
-    for (const client of this.#readers.keys()) {
+    for (const client of this.#subscribers.keys()) {
       if (some.length >= limit) break;
       some.push(client);
     }
@@ -90,7 +93,7 @@ export class GatewayRoom {
   /** Tells members who have all messages that another one is typing. */
   showTyping(typing: PacketOf<'typing'>): void {
     const { host } = this.#options;
-    for (const [client, { sent }] of this.#readers) {
+    for (const [client, { sent }] of this.#subscribers) {
       if (client !== typing.client && sent >= this.#head) host.send(client, typing);
     }
   }
@@ -98,12 +101,12 @@ export class GatewayRoom {
   /** Forgets the room, but keeps the cursors of its members for when it is looked up again. */
   close(): void {
     const { room } = this.#options;
-    for (const { acknowledged: position, connection, joinNumber } of this.#readers.values()) {
+    for (const { acknowledged: position, connection, joinNumber } of this.#subscribers.values()) {
       const others = connection.cursors.filter((known) => known.room !== room);
       connection.cursors = [...others, { room, joinNumber, position }];
       connection.rooms = connection.rooms.filter((name) => name !== room);
     }
-    this.#readers.clear();
+    this.#subscribers.clear();
   }
 
   advanceHead(head: number): void {
@@ -124,30 +127,30 @@ export class GatewayRoom {
   /** Ignores a membership that is known, or older than the known one. */
   addMember(connection: Connection, { joinNumber, since }: Member): void {
     const { room } = this.#options;
-    const known = this.#readers.get(connection.client);
+    const known = this.#subscribers.get(connection.client);
     if (known?.connection === connection && known.joinNumber >= joinNumber) return;
     const cursor = reportedCursor(room, connection);
     const from = cursor?.joinNumber === joinNumber ? cursor.position : since;
-    const reader = { connection, joinNumber, since, acknowledged: from, sent: from, sentAtHello: from };
-    this.#readers.set(connection.client, reader);
+    const subscriber = { connection, joinNumber, since, acknowledged: from, sent: from, sentAtHello: from };
+    this.#subscribers.set(connection.client, subscriber);
     if (!connection.rooms.includes(room)) connection.rooms = [...connection.rooms, room];
   }
 
   /** Ends the membership with this join number, or any if none is given. */
   removeMember(client: NodeId, joinNumber = Number.POSITIVE_INFINITY): void {
-    const reader = this.#readers.get(client);
-    if (reader === undefined || reader.joinNumber > joinNumber) return;
-    this.#readers.delete(client);
-    reader.connection.rooms = reader.connection.rooms.filter((name) => name !== this.#options.room);
+    const subscriber = this.#subscribers.get(client);
+    if (subscriber === undefined || subscriber.joinNumber > joinNumber) return;
+    this.#subscribers.delete(client);
+    subscriber.connection.rooms = subscriber.connection.rooms.filter((name) => name !== this.#options.room);
   }
 
   /** `isIncomplete`: the client misses messages after `cursor`. */
   acknowledge(client: NodeId, joinNumber: number, cursor: number, isIncomplete: boolean): void {
-    const reader = this.#readers.get(client);
-    if (reader?.joinNumber !== joinNumber) return;
-    advanceCursor(reader, cursor);
-    if (isIncomplete) reader.sent = reader.acknowledged;
-    this.#advance(reader);
+    const subscriber = this.#subscribers.get(client);
+    if (subscriber?.joinNumber !== joinNumber) return;
+    advanceCursor(subscriber, cursor);
+    if (isIncomplete) subscriber.sent = subscriber.acknowledged;
+    this.#advance(subscriber);
   }
 
   /**
@@ -155,13 +158,13 @@ export class GatewayRoom {
    * lost, and are retransmitted.
    */
   resume(connection: Connection): void {
-    const reader = this.#readers.get(connection.client);
-    if (reader === undefined) return;
+    const subscriber = this.#subscribers.get(connection.client);
+    if (subscriber === undefined) return;
     const cursor = reportedCursor(this.#options.room, connection);
-    if (cursor?.joinNumber === reader.joinNumber) advanceCursor(reader, cursor.position);
-    if (reader.acknowledged < reader.sentAtHello) reader.sent = reader.acknowledged;
-    this.#advance(reader);
-    reader.sentAtHello = reader.sent;
+    if (cursor?.joinNumber === subscriber.joinNumber) advanceCursor(subscriber, cursor.position);
+    if (subscriber.acknowledged < subscriber.sentAtHello) subscriber.sent = subscriber.acknowledged;
+    this.#advance(subscriber);
+    subscriber.sentAtHello = subscriber.sent;
   }
 
   addFetched(packet: PacketOf<'fetchResponse'>): void {
@@ -180,28 +183,28 @@ export class GatewayRoom {
 
   /** Sends each member its next pages. */
   advance(): void {
-    for (const reader of this.#readers.values()) this.#advance(reader);
+    for (const subscriber of this.#subscribers.values()) this.#advance(subscriber);
   }
 
-  #advance(reader: Reader): void {
+  #advance(subscriber: Subscriber): void {
     const { host, settings, room, rules } = this.#options;
     const { page, window } = settings;
-    while (reader.sent < this.#head) {
-      const from = Math.max(reader.sent + 1, this.#oldest);
-      const inFlight = from - 1 - Math.max(reader.acknowledged, this.#oldest - 1);
+    while (subscriber.sent < this.#head) {
+      const from = Math.max(subscriber.sent + 1, this.#oldest);
+      const inFlight = from - 1 - Math.max(subscriber.acknowledged, this.#oldest - 1);
       const limit = Math.min(page, window - inFlight, this.#head + 1 - from);
       if (limit <= 0) {
-        advanceCursor(reader, rules.resumePoint(reader.acknowledged, this.#head));
+        advanceCursor(subscriber, rules.resumePoint(subscriber.acknowledged, this.#head));
         return;
       }
-      const packet = this.#pageFor(reader, from, limit);
+      const packet = this.#pageFor(subscriber, from, limit);
       if (packet === undefined) {
         this.#fetch(from, from + window - inFlight - 1);
         return;
       }
-      reader.sent = from + packet.page.items.length - 1;
-      reader.connection.takeProgress(room);
-      host.send(reader.connection.client, packet);
+      subscriber.sent = from + packet.page.items.length - 1;
+      subscriber.connection.takeProgress(room);
+      host.send(subscriber.connection.client, packet);
     }
   }
 
@@ -236,9 +239,10 @@ export class GatewayRoom {
   }
 
   /** Undefined if the messages have to be fetched. */
-  #pageFor({ connection, joinNumber, since }: Reader, from: number, limit: number): PacketOf<'page'> | undefined {
+  #pageFor({ connection, joinNumber, since }: Subscriber, from: number, limit: number): PacketOf<'page'> | undefined {
     const { room, gatewayEpoch } = this.#options;
     const { gatewayId, connectionEpoch } = gatewayEpoch;
+    // A page also tells the client how many of its own requests are committed.
     const progress = connection.progressIn(room);
     const latest = this.#latestPage;
     if (
@@ -263,7 +267,7 @@ function reportedCursor(room: RoomId, { cursors }: Connection): Cursor | undefin
   return cursors.find((cursor) => cursor.room === room);
 }
 
-function advanceCursor(reader: Reader, cursor: number): void {
-  reader.acknowledged = Math.max(reader.acknowledged, cursor);
-  reader.sent = Math.max(reader.sent, reader.acknowledged);
+function advanceCursor(subscriber: Subscriber, cursor: number): void {
+  subscriber.acknowledged = Math.max(subscriber.acknowledged, cursor);
+  subscriber.sent = Math.max(subscriber.sent, subscriber.acknowledged);
 }

@@ -1,8 +1,8 @@
 /**
  * A gateway's view of one shard: its leader, and the newest effects (changes that committed entries made to rooms). The
  * gateway subscribes at the leader periodically; if the leader is silent, at all replicas. When a client connects, the
- * gateway looks up its memberships, and from then on follows the effects. Both refer to a log index, so a client that
- * has left never sees later messages.
+ * gateway looks up its memberships, and from then on follows the effects. Lookup and effects both carry a log index, so
+ * a client that has left never sees later messages. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
@@ -29,7 +29,7 @@ export class GatewayShard {
   readonly #options: ShardOptions;
   readonly #recentEffects: RecentEffects;
   #isSubscribed = false;
-  /** Clients whose memberships are not known yet. */
+  /** Clients whose memberships are not known yet. A `nonce` identifies the client's process. */
   readonly #pendingLookups = new Map<NodeId, ClientProcess>();
   #leader: NodeId;
   /** Packets sent to the leader since it was last heard. */
@@ -99,7 +99,8 @@ export class GatewayShard {
     const newEffects = effects.filter(({ index }) => index > known);
     this.#recentEffects.add(through, newEffects);
     // A full packet: the leader may have more effects.
-    if (effects.length === this.#options.settings.append) this.#subscribe();
+    const { append: maxPerPacket } = this.#options.settings;
+    if (effects.length === maxPerPacket) this.#subscribe();
     return newEffects;
   }
 
@@ -111,8 +112,8 @@ export class GatewayShard {
   }
 
   /**
-   * Returns the effects since the lookup's log index. Undefined if they are not known, or include an arrived
-   * room, whose members the lookup does not show. Then the clients are looked up again.
+   * Returns the effects since the lookup's log index. Undefined if they are not known, or if a room has moved to this
+   * shard since, because the lookup does not show its members. Then the clients are looked up again.
    */
   onMemberships({ index, clients }: PacketOf<'membershipsResponse'>): readonly Effect[] | undefined {
     const known = index > this.#recentEffects.through ? undefined : this.#recentEffects.effectsAfter(index);
@@ -132,7 +133,7 @@ export class GatewayShard {
     if (!this.#hadEffects || ++this.#heartbeats >= subscribeHeartbeats) {
       this.#unansweredCount++;
       this.#heartbeats = 0;
-      // The new leader answers.
+      // If the leader is silent, asks all replicas: the new leader will answer.
       for (const replica of isSilent ? replicas : [this.#leader]) this.#subscribe(replica);
     }
     this.#hadEffects = false;

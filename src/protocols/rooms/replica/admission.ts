@@ -1,7 +1,8 @@
 /**
- * Decides which client requests a leader appends to its log. A client process numbers its requests to a room within a
- * session. Only the request that follows the session's newest one in the log is appended; duplicates are answered or
- * dropped. Requests that could not be appended are not answered, and the client repeats them.
+ * Decides which client requests a leader appends to its log. A client process, identified by a random `nonce`, numbers
+ * its requests to a room within a session. Only the request that follows the session's newest one in the log is
+ * appended; duplicates are answered or dropped. Requests that could not be appended are not answered, and the client
+ * repeats them. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { EntryBody, Sender } from '../state/entry.ts';
@@ -62,13 +63,14 @@ export class Admission {
     const digestAt = (number: number) => (number === known.last ? known.digest : (proposed?.digest ?? 0));
     const through = rules.committedThrough(known.last, proposed?.number ?? 0);
     if (through >= first) {
+      // The session's requests are committed up to `through`, and its messages have positions above `floor`.
       const progress = { room, session, floor: known.floor, through, digest: digestAt(through) };
       host.send(gateway, { kind: 'submitResponse', client, nonce, progress });
     }
     let last = rules.lastKnownRequest(known.last, proposed?.number ?? 0);
     const digests = runningDigests(packet.digest, requests);
-    // A digest is a running hash of the session's requests. Another one means that the client has lost count, or that
-    // another process has used these numbers.
+    // A digest is a running hash of the session's requests. A different digest means that the client has lost count, or
+    // that another process has used these numbers.
     const own = digests[last + 1 - first];
     if (own !== undefined && !rules.isSameDigest(digestAt(last), own)) return;
     for (const [nth, request] of requests.entries()) {

@@ -1,7 +1,7 @@
 /**
  * A replica that campaigns. It first asks for pre-votes without a new term, so a partitioned replica does not disrupt
- * the cluster when it rejoins (thesis, section 9.6). With a majority of them it starts the new term and requests votes
- * (Raft, section 5.2).
+ * the cluster when it rejoins (Ongaro's thesis, section 9.6). With a majority of them it starts the new term and
+ * requests votes (Raft, section 5.2). `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import { isForLeader, type Packet } from '../wire/packets.ts';
@@ -78,9 +78,9 @@ export class Candidate implements Role {
   }
 
   /**
-   * Counts a vote, and returns whether the votes are a majority. Its own vote comes first; then it requests the others.
-   * It requests them again once the votes show that its log is complete, because a replica that has lost entries to
-   * disk corruption cannot compare logs, and waits for that.
+   * Counts a vote, and returns whether the votes are a majority. The candidate counts its own vote first, and then
+   * requests the others. It requests them again once the votes prove that its log has every committed entry. A replica
+   * that has lost entries to disk corruption cannot compare logs, and waits for this proof.
    */
   #countVote(votes: Set<NodeId>, voter: NodeId, request: { term: number; isPreVote: boolean }): boolean {
     if (votes.has(voter)) return false;

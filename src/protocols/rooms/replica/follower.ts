@@ -1,6 +1,6 @@
 /**
- * A follower (Raft, sections 5.2 and 5.3). It replaces conflicting entries by the leader's, and
- * acknowledges entries that match the leader's log and are on its own disk.
+ * A follower (Raft, sections 5.2 and 5.3). It replaces conflicting entries by the leader's, and acknowledges entries
+ * that match the leader's log and are on its own disk. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import { isForLeader, type Packet, type PacketOf } from '../wire/packets.ts';
@@ -81,7 +81,7 @@ export class Follower implements Role {
     this.#heardUs = host.monotonicUs();
     this.#round = Math.max(this.#round, round);
     this.resetElectionTimer();
-    // Before `base` the logs match, because only committed entries are in a snapshot.
+    // Before the snapshot's last entry (`base`) the logs match, because only committed entries are in a snapshot.
     if (prevLogIndex >= log.base.index && log.termAt(prevLogIndex) !== prevLogTerm) {
       // The leader continues after `index`: the end of this log, or the commit index, up to which all logs match.
       const index = prevLogIndex > log.last ? log.last : this.#replica.commitIndex;
@@ -153,7 +153,7 @@ interface PendingRead {
 const maxPendingReads = 1_024;
 
 /**
- * Linearizable reads at a follower (thesis, section 6.4). It asks the leader for the read index, and answers
+ * Linearizable reads at a follower (Ongaro's thesis, section 6.4). It asks the leader for the read index, and answers
  * when it has applied the log up to there.
  */
 class FollowerReads {

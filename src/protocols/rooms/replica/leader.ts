@@ -1,7 +1,8 @@
 /**
  * The leader of a shard for one term (Raft, section 5.3). It appends requests to its log, replicates them in batches,
  * and commits what a majority has on disk. It steps down if it does not hear from a majority for an election timeout
- * (thesis, section 6.2). "Thesis" is Ongaro's dissertation on Raft (2014).
+ * (thesis, section 6.2). "Thesis" is Ongaro's dissertation on Raft (2014). `observe.sometimes` marks rare paths, to
+ * measure test coverage.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from '../state/configuration.ts';
@@ -19,7 +20,7 @@ import { Subscriptions } from './subscriptions.ts';
  */
 const maxStuckTimeouts = 10;
 
-/** With only one, a request would wait for every slow commit before it, and a lost batch for the next heartbeat. */
+/** With a limit of one, a slow commit would delay the next request, and a lost batch would wait for a heartbeat. */
 const maxBatchesInFlight = 2;
 
 export class Leader implements Role {
@@ -29,6 +30,7 @@ export class Leader implements Role {
   readonly #progress: ProgressTracker;
   readonly #subscriptions: Subscriptions;
   readonly #reads: LeaderReads;
+  /** Decides which client requests enter the log. */
   readonly #admission: Admission;
   readonly #migrations: RoomMigrator;
   readonly #reconfiguration: Reconfiguration;
@@ -60,6 +62,7 @@ export class Leader implements Role {
     host.observe.becameLeader(replica.options.shard, this.#term);
     log.onSynced = () => this.#advance();
     const inherited = log.last;
+    // No commit relies on this disk's copy of later entries yet, so their corruption needs no repair.
     log.acknowledgedLimit = () => Math.max(inherited, replica.commitIndex);
     log.propose(this.#term, { kind: 'no-op' });
     log.flush();
@@ -108,6 +111,7 @@ export class Leader implements Role {
           this.#replica.send(from, { kind: 'readIndexResponse', term: this.#term, requestId: packet.requestId, index });
         });
         break;
+      // A follower has forwarded a request.
       case 'relay':
         this.receive(packet.origin, packet.packet);
         break;
@@ -222,7 +226,8 @@ export class Leader implements Role {
     const unsent = log.last - this.#progress.sentThrough;
     options.rules.assert(unsent >= 0, 'a leader never removes entries from its log');
     if (unsent === 0) return;
-    if (unsent < options.settings.append) {
+    const { append: maxPerPacket } = options.settings;
+    if (unsent < maxPerPacket) {
       this.#batchesInFlight = this.#batchesInFlight.filter((end) => end > commitIndex);
       if (this.#batchesInFlight.length >= maxBatchesInFlight) return;
       const waitUs = this.#nextBatchUs - host.monotonicUs();

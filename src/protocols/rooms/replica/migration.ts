@@ -1,6 +1,6 @@
 /**
  * The leaders' part in moving a room. With each heartbeat, the source's leader asks the target's leader how much of the
- * room has arrived, and sends the next part. When the room is complete there, the source releases it. Both sides decide
+ * room has arrived, and sends the next part. When the room is complete there, the source removes it. Both sides decide
  * from their logs alone, so new leaders continue the move. A room's `epoch` counts its moves, and its `head` is the
  * position of its newest message.
  */
@@ -42,7 +42,7 @@ export class RoomMigrator {
     host.send(gateway, { kind: 'prepareMoveResponse', room, requestId, epoch });
   }
 
-  /** Seals a room that an operator moves to another shard: the room accepts no more requests here. */
+  /** Starts an operator's move of a room to another shard. From then on the room accepts no requests here. */
   startMigration(gateway: NodeId, { room, epoch, targetShard }: PacketOf<'moveRoom'>): void {
     const { queries, host, state } = this.#replica;
     const hostedRoom = state.rooms.get(room);
@@ -88,8 +88,10 @@ export class RoomMigrator {
       return;
     }
     const first = nextPosition ?? room.oldest;
+    // `image` is the room's serialized state.
     const image = nextPosition === undefined ? writeMigratingRoom(room) : undefined;
-    queries.readEntries(room.messageIndexesFrom(first, options.settings.append), (entries) => {
+    const { append: maxPerPacket } = options.settings;
+    queries.readEntries(room.messageIndexesFrom(first, maxPerPacket), (entries) => {
       const items = entries.flatMap(({ body }) => {
         const message = messageOfEntry(body);
         return message === undefined ? [] : [{ sender: message.sender, bytes: message.bytes }];

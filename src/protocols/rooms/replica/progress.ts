@@ -130,15 +130,14 @@ export class ProgressTracker {
       progress.isProbing = false;
     }
     // Never an empty append here: leader and follower would answer each other for ever.
-    if (!options.rules.mayContinue(this.#mayHaveMore(progress))) return;
+    if (!options.rules.mayContinue(this.#maySendEntries(progress))) return;
     const entries = this.#nextEntries(from, progress);
     if (entries !== undefined) this.#append(from, progress, entries);
   }
 
-  /** Whether the follower may be sent entries now. */
-  #mayHaveMore({ isReadingDisk, isProbing, match, sent }: Progress): boolean {
-    const { append, pipeline } = this.#replica.options.settings;
-    return !isProbing && !isReadingDisk && sent < this.#sentThrough && sent - match < append * pipeline;
+  #maySendEntries({ isReadingDisk, isProbing, match, sent }: Progress): boolean {
+    const { append: maxPerPacket, pipeline: maxPackets } = this.#replica.options.settings;
+    return !isProbing && !isReadingDisk && sent < this.#sentThrough && sent - match < maxPerPacket * maxPackets;
   }
 
   /** A new follower is probed at the end of the leader's log. */
@@ -167,7 +166,8 @@ export class ProgressTracker {
       progress.isProbing = true;
     }
     const after = progress.sent;
-    const upTo = this.#mayHaveMore(progress) ? Math.min(this.#sentThrough, after + options.settings.append) : after;
+    const { append: maxPerPacket } = options.settings;
+    const upTo = this.#maySendEntries(progress) ? Math.min(this.#sentThrough, after + maxPerPacket) : after;
     const entries = log.cachedEntries(after, upTo);
     if (entries === undefined) this.#read(node, progress, upTo);
     return entries;

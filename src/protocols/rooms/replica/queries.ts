@@ -1,7 +1,8 @@
 /**
- * Answers queries about rooms: messages, memberships, and which requests of a session (a client process's numbered
- * requests to one room) were applied. Committed state never changes, so any replica may answer. Only `answer`
- * guarantees the newest state; it runs after ReadIndex has confirmed the commit index.
+ * Answers queries about rooms: messages, memberships, and which requests of a session (the numbered requests to one
+ * room of a client process, which a random `nonce` identifies) were applied. Committed state never changes, so any
+ * replica may answer. Only `answer` guarantees the newest state; it runs after ReadIndex has confirmed the commit
+ * index.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { type Entry, messageOfEntry } from '../state/entry.ts';
@@ -22,12 +23,12 @@ interface QueriedReplica {
 
 /** Entries that a search for a session reads at a time. A whole room may not fit into memory. */
 const searchStep = 1_024;
-/** Further requests for pages are dropped, and their senders ask again. */
+/** The most reads of messages in progress. Further requests are dropped, and their senders ask again. */
 const maxPageReads = 256;
 
 export class RoomQueries {
   readonly #replica: QueriedReplica;
-  /** Clients with a search in progress. Each gets one at a time, and asks again. */
+  /** Clients for which the log is being searched. A client's further requests are dropped meanwhile. */
   readonly #searching = new Set<NodeId>();
   #pageReads = 0;
 
@@ -75,7 +76,7 @@ export class RoomQueries {
   }
 
   /**
-   * Answers a linearizable read. A room that is moving may have newer messages in the other shard, so it is not
+   * Answers a linearizable read. A room that is moving to a `targetShard` may have newer messages there, so it is not
    * answered.
    */
   answer(gateway: NodeId, packet: PacketOf<'read' | 'sessionStatus'>): void {
@@ -92,8 +93,9 @@ export class RoomQueries {
   }
 
   /**
-   * Reports the last applied request of a session. If the room no longer remembers that, its messages show it, because
-   * requests are applied in order. All of them have positions above `floor`.
+   * Reports the last applied request of a session. If the room has forgotten the session, the session's last message
+   * gives the answer, because requests are applied in order. The session's messages have positions above `floor`.
+   * `isExact`: the room remembers the session. `isComplete`: it does, or it retains all messages above `floor`.
    */
   #reportSession(gateway: NodeId, { client, nonce, room: name, session, floor }: PacketOf<'sessionStatus'>): void {
     const { host, state } = this.#replica;
@@ -141,6 +143,7 @@ export class RoomQueries {
       const member = members.get(client);
       const { number: session = 0, last: through = 0, digest = 0, floor = 0 } = sessions.find(client, nonce) ?? {};
       if (member === undefined && session === 0) continue;
+      // `epoch` counts the room's moves between shards, and `head` is the position of its newest message.
       memberships.push({ room: name, session, floor, through, digest, epoch, head, member });
     }
     return memberships;

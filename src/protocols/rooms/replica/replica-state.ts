@@ -1,7 +1,7 @@
 /**
  * The state that a replica keeps in every role: log, term, vote and state machine. Entries are
  * applied as soon as they are known to be committed; so the commit index is the index of the last
- * applied entry.
+ * applied entry. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId } from '../../../contract/index.ts';
 import type { VoterSets } from '../state/configuration.ts';
@@ -14,13 +14,14 @@ import type { DiskOptions } from '../storage/files.ts';
 import type { HardState } from '../storage/hard-state.ts';
 import type { Log } from '../storage/log.ts';
 import type { RecoveredReplica } from '../storage/recovery.ts';
-import { coverageOf, type Snapshot } from '../storage/snapshot.ts';
+import { type Snapshot, storedSnapshotOf } from '../storage/snapshot.ts';
 import { SnapshotTaker } from '../storage/snapshots.ts';
 import type { Packet, ReplicaFields } from '../wire/packets.ts';
 import { RoomQueries } from './queries.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 
 export interface ReplicaOptions {
+  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: Rules;
   readonly settings: Settings;
   /** Counted from 1. */
@@ -61,20 +62,21 @@ export class ReplicaState {
   constructor(
     host: Host<Packet>,
     options: ReplicaOptions,
-    { hardState, log, image }: RecoveredReplica,
+    { hardState, log, stateBytes }: RecoveredReplica,
     disk: DiskOptions,
   ) {
     this.host = host;
     this.options = options;
     this.hardState = hardState;
     this.log = log;
-    this.state = image === undefined ? initialState(this.#stateOptions, options.members) : this.#stateOf(image);
+    this.state =
+      stateBytes === undefined ? initialState(this.#stateOptions, options.members) : this.#stateOf(stateBytes);
     options.rules.assert(this.commitIndex === log.base.index, 'the recovered state ends where the log begins');
     this.recentEffects = new RecentEffects(options.settings.cache, this.state.applied);
     this.queries = new RoomQueries(this);
     const onTaken = () => host.observe.sometimes('snapshot-taken');
-    const { snapshotBytes, append } = options.settings;
-    this.snapshots = new SnapshotTaker({ log, onTaken, snapshotBytes, append, ...disk });
+    const { snapshotBytes, append: chunkEntries } = options.settings;
+    this.snapshots = new SnapshotTaker({ log, onTaken, snapshotBytes, chunkEntries, ...disk });
     this.snapshotReceiver = new SnapshotReceiver(this, disk);
   }
 
@@ -88,9 +90,8 @@ export class ReplicaState {
   }
 
   /**
-   * Whether the replica may campaign: if it votes in the committed configuration or in a later one, and its log
-   * has no damage. A replica that is being removed may still be needed to commit its removal (thesis, section
-   * 4.2.2).
+   * Whether the replica may campaign: if it votes in the committed configuration or in a later one, and its log has no
+   * damage. A replica that is being removed may still be needed to commit its removal (Ongaro's thesis, section 4.2.2).
    */
   get mayCampaign(): boolean {
     return !this.log.isDamaged && this.log.configurations.isVoterFrom(this.commitIndex, this.host.id);
@@ -125,16 +126,16 @@ export class ReplicaState {
     );
   }
 
-  /** Replaces state and log by a snapshot that is durable under its name. */
+  /** Replaces state and log by a snapshot whose file is durable. */
   restore(snapshot: Snapshot): void {
     const { index } = snapshot.base;
     this.host.observe.sometimes('snapshot-received');
     if (index > this.commitIndex) {
-      this.state = this.#stateOf(snapshot.image);
+      this.state = this.#stateOf(snapshot.stateBytes);
       this.recentEffects.resetTo(index);
     }
     this.options.rules.assert(this.commitIndex >= index, 'the state includes every entry of a restored snapshot');
-    this.log.compact(coverageOf(snapshot));
+    this.log.compact(storedSnapshotOf(snapshot));
   }
 
   get #stateOptions(): StateOptions {
@@ -142,8 +143,8 @@ export class ReplicaState {
     return { rules, retention, sessionUses: settings.sessions };
   }
 
-  #stateOf(image: Uint8Array): State {
-    const state = readState(this.#stateOptions, image);
+  #stateOf(stateBytes: Uint8Array): State {
+    const state = readState(this.#stateOptions, stateBytes);
     if (state === undefined) throw new Error('the snapshot was valid, but its state cannot be read');
     for (const [name, { head }] of state.rooms) if (head > 0) this.host.observe.restored(name, head);
     return state;

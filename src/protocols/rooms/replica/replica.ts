@@ -1,7 +1,7 @@
 /**
  * A replica of a shard: it recovers from its disk, then switches between follower, candidate and
  * leader. Terms and votes are handled here, in every role (Raft, section 5.1 and figure 2). After a
- * disk error the replica stops until it is restarted.
+ * disk error the replica stops until it is restarted. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId, Operation, Process } from '../../../contract/index.ts';
 import { replicasNumbered } from '../state/configuration.ts';
@@ -57,6 +57,7 @@ class Replica {
   }
 
   receive(from: NodeId, packet: Packet): void {
+    // Ignores packets of another Raft group, such as a shard that ran on these nodes before.
     if ('group' in packet && packet.group !== this.#replica.options.group) return;
     switch (packet.kind) {
       case 'requestVote':
@@ -98,7 +99,7 @@ class Replica {
     if (packet.term > hardState.term && !isPreVote(packet)) {
       // Writes the new term and the vote in it together.
       const grantsVote = packet.kind === 'requestVote' && this.#isUpToDate(packet);
-      // Votes arrive while nobody leads, so the next campaign should start soon.
+      // A response to a vote request suggests that nobody leads, so the next campaign should start soon.
       const delayUs =
         packet.kind === 'requestVoteResponse'
           ? this.#replica.firstElectionTimeoutUs()
@@ -232,7 +233,7 @@ class OperatorCommands {
     this.#leader = leader;
   }
 
-  /** The shard's replicas, with spares. */
+  /** The shard's replicas, including those that do not vote. */
   get #replicas(): readonly NodeId[] {
     const { shard, shards } = this.#replica.options;
     return shards[shard - 1]!;

@@ -10,9 +10,10 @@ import { PartialSnapshot, readSnapshot, type Snapshot } from '../storage/snapsho
 import type { PacketOf, ReplicaFields } from '../wire/packets.ts';
 
 interface ReceivingReplica {
+  /** `base` is the last entry that the replica's own snapshot covers. */
   readonly log: Pick<Log, 'base'>;
   send(to: NodeId, packet: ReplicaFields): void;
-  /** Replaces state and log by a snapshot that is durable under its name. */
+  /** Replaces state and log by a snapshot whose file is durable. */
   restore(snapshot: Snapshot): void;
 }
 

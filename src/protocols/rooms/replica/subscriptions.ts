@@ -45,8 +45,8 @@ export class Subscriptions {
   #send(gateway: NodeId, subscription: Subscription): void {
     const { hardState, host, options, recentEffects } = this.#replica;
     const { sent: after } = subscription;
-    const limit = options.settings.append;
-    const effects = after === undefined ? undefined : recentEffects.effectsAfter(after, limit);
+    const { append: maxPerPacket } = options.settings;
+    const effects = after === undefined ? undefined : recentEffects.effectsAfter(after, maxPerPacket);
     if (after === undefined || effects === undefined) {
       subscription.sent = recentEffects.through;
       const reset = { after: recentEffects.through, through: recentEffects.through, effects: [] };
@@ -54,7 +54,7 @@ export class Subscriptions {
       return;
     }
     // A full packet may not hold all new effects.
-    const through = effects.length === limit ? effects.at(-1)!.index : Math.max(after, recentEffects.through);
+    const through = effects.length === maxPerPacket ? effects.at(-1)!.index : Math.max(after, recentEffects.through);
     subscription.sent = through;
     const last = this.#last;
     if (last?.after !== after || last.through !== through) {

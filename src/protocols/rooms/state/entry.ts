@@ -56,13 +56,13 @@ export const senderFormat: Format<Sender> = {
 export const configurationFields = { sets: list(list(u32)), targetVoters: list(u32), changeCount: u53 };
 
 /**
- * Moves a room to another shard. The source seals it against new requests; the target receives its state
- * (`receiveRoom`) and its messages (`receiveMessage`); then the source releases it. `epoch` counts the room's moves,
+ * Moves a room to another shard. The source stops accepting requests for it; the target receives its state
+ * (`receiveRoom`) and its messages (`receiveMessage`); then the source removes it. `epoch` counts the room's moves,
  * this one included.
  */
 const migrationBodies = {
   startMigration: { room: text, epoch: u53, targetShard: u32 },
-  /** `image` is the room's state without its messages. */
+  /** `image` is the room's serialized state without its messages. */
   receiveRoom: { room: text, epoch: u53, image: byteView },
   /** The message at `position` of the room. */
   receiveMessage: { room: text, epoch: u53, position: u53, sender: senderFormat, bytes: byteView },

@@ -1,12 +1,14 @@
 /**
  * One room's state: message positions, members and client sessions. Messages themselves stay in the log; a room only
- * knows their log indexes. Sessions deduplicate requests (Raft, section 8; Ongaro's thesis, section 6.3).
+ * knows their log indexes. A session numbers the requests of one client process, so that duplicates are recognised
+ * (Raft, section 8; Ongaro's thesis, section 6.3).
  */
 
 import { ByteWriter, continueCrc32c } from '../../../bytes/index.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { type Member, type Request, requestFormat } from './entry.ts';
 
+/** The membership of a client that is in the room from the start: no join, and all messages since position 0. */
 export const initialMember: Member = { joinNumber: 0, since: 0, request: '' };
 
 export interface RoomOptions {
@@ -16,7 +18,7 @@ export interface RoomOptions {
   readonly sessionUses: number;
 }
 
-/** A new room has none of these. */
+/** The stored state of a room. All fields are omitted for a new room. */
 export interface RoomContents {
   readonly epoch?: number;
   readonly targetShard?: number | undefined;
@@ -99,13 +101,13 @@ export interface Session extends LastRequest {
   readonly nonce: number;
   /** Counts the sessions of the room, from 1. Never reused. */
   readonly number: number;
-  /** The room's newest position when the session was opened. All its messages have higher positions. */
+  /** The room's newest position when the session was opened. The session's messages have higher positions. */
   readonly floor: number;
   /** The value of `uses` when this session was last used. */
   usedAt: number;
 }
 
-/** The room remembers this many times `sessionUses` expired sessions. */
+/** The room remembers up to `endedSessionsFactor * sessionUses` expired sessions. */
 const endedSessionsFactor = 4;
 
 export class Sessions {

@@ -19,7 +19,7 @@ export interface DeliveryRules {
    * an election.
    */
   committedThrough(applied: number, proposed: number): number;
-  /** Whether two digests of a session's requests match. */
+  /** Whether two running hashes of a session's requests match. */
   isSameDigest(known: number, own: number): boolean;
   /** A session's last request as restored from a snapshot. Clients may repeat any request, so it must be `last`. */
   lastRequestInSnapshot(last: number): number;
@@ -37,7 +37,10 @@ export interface DeliveryRules {
   effectsSince(effects: readonly Effect[]): readonly Effect[];
   /** The position after which a client resumes: the last that it delivered, not the newest that it received. */
   resumeCursor(delivered: number, newest: number): number;
-  /** The client's cursor after a page of messages. The page may end before `head`, the room's newest position. */
+  /**
+   * The client's position after a page (a packet of consecutive messages). The page may end before `head`, the room's
+   * newest position.
+   */
   cursorAfterPage(lastOfPage: number, head: number): number;
   /** The position after which a gateway continues for a client whose window is full. No message may be skipped. */
   resumePoint(acknowledged: number, head: number): number;
@@ -152,8 +155,8 @@ export interface Rules extends DeliveryRules {
    */
   continuesAfter(error: DiskError | undefined): boolean;
   /**
-   * Whether a batch is durable only after its directory is synced (Pillai et al. 2014, All File Systems Are Not
-   * Created Equal).
+   * Whether a batch (entries written together) is durable only after its directory is synced (Pillai et al. 2014, All
+   * File Systems Are Not Created Equal).
    */
   waitsForFileName(isNewSegment: boolean): boolean;
   /** The offset of the next batch: after the last valid one, over a torn one (Alagappan et al. 2018, section 3.4). */

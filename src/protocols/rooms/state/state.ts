@@ -1,6 +1,8 @@
 /**
- * The replicated state machine: the rooms of one shard, and what each log entry does to them.
- * Duplicate requests are recognised here and nowhere else, so all replicas agree on them.
+ * The replicated state machine: the rooms of one shard, and what each log entry does to them. Duplicate requests are
+ * recognised here and nowhere else, so all replicas agree on them. A client process (`client` and a random `nonce`)
+ * numbers its requests to a room within a session. A room's `epoch` counts its moves between shards.
+ * `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import { list, optional, pair, record, text, u32, u53, type ValueOf } from '../../../bytes/format.ts';
 import { ByteReader, ByteWriter, messageOf } from '../../../bytes/index.ts';
@@ -21,6 +23,7 @@ import type { Rules } from './rules.ts';
 export type InitialMembers = ReadonlyMap<RoomId, readonly NodeId[]>;
 
 export interface StateOptions extends RoomOptions {
+  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: Rules;
 }
 
@@ -50,7 +53,7 @@ export class State {
     this.rooms = new Map(rooms);
     this.migrations = new RoomMigrations(
       this.rooms,
-      (image, epoch) => readMigratingRoom(options, image, epoch),
+      (bytes, epoch) => readMigratingRoom(options, bytes, epoch),
       moves,
       this.deletedRooms,
     );
@@ -66,7 +69,9 @@ export class State {
     return rooms.flatMap(({ messageIndexes }) => messageIndexes).sort((a, b) => a - b);
   }
 
-  /** Applies the next entry and reports observations. Returns its effect for the gateways, if it has one. */
+  /**
+   * Applies the next entry, and reports it to `observe`. Returns its change to a room (its effect), for the gateways.
+   */
   apply({ index, body }: Entry, observe: Observer): Effect | undefined {
     if (index !== this.#applied + 1)
       throw new Error(`the next entry must have index ${this.#applied + 1}, not ${index}`);
@@ -108,6 +113,7 @@ export class State {
     const { room: name, client, nonce, previousSession } = body;
     const room = this.rooms.get(name);
     if (room === undefined || room.targetShard !== undefined) return undefined;
+    // `floor` is the room's newest position when the session opened.
     const { number: session, last: number, digest, floor } = room.sessions.open(body, previousSession, room.head);
     const sender = { client, nonce, session, number, digest };
     return { index, room: name, sender, change: { kind: 'sessionOpened', floor } };
@@ -132,7 +138,7 @@ export class State {
   }
 }
 
-/** The initial state, labelled as the one after the entry at `applied`. */
+/** A state with only the initial rooms and members, and with `applied` as its last applied index. */
 export function initialState(options: StateOptions, initial: InitialMembers, applied = 0): State {
   const rooms = Array.from(initial, ([name, clients]) => {
     const members = clients.map((client) => [client, initialMember] as const);
@@ -197,7 +203,9 @@ function roomData({ epoch, head, joinCount, members, messageIndexes, oldest, ses
   return { members: [...members], sessions: sessionsData(sessions), ...data };
 }
 
-/** `restoreLast` maps the stored number of a session's last request to the restored one. Only a mutant changes it. */
+/**
+ * `restoreLast` maps the stored number of a session's last request to the restored one. Only buggy variants change it.
+ */
 function sessionsFrom(
   options: RoomOptions,
   data: ValueOf<typeof sessionsFormat>,
@@ -214,8 +222,8 @@ export function writeMigratingRoom(room: Room): Uint8Array {
   return writer.finish();
 }
 
-function readMigratingRoom(options: RoomOptions, image: Uint8Array, epoch: number): MovingIn | undefined {
-  const reader = new ByteReader(image);
+function readMigratingRoom(options: RoomOptions, bytes: Uint8Array, epoch: number): MovingIn | undefined {
+  const reader = new ByteReader(bytes);
   const { head, ...data } = migratingRoomFormat.read(reader);
   const sessions = sessionsFrom(options, data.sessions);
   return reader.atEnd
@@ -236,8 +244,8 @@ export function writeState({ applied, deletedRooms, migrations, rooms }: State):
 }
 
 /** Undefined if the bytes are invalid. */
-export function readState(options: StateOptions, image: Uint8Array): State | undefined {
-  const reader = new ByteReader(image);
+export function readState(options: StateOptions, bytes: Uint8Array): State | undefined {
+  const reader = new ByteReader(bytes);
   const { applied, rooms, movedAway, movingIn, deletedRooms } = stateFormat.read(reader);
   if (!reader.atEnd) return undefined;
   const roomFrom = (data: (typeof rooms)[number][1]) =>
@@ -272,11 +280,11 @@ class RoomMigrations {
   readonly movingIn: Map<RoomId, MovingIn>;
   readonly #rooms: Map<RoomId, Room>;
   readonly #deleted: ReadonlyMap<RoomId, unknown>;
-  readonly #readRoom: (image: Uint8Array, epoch: number) => MovingIn | undefined;
+  readonly #readRoom: (bytes: Uint8Array, epoch: number) => MovingIn | undefined;
 
   constructor(
     rooms: Map<RoomId, Room>,
-    readRoom: (image: Uint8Array, epoch: number) => MovingIn | undefined,
+    readRoom: (bytes: Uint8Array, epoch: number) => MovingIn | undefined,
     {
       movedAway = [] as Iterable<readonly [RoomId, MovedAway]>,
       movingIn = [] as Iterable<readonly [RoomId, MovingIn]>,

@@ -91,6 +91,7 @@ export class HardState {
 
   /** Calls `then` once the current value, or a later one, is durable. */
   whenDurable(then: () => void): void {
+    // `mayAnswer` holds if the durable term and vote are the current ones.
     if (this.#options.rules.mayAnswer(this.#durable, this.#current)) then();
     else this.#callbacks.push(then);
   }

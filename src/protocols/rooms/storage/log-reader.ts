@@ -2,7 +2,8 @@
  * Rebuilds a log from its segment files, which hold batches of entries; used by recovery and by the checker. Bad bytes
  * at the end of the last segment are a torn write, and nobody relied on them. Bad bytes before a valid batch are
  * damage: entries or a truncation are lost. A batch after damage joins the log only if the log has the entry before it,
- * in the term that its header names. Otherwise its entries are detached, and only show how far the log once reached.
+ * in the term that its header names. Otherwise its entries are *detached*: they stay outside the log, and only show how
+ * far the log once reached.
  */
 
 import type { Entry } from '../state/entry.ts';
@@ -86,6 +87,7 @@ export class LogReader<Item extends { readonly term: number }> {
         (this.#expectedChecksum !== undefined && batch.previousChecksum !== this.#expectedChecksum)
       ) {
         batch = findBatch(bytes, segment, this.#end);
+        // A valid batch follows the bad bytes, so they are no torn write. Only a deliberately buggy variant stops here.
         if (batch === undefined || isTornTail(true)) break;
       }
       this.#addBatch(batch);

@@ -19,13 +19,12 @@ import {
   snapshotFile,
   unlessFailed,
 } from './files.ts';
-import { noCoverage, readSnapshot, type SnapshotCoverage, type SnapshotHeader, type StoredEntry } from './snapshot.ts';
+import { noSnapshot, readSnapshot, type SnapshotHeader, type StoredEntry, type StoredSnapshot } from './snapshot.ts';
 
 export interface LogOptions extends SegmentsOptions {
-  /** Applied entries that stay in memory. */
+  /** How many applied entries stay in memory. */
   readonly cache: number;
-  /** The part of the log that the snapshot replaces. */
-  readonly coverage: SnapshotCoverage;
+  readonly snapshot: StoredSnapshot;
   /** The entries after the snapshot, all durable. */
   readonly entries: readonly StoredEntry[];
   /** The position up to which disk corruption (damage) has destroyed entries. The leader sends them again. */
@@ -36,18 +35,18 @@ export interface LogOptions extends SegmentsOptions {
 
 export class Log {
   readonly configurations: ConfigurationHistory;
-  /** More entries are durable. */
+  /** Called when more entries are durable. */
   onSynced: () => void = () => {};
   /**
-   * The last entry for which a commit may have counted this replica's copy. Damage after it needs no repair. A leader
-   * sets it, because only its own commits rely on its new entries.
+   * Returns the highest index at which a commit may rely on this replica's copy. Damage after it needs no repair. Only
+   * a leader can give a limit: nobody else counts its copy of the entries that it has appended itself.
    */
   acknowledgedLimit: () => number = () => Number.POSITIVE_INFINITY;
-  /** Durable entries were found damaged. The log now ends before them. */
+  /** Called when durable entries were found damaged. The log now ends before them. */
   onDamage: () => void = () => {};
   readonly #options: LogOptions;
   readonly #segments: Segments;
-  #coverage: SnapshotCoverage;
+  #snapshot: StoredSnapshot;
   /** The entries after the snapshot. */
   #entries: StoredEntry[];
   #damagedThrough: LogPosition;
@@ -61,7 +60,7 @@ export class Log {
 
   constructor(options: LogOptions) {
     this.#options = options;
-    this.#coverage = options.coverage;
+    this.#snapshot = options.snapshot;
     this.#entries = [...options.entries];
     this.#damagedThrough = options.damagedThrough;
     this.#durable = this.last;
@@ -69,7 +68,7 @@ export class Log {
     this.#sizeBytes = logSizeBytes(this.#entries);
     this.#segments = new Segments(options);
     this.#repairedThrough(this.lastPosition);
-    this.configurations = new ConfigurationHistory(options.voters, options.coverage.configurations);
+    this.configurations = new ConfigurationHistory(options.voters, options.snapshot.configurations);
     for (const [nth, { entry }] of this.#entries.entries()) {
       if (entry !== undefined) this.configurations.append(this.base.index + nth + 1, configurationOf(entry));
     }
@@ -77,12 +76,12 @@ export class Log {
 
   /** The last entry that the snapshot covers. */
   get base(): LogPosition {
-    return this.#coverage.base;
+    return this.#snapshot.base;
   }
 
   /** 0 if there is no snapshot. */
   get snapshotBytes(): number {
-    return this.#coverage.sizeBytes;
+    return this.#snapshot.sizeBytes;
   }
 
   get last(): number {
@@ -124,7 +123,7 @@ export class Log {
 
   /** The header of a snapshot that ends at `index`, which is after `base`. */
   snapshotHeaderAt(index: number): SnapshotHeader {
-    const terms = [...this.#coverage.terms];
+    const terms = [...this.#snapshot.terms];
     for (const [nth, { term }] of this.#entries.slice(0, index - this.base.index).entries()) {
       if (term !== terms.at(-1)?.term) terms.push({ index: this.base.index + nth + 1, term });
     }
@@ -210,9 +209,9 @@ export class Log {
    * Discards the log up to a durable snapshot's last entry, on disk too. Later entries stay if they continue
    * from it (Raft, section 7).
    */
-  compact(coverage: SnapshotCoverage): void {
+  compact(snapshot: StoredSnapshot): void {
     const before = this.base;
-    const { base } = coverage;
+    const { base } = snapshot;
     if (base.index < before.index) {
       // A received snapshot that is older than this replica's own.
       removeFiles(this.#options, [snapshotFile(base.index)], () => {});
@@ -222,10 +221,10 @@ export class Log {
     const keeps = own !== undefined && this.#options.rules.keepsSuffix(own, base.term);
     this.#entries = keeps ? this.#entries.slice(base.index - before.index) : [];
     this.#sizeBytes = logSizeBytes(this.#entries);
-    this.#coverage = coverage;
+    this.#snapshot = snapshot;
     this.#durable = keeps ? Math.max(this.#durable, base.index) : base.index;
     this.#evictedThrough = keeps ? Math.max(this.#evictedThrough, base.index) : base.index;
-    if (!keeps) this.configurations.replace(coverage.configurations);
+    if (!keeps) this.configurations.replace(snapshot.configurations);
     this.#repairedThrough(base);
     const files = this.#segments.releaseThrough(base.index);
     if (before.index > 0 && before.index !== base.index) files.push(snapshotFile(before.index));
@@ -283,7 +282,7 @@ export class Log {
   }
 
   #findEntry(index: number): StoredEntry | undefined {
-    return this.#entryAt(index) ?? this.#coverage.kept.get(index);
+    return this.#entryAt(index) ?? this.#snapshot.kept.get(index);
   }
 
   /** The log is durable up to `position`. That ends the damage if it reaches as far as the lost entries. */
@@ -297,7 +296,7 @@ export class Log {
     if (!this.isDamaged) this.#damagedThrough = this.positionAt(Math.min(this.#durable, this.acknowledgedLimit()));
     if (index <= this.base.index) {
       // The snapshot is damaged, so everything that it covered is lost.
-      this.#coverage = noCoverage;
+      this.#snapshot = noSnapshot;
       this.#entries = [];
       this.#sizeBytes = 0;
       this.#durable = 0;
@@ -334,8 +333,8 @@ class Segments {
   readonly #highestIndexes: Map<number, number>;
   #tail: LogTail;
   /**
-   * The segment of the last durable batch. It stays after a snapshot: if that gets damaged, this batch shows
-   * how far the log reached.
+   * The segment of the last durable batch. The segment is kept after a snapshot: if the snapshot gets damaged, this
+   * batch shows how far the log reached.
    */
   #durableSegment: number;
 

@@ -9,10 +9,9 @@
  * So it never elects a leader that lacks an entry it has acknowledged, which is what the proof in Raft, section 5.4.3
  * needs of a voter.
  *
- * The damaged entries may never have been committed, and may exist nowhere else. With two voters,
- * the other one would then wait for this vote for ever. So a damaged replica also votes for a
- * candidate whose log is known to be complete: every majority includes the candidate or one of the
- * replicas that voted for it (`isInEveryQuorum`).
+ * The damaged entries may never have been committed, and may exist nowhere else. With two voters, the other one would
+ * then wait for this vote for ever. So a damaged replica also votes for a candidate whose log is known to be complete:
+ * every majority includes the candidate or one of the replicas that voted for it.
  */
 
 import { initialChecksum } from './batch.ts';
@@ -30,16 +29,16 @@ import { type FoundHardState, HardState, hardStateFile, hardStateFiles, newestHa
 import { Log, type LogOptions } from './log.ts';
 import { LogReader } from './log-reader.ts';
 import {
-  coverageOf,
-  noCoverage,
+  noSnapshot,
   readSnapshot,
   type Snapshot,
-  type SnapshotCoverage,
   type StoredEntry,
+  type StoredSnapshot,
+  storedSnapshotOf,
 } from './snapshot.ts';
 
 /** The files of a new replica. */
-export function format(): ReadonlyMap<string, Uint8Array> {
+export function initialFiles(): ReadonlyMap<string, Uint8Array> {
   const [first, second] = hardStateFiles;
   const vote = { term: 0, vote: 0 };
   return new Map([
@@ -54,8 +53,8 @@ export type RecoveryOptions = DiskOptions & Pick<LogOptions, 'segmentBytes' | 'c
 export interface RecoveredReplica {
   readonly hardState: HardState;
   readonly log: Log;
-  /** The state in the snapshot, if there is one. */
-  readonly image: Uint8Array | undefined;
+  /** The serialized state machine from the snapshot, if there is one. */
+  readonly stateBytes: Uint8Array | undefined;
   readonly wasTorn: boolean;
 }
 
@@ -117,9 +116,9 @@ class Recovery {
   #readSegments(vote: FoundHardState): void {
     const numbers = fileNumbers(this.#files, segmentNumber);
     const segments = new Map(numbers.map((number) => [number, segmentFile(number)]));
-    const coverage = this.#snapshot === undefined ? noCoverage : coverageOf(this.#snapshot);
+    const snapshot = this.#snapshot === undefined ? noSnapshot : storedSnapshotOf(this.#snapshot);
     const logReader = new LogReader<StoredEntry>({
-      base: coverage.base,
+      base: snapshot.base,
       isTornTail: this.#options.rules.isTornTail,
       add: (entry, segment, from) => {
         const range = { file: segments.get(segment)!, from, sizeBytes: entry.frame.length };
@@ -130,7 +129,7 @@ class Recovery {
       for (const [nth, bytes] of files.entries()) logReader.read(numbers[nth]!, bytes);
       const last = files.at(-1);
       if (last === undefined || logReader.isEndUnknown) this.#options.onFailure();
-      else this.#truncateTornTail(logReader, last, () => this.#finish(logReader, coverage, vote, last.length));
+      else this.#truncateTornTail(logReader, last, () => this.#finish(logReader, snapshot, vote, last.length));
     });
   }
 
@@ -148,18 +147,13 @@ class Recovery {
     else truncated(undefined, undefined);
   }
 
-  #finish(
-    logReader: LogReader<StoredEntry>,
-    coverage: SnapshotCoverage,
-    vote: FoundHardState,
-    sizeBytes: number,
-  ): void {
+  #finish(logReader: LogReader<StoredEntry>, snapshot: StoredSnapshot, vote: FoundHardState, sizeBytes: number): void {
     const { items: entries, segment, last, damagedThrough, highestIndexes, isTorn: wasTorn } = logReader;
     const end = this.#options.rules.nextBatchOffset(logReader.end, sizeBytes);
     const tail = { segment, end, checksum: last?.checksum ?? initialChecksum };
-    const log = new Log({ coverage, entries, damagedThrough, tail, highestIndexes, ...this.#options });
+    const log = new Log({ snapshot, entries, damagedThrough, tail, highestIndexes, ...this.#options });
     const hardState = new HardState(this.#options, vote);
-    hardState.whenDurable(() => this.#onRecovered({ hardState, log, image: this.#snapshot?.image, wasTorn }));
+    hardState.whenDurable(() => this.#onRecovered({ hardState, log, stateBytes: this.#snapshot?.stateBytes, wasTorn }));
   }
 
   #readAll(files: readonly string[], then: (bytes: readonly Uint8Array[]) => void): void {

@@ -26,8 +26,8 @@ export interface SnapshotHeader {
 export interface Snapshot extends SnapshotHeader {
   /** Size of the file. */
   readonly sizeBytes: number;
-  /** The state, as written by `writeState`. */
-  readonly image: Uint8Array;
+  /** The serialized state machine. */
+  readonly stateBytes: Uint8Array;
   /** Ascending, with the byte at which each frame begins. */
   readonly entries: readonly { readonly entry: Entry; readonly from: number }[];
 }
@@ -48,12 +48,12 @@ const headerFormat = record({
 /** The frames before the entries. `count` is the number of entries. */
 export function headerFrames(
   { base, terms, configurations }: SnapshotHeader,
-  image: Uint8Array,
+  stateBytes: Uint8Array,
   count: number,
 ): readonly Uint8Array[] {
   const writer = new ByteWriter(64 + 16 * terms.length);
   headerFormat.write(writer, { base, count, terms, configurations });
-  return [writeFrame(writer.finish()), writeFrame(image)];
+  return [writeFrame(writer.finish()), writeFrame(stateBytes)];
 }
 
 /** The last frame of the file, with the checksum of all frames before it. */
@@ -69,13 +69,13 @@ export function extendChecksum(checksum: number, bytes: Uint8Array, from = 0): n
 /** Undefined if the bytes are incomplete or damaged. The snapshot shares memory with them. */
 export function readSnapshot(bytes: Uint8Array): Snapshot | undefined {
   const head = readFrame(bytes, 0);
-  const image = head && readFrame(bytes, head.next);
-  if (image === undefined) return undefined;
+  const stateFrame = head && readFrame(bytes, head.next);
+  if (stateFrame === undefined) return undefined;
   const reader = new ByteReader(head!.payload);
   const { base, count, terms, configurations } = headerFormat.read(reader);
   if (!reader.atEnd) return undefined;
   const entries: { readonly entry: Entry; readonly from: number }[] = [];
-  let from = image.next;
+  let from = stateFrame.next;
   let checksum = extendChecksum(extendChecksum(0, bytes), bytes, head!.next);
   while (entries.length < count) {
     const entry = readEntry(bytes, from);
@@ -86,7 +86,7 @@ export function readSnapshot(bytes: Uint8Array): Snapshot | undefined {
   }
   const end = readFrame(bytes, from);
   if (end?.next !== bytes.length || new ByteReader(end.payload).u32() !== checksum) return undefined;
-  return { base, terms, configurations, sizeBytes: bytes.length, image: image.payload, entries };
+  return { base, terms, configurations, sizeBytes: bytes.length, stateBytes: stateFrame.payload, entries };
 }
 
 /** An entry of the log, or of the snapshot. */
@@ -98,15 +98,15 @@ export interface StoredEntry {
   range: FileRange | undefined;
 }
 
-/** The part of the log that a snapshot replaces, and the entries that the snapshot retains. */
-export interface SnapshotCoverage extends SnapshotHeader {
+/** A snapshot on disk: the part of the log that it replaces, and the locations of the entries that it retains. */
+export interface StoredSnapshot extends SnapshotHeader {
   readonly sizeBytes: number;
   /** The entries in the snapshot's file, by index. */
   readonly kept: ReadonlyMap<number, StoredEntry>;
 }
 
-/** Without a snapshot. */
-export const noCoverage: SnapshotCoverage = {
+/** Stands in for the snapshot of a log that has none. */
+export const noSnapshot: StoredSnapshot = {
   sizeBytes: 0,
   kept: new Map(),
   base: logStart,
@@ -114,7 +114,7 @@ export const noCoverage: SnapshotCoverage = {
   configurations: [],
 };
 
-export function coverageOf({ entries, base, terms, configurations, sizeBytes }: Snapshot): SnapshotCoverage {
+export function storedSnapshotOf({ entries, base, terms, configurations, sizeBytes }: Snapshot): StoredSnapshot {
   const file = snapshotFile(base.index);
   const kept = new Map<number, StoredEntry>();
   for (const { entry, from } of entries) {

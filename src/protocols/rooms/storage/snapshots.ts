@@ -1,7 +1,7 @@
 /**
- * Takes snapshots while the replica keeps working. One is due when the log since the last has outgrown both a setting
- * and the last snapshot. A snapshot includes the messages that rooms retain, so the cost of copying them stays
- * proportional to the log.
+ * Takes snapshots while the replica keeps working. A snapshot is due when the log after the previous one is larger than
+ * both `snapshotBytes` and that previous snapshot. A snapshot includes the messages that rooms retain, so the cost of
+ * copying them stays proportional to the log.
  */
 import { ByteWriter } from '../../../bytes/index.ts';
 import { type State, writeState } from '../state/state.ts';
@@ -11,9 +11,9 @@ import {
   extendChecksum,
   headerFrames,
   PartialSnapshot,
-  type SnapshotCoverage,
   type SnapshotHeader,
   type StoredEntry,
+  type StoredSnapshot,
   trailerFrame,
 } from './snapshot.ts';
 
@@ -22,7 +22,7 @@ export interface SnapshotTakerOptions extends DiskOptions {
   /** The log grows by at least this much between snapshots. */
   readonly snapshotBytes: number;
   /** Entries that are copied at a time. */
-  readonly append: number;
+  readonly chunkEntries: number;
   readonly onTaken: () => void;
 }
 
@@ -44,7 +44,8 @@ export class SnapshotTaker {
   }
 
   #write(header: SnapshotHeader, stateBytes: Uint8Array, indexes: readonly number[]): void {
-    const { log, append: chunkEntries } = this.#options;
+    const { log, chunkEntries } = this.#options;
+    // The file is called `taken.partial` until it is complete.
     const partial = new PartialSnapshot(this.#options, 'taken');
     const kept = new Map<number, StoredEntry>();
     const file = snapshotFile(header.base.index);
@@ -87,11 +88,11 @@ export class SnapshotTaker {
   }
 
   /** Skips a snapshot that is older than one received from the leader meanwhile. */
-  #finish(coverage: SnapshotCoverage): void {
+  #finish(snapshot: StoredSnapshot): void {
     const { log, onTaken } = this.#options;
     this.#isBusy = false;
-    if (coverage.base.index <= log.base.index) return;
-    log.compact(coverage);
+    if (snapshot.base.index <= log.base.index) return;
+    log.compact(snapshot);
     onTaken();
   }
 }

@@ -3,11 +3,12 @@ import type { ClientRights } from '../../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
 export function admits(packet: Packet, { id, mayUseRoom, maySend }: ClientRights): boolean {
-  // Sessions are keyed by client * 2^31 + nonce (the id of its process). A larger nonce would name another client's.
+  // Replicas key a client's state by client * 2^31 + nonce (its process id). A larger nonce would reach another's.
   if ('nonce' in packet && packet.nonce >= 2 ** 31) return false;
   switch (packet.kind) {
     case 'disconnect':
       return true;
+    // A keep-alive, with the client's position in each of its rooms.
     case 'hello': {
       const rooms = packet.cursors.map(({ room }) => room);
       return rooms.every(mayUseRoom) && new Set(rooms).size === rooms.length;

@@ -80,8 +80,9 @@ const membership = record({ ...sessionProgress, epoch: u53, head: u53, member: o
 export type ClientMembership = ValueOf<typeof membership>;
 
 /**
- * Packets of Raft that carry a term. A higher term is adopted, except from a pre-vote; packets of a lower term
- * are rejected. `group` is the shard and its generation. Replicas ignore packets of other groups.
+ * Packets of Raft that carry a term. A higher term is adopted, except from a pre-vote; packets of a lower term are
+ * rejected. `group` identifies the shard, and changes if the shard is created again. Replicas ignore packets of other
+ * groups.
  */
 const raftPackets = {
   /**
@@ -97,7 +98,7 @@ const raftPackets = {
     lastLogTerm: u53,
   },
   requestVoteResponse: { group: u53, term: u53, isPreVote: flag, granted: flag },
-  /** AppendEntries. `round` counts the leader's appends to all followers. */
+  /** AppendEntries. `round` increases each time the leader sends to all followers; responses echo it. */
   appendEntries: {
     group: u53,
     term: u53,
@@ -149,12 +150,13 @@ export type ReplicaFields = WithoutGroup<ReplicaPacket>;
 /** A client's connection, and a room. */
 const roomConnection = { ...processId, room: text, connectionNumber: u53 };
 
+/** Typing and presence. They are neither stored nor retransmitted. */
 const signalPackets = {
   /** Client to gateway: its user is typing. */
   setTyping: roomConnection,
   /**
-   * Gateway to other gateways and to clients: member `client` is typing. `gatewayId` and `connectionEpoch` are as
-   * in a page.
+   * Gateway to other gateways and to clients: member `client` is typing. `gatewayId` names the sending process, and
+   * `connectionEpoch` counts the connections that it has accepted.
    */
   typing: { room: text, gatewayId: u32, connectionEpoch: u53, client: u32 },
   /** Client to gateway, and on to the other gateways: asks which members of the room are connected. */
@@ -164,6 +166,7 @@ const signalPackets = {
 };
 export type SignalPacket = VariantsOf<typeof signalPackets>;
 
+/** All packets except `relay`, which wraps one of these. */
 const directPackets = {
   ...replicaPackets,
   ...signalPackets,

@@ -12,7 +12,7 @@ import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import { initialChecksum, logStart, writeBatch } from '../../../../src/protocols/rooms/storage/batch.ts';
 import { segmentFile } from '../../../../src/protocols/rooms/storage/files.ts';
 import { hardStateFile, hardStateFiles } from '../../../../src/protocols/rooms/storage/hard-state.ts';
-import { format } from '../../../../src/protocols/rooms/storage/recovery.ts';
+import { initialFiles } from '../../../../src/protocols/rooms/storage/recovery.ts';
 import type { Packet, PacketOf, ReplicaFields } from '../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../fake-host.ts';
 import { readingOf } from '../rooms/entries.ts';
@@ -54,7 +54,7 @@ export function entries(
 }
 
 function filesOf({ log = '', bodies, term = Number(log.at(-1) ?? 0), vote = 0 }: Given): Map<string, Uint8Array> {
-  const files = new Map(format());
+  const files = new Map(initialFiles());
   for (const file of hardStateFiles) files.set(file, hardStateFile({ term, vote }));
   const head = { segment: 1, from: 0, previousChecksum: initialChecksum, previousTerm: 0, damagedThrough: logStart };
   if (log !== '') files.set(segmentFile(1), writeBatch(head, entries(0, log, bodies)));

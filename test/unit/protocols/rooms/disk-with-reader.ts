@@ -5,7 +5,7 @@ import type { Slot } from '../../../../src/contract/index.ts';
 import { RoomsDiskReader } from '../../../../src/protocols/rooms/disk-reader.ts';
 import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import type { DiskOptions } from '../../../../src/protocols/rooms/storage/files.ts';
-import { format, type RecoveredReplica, recover } from '../../../../src/protocols/rooms/storage/recovery.ts';
+import { initialFiles, type RecoveredReplica, recover } from '../../../../src/protocols/rooms/storage/recovery.ts';
 import { hashText } from '../../../../src/random/index.ts';
 import { FakeDiskContext } from '../../simulator/fake-disk-context.ts';
 
@@ -14,7 +14,7 @@ export class WatchedDisk extends FakeDiskContext {
   readonly #segmentBytes: number;
 
   constructor(options: { readonly salt: number; readonly sectorBytes: number; readonly segmentBytes: number }) {
-    super(new Map(format()), options.sectorBytes);
+    super(new Map(initialFiles()), options.sectorBytes);
     this.#segmentBytes = options.segmentBytes;
     this.draws = (decisionId) => hashText(`${options.salt} ${decisionId}`) >>> 0;
   }
