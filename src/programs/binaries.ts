@@ -40,10 +40,10 @@ export function commandsOf({ exec, setup }: ProgramPlan): readonly (readonly str
 }
 
 export function installationRemedy(name: string): string {
-  const known = debianPackages.get(name);
-  return known === undefined
+  const debianPackage = debianPackages.get(name);
+  return debianPackage === undefined
     ? 'install it, or give its path'
-    : `install it; on Debian and Ubuntu: sudo apt-get install ${known}`;
+    : `install it; on Debian and Ubuntu: sudo apt-get install ${debianPackage}`;
 }
 
 /** The shims of pyenv, rbenv and asdf are left out: they need the real home folder. */

@@ -1,6 +1,6 @@
 /**
- * Finds the project of a program (the real folder that is mounted into its machine), and gives its paths as the program
- * sees them.
+ * Finds the project of a program: the real folder (`sourceRoot`) that is mounted into its machine. Gives the paths of
+ * the program as it sees them.
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -27,6 +27,7 @@ export function locate(program: ProgramPlan, scenarioFolder: string): ProgramPat
   return program.exec === undefined ? locateModule(program, folder) : locateCommands(program, folder);
 }
 
+/** For a program with `run`, a Node module. */
 function locateModule(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
   const file = realpathSync(resolve(scenarioFolder, program.run!));
   const folders = ancestorsOf(dirname(file));
@@ -43,15 +44,16 @@ function locateModule(program: ProgramPlan, scenarioFolder: string): ProgramPath
   };
 }
 
+/** For a program with `exec`, a Linux command. */
 function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
   const cwd = realpathSync(resolve(scenarioFolder, program.cwd ?? '.'));
-  const above = commandsOf(program)
+  const pathsAboveCwd = commandsOf(program)
     .flat()
     .filter((word) => word.startsWith('../'))
     .map((word) => resolve(cwd, word));
   // A stray node_modules in the home folder must not expose that folder.
   const folders = ancestorsOf(cwd).filter((folder) => folder === cwd || !contains(folder, homedir()));
-  const sourceRoot = projectOf(folders, [cwd, ...above], scenarioFolder);
+  const sourceRoot = projectOf(folders, [cwd, ...pathsAboveCwd], scenarioFolder);
   const found = binariesOf(program, scenarioFolder);
   const fileOf = (name: string) => mounted(found.get(name) ?? resolve(cwd, name), sourceRoot);
   const binaryFolders = [...found.keys()].map((name) => dirname(fileOf(name)));

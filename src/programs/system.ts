@@ -25,6 +25,7 @@ interface Copy {
   readonly id: NodeId;
   readonly name: string;
   readonly program: Program;
+  /** An extra client that starts only at the end of a run, to read what was persisted. */
   readonly isSpare: boolean;
   /** The files that the `setup` command has left. */
   readonly saved?: DiskImage['saved'];
@@ -43,7 +44,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     hasUnknownSometimes: true,
     // Services poll and write logs, so they never become idle.
     neverQuiescent: true,
-    // The optional observations that programs may report.
+    // The optional events that programs may report to the checker.
     observes: ['readReturned', 'subscribed', 'unsubscribed'],
     // The positions of messages in a room may have gaps, as database ids do.
     positions: 'sparse',
@@ -56,10 +57,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
   };
 }
 
-/**
- * The servers, the first `clientCount` clients, and one spare per client program. A spare is an extra client that
- * starts only for the final read, which checks persistence.
- */
+/** The servers, the first `clientCount` clients, and one spare per client program. */
 function copiesOf(programs: readonly Program[], clientCount: number): readonly Copy[] {
   const all = programs.flatMap((program) => program.nodes.map((name) => ({ name, program, isSpare: false })));
   const servers = all.filter(({ program }) => program.role === 'server');
@@ -82,6 +80,7 @@ function diskImageOf({ files, exec }: Program, image: MachineOptions['image']): 
   return { sourceRoot, mountPoint, initialFiles, system: exec && systemLayer(image) };
 }
 
+/** The file, arguments and environment with which a copy starts. */
 function imageOf(program: Program, hostName: string, id: NodeId): MachineOptions['image'] {
   const { file, cwd, sourceRoot, mountPoint, binaries, searchPath } = program.paths;
   const args = [...(program.exec?.slice(1) ?? []), ...program.args].map((word) => withHostName(word, hostName));
@@ -102,6 +101,7 @@ function imageOf(program: Program, hostName: string, id: NodeId): MachineOptions
   };
 }
 
+/** A guest is a running program, as its simulated machine sees it. */
 function guestOf({ exec }: Program): MachineOptions['createGuest'] {
   return (image, calls) => new (exec === undefined ? NodeGuest : LinuxGuest)(image, calls);
 }

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
-import { type GuestUsage, usageChannel } from '../../src/programs/linux/tracer/usage.ts';
+import { type ProgramUsage, usageChannel } from '../../src/programs/linux/tracer/usage.ts';
 import { scheduleOfSeed } from '../../src/random/index.ts';
 import { type RunResult, run } from '../../src/run/index.ts';
 import type { Row } from './table.ts';
@@ -48,8 +48,8 @@ function runnerOf(file: string, text: string): Runner | undefined {
 /** The time is that of the simulator, the clients and the guests together. */
 function speedRow(name: string, runSeed: Runner): Row {
   runSeed(0);
-  const guests: GuestUsage[] = [];
-  const collect = (usage: unknown) => guests.push(usage as GuestUsage);
+  const guests: ProgramUsage[] = [];
+  const collect = (usage: unknown) => guests.push(usage as ProgramUsage);
   usageChannel.subscribe(collect);
   const start = process.cpuUsage();
   const virtualS = perSeed(seeds.map((seed) => runSeed(seed).virtualUs / 1e6));

@@ -1,4 +1,4 @@
-/** Finds out whether this machine can run Linux guests, by building an empty sandbox. */
+/** Finds out whether the real machine can run Linux programs (`exec`), by building an empty sandbox. */
 import { readFileSync } from 'node:fs';
 import { CallFailure } from './kernel/errno.ts';
 import { libc } from './tracer/libc.ts';
@@ -37,12 +37,12 @@ const obstacles = {
   },
 } as const;
 
-let known: { readonly obstacle: Obstacle | undefined } | undefined;
+let cached: { readonly obstacle: Obstacle | undefined } | undefined;
 
-/** Undefined if Linux guests can run. */
+/** Undefined if Linux programs can run. */
 export function linuxObstacle(): Obstacle | undefined {
-  known ??= { obstacle: findObstacle() };
-  return known.obstacle;
+  cached ??= { obstacle: findObstacle() };
+  return cached.obstacle;
 }
 
 function findObstacle(): Obstacle | undefined {

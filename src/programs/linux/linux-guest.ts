@@ -1,9 +1,9 @@
 /**
- * Runs a Linux program, with all its threads and child processes, on a simulated machine. A step handles one event of
- * the machine, and runs the threads until all wait or time must advance.
+ * Runs a Linux program, with all its threads and child processes, as the guest of a simulated machine. A step handles
+ * one event of the machine, and runs the threads until all wait or time must advance.
  */
 import { constants } from 'node:os';
-import type { ClockReadings, Guest, GuestEvent, GuestState, MachineCalls, ProcessImage } from '../machine/guest.ts';
+import type { ClockReadings, Guest, GuestState, MachineCalls, MachineEvent, ProcessImage } from '../machine/guest.ts';
 import { Clock, machineUs } from './kernel/clock.ts';
 import { ProgramViolation } from './kernel/errno.ts';
 import type { ExitStatus, Process } from './kernel/kernel.ts';
@@ -21,7 +21,7 @@ import { compileFilter } from './tracer/seccomp.ts';
 import { UsageMeter, usageChannel } from './tracer/usage.ts';
 import { Watchdog } from './tracer/watchdog.ts';
 
-const table = Object.assign({}, ...callTables);
+const callTable = Object.assign({}, ...callTables);
 let filter: Buffer | undefined;
 
 const firstPid = 2;
@@ -34,6 +34,7 @@ const maxDeadlineNs = 2 ** 52;
 
 /** Time advances after this many ptrace stops, so that a polling thread sees packets and timers. */
 const stopsPerStep = 4096;
+/** The watchdog checks the CPU time after this many ptrace stops. */
 const stopsPerCheck = 256;
 
 /** A busy wait advances only the program's clock. This far ahead, it pauses until the machine catches up. */
@@ -42,7 +43,7 @@ const maxLeadUs = 10_000;
 export class LinuxGuest implements Guest {
   readonly #sandbox = new Sandbox();
   readonly #kernel: MachineKernel;
-  readonly #table: ProcessTable;
+  readonly #processes: ProcessTable;
   readonly #scheduler: Scheduler;
   readonly #watchdog: Watchdog;
   #main: Process | undefined;
@@ -51,23 +52,24 @@ export class LinuxGuest implements Guest {
   constructor(image: ProcessImage, calls: MachineCalls) {
     const clock = new Clock(this.#sandbox.pages.clockWords);
     this.#kernel = new MachineKernel(image, calls, clock);
-    this.#table = this.#kernel.get(ProcessTable);
-    const context = { table, clock, hooks: this.#table.hooks, noteTimer: calls.process.noteTimer };
+    this.#processes = this.#kernel.get(ProcessTable);
+    const context = { table: callTable, clock, hooks: this.#processes.hooks, noteTimer: calls.process.noteTimer };
+    // `threads` names the random stream that decides the order of threads.
     this.#scheduler = new Scheduler(context, () => calls.process.random('threads'));
     this.#watchdog = this.#kernel.get(Watchdog);
   }
 
-  step(event: GuestEvent, clocks: ClockReadings): GuestState {
+  step(event: MachineEvent, clocks: ClockReadings): GuestState {
     this.#kernel.clock.syncWith(clocks);
     try {
       if (event.type === 'start') this.#start();
-      this.#table.hooks.each((hook) => hook.onEvent?.(event));
+      this.#processes.hooks.each((hook) => hook.onEvent?.(event));
       return this.#run(clocks);
     } catch (error) {
       this.kill();
       if (!(error instanceof ProgramViolation)) throw error;
       const thrown = { name: 'Error', message: error.message, stack: '', isReported: true };
-      this.#kernel.machine.process.reportViolation(error.clause, error.message, thrown);
+      this.#kernel.machine.process.reportViolation(error.kind, error.message, thrown);
       return { type: 'exited', code: signalExitBase + SIGKILL, signal: 'SIGKILL', error: thrown };
     } finally {
       unpinTracer();
@@ -78,21 +80,21 @@ export class LinuxGuest implements Guest {
     if (this.#isKilled) return;
     this.#isKilled = true;
     try {
-      this.#table.hooks.each((hook) => hook.onKill?.());
+      this.#processes.hooks.each((hook) => hook.onKill?.());
     } finally {
       this.#sandbox.kill();
     }
   }
 
   #start(): void {
-    filter ??= compileFilter(table);
+    filter ??= compileFilter(callTable);
     const mounts = sandboxMounts(this.#kernel.image);
     const tracee = this.#sandbox.start({ mounts, filter, onTick: () => this.#watchdog.onTick() });
-    this.#table.hooks.add(this.#scheduler);
-    this.#table.hooks.add(this.#watchdog);
-    if (usageChannel.hasSubscribers) this.#table.hooks.add(new UsageMeter(this.#sandbox, this.#watchdog));
-    for (const subsystem of subsystems) this.#table.hooks.add(this.#kernel.get(subsystem));
-    this.#main = this.#table.addProcess(firstPid, tracee).process;
+    this.#processes.hooks.add(this.#scheduler);
+    this.#processes.hooks.add(this.#watchdog);
+    if (usageChannel.hasSubscribers) this.#processes.hooks.add(new UsageMeter(this.#sandbox, this.#watchdog));
+    for (const subsystem of subsystems) this.#processes.hooks.add(this.#kernel.get(subsystem));
+    this.#main = this.#processes.addProcess(firstPid, tracee).process;
     this.#scheduler.next()!.handle(startProgram);
   }
 
@@ -101,7 +103,7 @@ export class LinuxGuest implements Guest {
     for (let stops = 1; stops <= stopsPerStep; stops++) {
       if (machineUs(clock.nowNs) > monotonicUs + maxLeadUs) return this.#waitUntil(clock.nowNs, false);
       clock.fireDueTimers();
-      this.#table.reap();
+      this.#processes.reap();
       if (this.#main?.status !== undefined) return exitOf(this.#main.status);
       const task = this.#scheduler.next();
       if (task === undefined) return this.#waitUntil(clock.nextDueNs, true);

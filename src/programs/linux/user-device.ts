@@ -1,10 +1,10 @@
 /**
- * `/dev/tutti`: the requests and reports of `tutti/user` as lines of JSON. A report takes effect within its write(2),
- * so no crash can lose it. The device reads like a FIFO, so event loops can wait for it. `tutti/user` is the API
- * through which a client program gets the actions of a simulated user (requests), and says what it saw (reports).
+ * `/dev/tutti`, the device behind the API `tutti/user`. A client program reads the actions of a simulated user
+ * (requests) from it, and writes what it saw (reports), both as lines of JSON. A report takes effect within its
+ * write(2), so no crash can lose it. The device reads like a FIFO, so event loops can wait for it.
  */
 import { z } from 'zod';
-import type { GuestEvent } from '../machine/guest.ts';
+import type { MachineEvent } from '../machine/guest.ts';
 import { OpenDescription, POLLIN, POLLOUT } from './descriptors/description.ts';
 import type { Call } from './kernel/call.ts';
 import type { Kernel, Subsystem } from './kernel/kernel.ts';
@@ -18,8 +18,8 @@ const optional = <Value>(value: z.ZodType<Value>) => value.nullish().transform((
 const requestKinds = ['broadcast', 'read', 'join', 'leave', 'typing', 'presence', 'connect', 'disconnect', 'command'];
 
 /**
- * `listens` subscribes to a kind of request, `returned` answers a `read`, `sometimes` marks a coverage point, and
- * `unreachable` is a failed assertion.
+ * `listens` subscribes to a kind of request. `accepted`, `refused` and `unknown` are the outcomes of a `broadcast`.
+ * `returned` answers a `read`, `sometimes` marks a coverage point, and `unreachable` is a failed assertion.
  */
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
@@ -47,7 +47,7 @@ export class UserDevice implements Subsystem {
     this.#kernel = kernel;
   }
 
-  onEvent(event: GuestEvent): void {
+  onEvent(event: MachineEvent): void {
     if (event.type !== 'request' || !this.#listened.has(event.request.kind)) return;
     this.unread = Buffer.concat([this.unread, Buffer.from(`${JSON.stringify(event.request)}\n`)]);
     for (const description of this.descriptions) description.notify(POLLIN);
@@ -69,8 +69,8 @@ export class UserDevice implements Subsystem {
   }
 
   /** Fails the run. `misused`: the line is malformed. `asserted`: an assertion of the program has failed. */
-  #reportViolation(clause: 'misused' | 'asserted', message: string): void {
-    this.#kernel.machine.process.reportViolation(clause, message, { name: 'Error', message, stack: '' });
+  #reportViolation(violationKind: 'misused' | 'asserted', message: string): void {
+    this.#kernel.machine.process.reportViolation(violationKind, message, { name: 'Error', message, stack: '' });
   }
 }
 

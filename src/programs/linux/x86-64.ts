@@ -122,16 +122,16 @@ function immediate(value: number): string {
 }
 
 /** The instructions that read the time stamp counter. */
-export const counterReads = [
+export const tscReads = [
   { bytes: code('0f31'), readsProcessor: false }, // rdtsc
   { bytes: code('0f01f9'), readsProcessor: true }, // rdtscp
 ] as const;
 
-/** Every process maps `routines` here. The next page holds the monotonic time and the wall clock's offset. */
+/** Every process maps `sharedCode` here. The next page holds the monotonic time and the wall clock's offset. */
 export const sharedAddress = 0x7000_0000;
 
 /** The code in the shared page. Relative jumps depend on the offsets. */
-export const routines = {
+export const sharedCode = {
   /** Reads clock edi: seconds into rax, nanoseconds into rdx. Each read takes 100 ns, so busy waits end. */
   now: {
     offset: 0,
@@ -173,7 +173,10 @@ export const routines = {
   __vdso_clock_getres: { offset: 0xe0, bytes: code('b8 e5000000 0f05 c3') }, // syscall clock_getres; ret
   __vdso_getcpu: { offset: 0xe8, bytes: code('b8 35010000 0f05 c3') }, // syscall getcpu; ret
   __vdso_getrandom: { offset: 0xf0, bytes: code('48c7c0 daffffff c3') }, // return -ENOSYS
-  /** Makes a call for the tracer. It stops with a second call, because a breakpoint would reset a blocked SIGTRAP. */
+  /**
+   * Makes a system call that the simulator has put into the registers. It stops with a second call, because a
+   * breakpoint would reset a blocked SIGTRAP.
+   */
   inject: {
     offset: 0x100,
     bytes: code(
@@ -183,13 +186,13 @@ export const routines = {
   },
 } as const;
 
-const injectAddress = sharedAddress + routines.inject.offset;
+const injectAddress = sharedAddress + sharedCode.inject.offset;
 
 /** The instruction pointer before `inject`, during its first call, and during its second. */
 export const injection = {
   start: injectAddress,
   calling: injectAddress + callInstructionBytes,
-  done: injectAddress + routines.inject.bytes.length,
+  done: injectAddress + sharedCode.inject.bytes.length,
 } as const;
 
 /** Overwrites rcx, as a system call does. */
@@ -197,5 +200,5 @@ export function jumpTo(address: number): Buffer {
   return code(`b9 ${immediate(address)} ffe1`); // mov ecx, address; jmp rcx
 }
 
-/** Replaces `inject` for the call that maps the shared pages. */
+/** Stands in for `inject` in the call that maps the shared pages, because `inject` lies in those pages. */
 export const bootstrap = Buffer.concat([code('b8 09000000 0f05'), jumpTo(injection.calling)]); // syscall mmap

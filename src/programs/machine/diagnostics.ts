@@ -43,6 +43,7 @@ export class Diagnostics implements ProgramStatus {
     this.#isListening = isListening;
   }
 
+  /** The program listens on a port, or has finished with exit code 0. */
   get isReady(): boolean {
     return this.#hasSucceeded || this.#isListening();
   }

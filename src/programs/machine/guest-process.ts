@@ -3,13 +3,15 @@
  * its exit.
  */
 import type { MachineHost } from '../../simulator/index.ts';
-import type { Guest, GuestEvent, GuestState } from './guest.ts';
+import type { Guest, GuestState, MachineEvent } from './guest.ts';
 
 export type Exit = Extract<GuestState, { type: 'exited' }>;
 
+/** The name of the timer in traces. */
 const deadlineTimer = 'program';
 
 export class GuestProcess {
+  /** The simulator's clocks, timers and event queue for this machine. */
   readonly #host: Omit<MachineHost, 'send'>;
   readonly #guest: Guest;
   readonly #onExit: (exit: Exit) => void;
@@ -22,7 +24,7 @@ export class GuestProcess {
     this.#onExit = onExit;
   }
 
-  notify(event: GuestEvent): void {
+  notify(event: MachineEvent): void {
     const readsNetwork = event.type === 'socket' && event.readiness === 'readable';
     this.#host.schedule({ readsNetwork, run: () => this.#step(event) });
   }
@@ -33,7 +35,7 @@ export class GuestProcess {
     this.#guest.kill();
   }
 
-  #step(event: GuestEvent): void {
+  #step(event: MachineEvent): void {
     if (this.#isKilled) return;
     if (event.type === 'deadline') this.#deadlineUs = undefined;
     const clocks = { monotonicUs: this.#host.monotonicUs(), wallUs: this.#host.wallClockUs() };

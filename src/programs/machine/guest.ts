@@ -34,9 +34,9 @@ export interface ProcessCalls {
   random(name: string): number;
   /** Standard output or standard error. */
   print(text: string): void;
-  /** A call of `tutti/user`. */
+  /** A client program says what its user saw, through the API `tutti/user`. */
   report(report: UserReport): void;
-  /** The program has set a timer or a timeout. The chaos generator derives fault durations from these. */
+  /** The program has set a timer or a timeout. The simulator derives the durations of faults from these. */
   noteTimer(durationUs: number): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
@@ -44,13 +44,14 @@ export interface ProcessCalls {
    * Fails the run. The program has failed an assertion (`asserted`), used something that cannot be simulated
    * (`banned`), used `tutti/user` wrongly (`misused`), or exceeded a limit such as CPU time (`endless`).
    */
-  reportViolation(clause: 'asserted' | 'banned' | 'misused' | 'endless', description: string, error: ThrownError): void;
+  reportViolation(kind: 'asserted' | 'banned' | 'misused' | 'endless', description: string, error: ThrownError): void;
 }
 
-export type GuestEvent =
+export type MachineEvent =
   | { readonly type: 'start' }
   | { readonly type: 'deadline' }
   | { readonly type: 'signal'; readonly name: string }
+  /** An action of the simulated user, for a client program. */
   | { readonly type: 'request'; readonly request: UserRequest }
   | SocketEvent
   | FileEvent;
@@ -68,7 +69,7 @@ export type GuestState =
 
 export interface Guest {
   /** Never called during a system call. A guest that waits for the disk queues other events itself. */
-  step(event: GuestEvent, clocks: ClockReadings): GuestState;
+  step(event: MachineEvent, clocks: ClockReadings): GuestState;
   /** SIGKILL: no more code of the guest runs. Also called after an exit. */
   kill(): void;
 }
@@ -77,7 +78,7 @@ export interface Guest {
 export interface ProcessImage {
   /** The main module, or the binary. Absolute. */
   readonly file: string;
-  /** For error messages: the path of the main module in an equivalent `exec:` line. */
+  /** The path of the main module as an `exec:` line would give it. Error messages suggest such a line. */
   readonly fileFromExec?: string | undefined;
   /** Without the name of the program. */
   readonly args: readonly string[];

@@ -8,7 +8,7 @@ import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { DiskImage } from './files/overlay.ts';
-import type { Guest, GuestEvent, MachineCalls, ProcessCalls, ProcessImage, ThrownError } from './guest.ts';
+import type { Guest, MachineCalls, MachineEvent, ProcessCalls, ProcessImage, ThrownError } from './guest.ts';
 import { type Exit, GuestProcess } from './guest-process.ts';
 import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
 import { RequestQueue } from './request-queue.ts';
@@ -28,6 +28,7 @@ export interface MachineOptions {
    * fail the run.
    */
   readonly isSpare: boolean;
+  /** A guest is the running program: a Node module or a Linux binary. */
   createGuest(image: ProcessImage, calls: MachineCalls): Guest;
 }
 
@@ -35,6 +36,7 @@ export interface MachineOptions {
 const shutdownSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 
 export class ProgramMachine implements Machine<Packet> {
+  /** The simulator's clocks, network, disk and randomness for this machine. */
   readonly #host: MachineHost<Packet>;
   readonly #options: MachineOptions;
   readonly #network: NetworkStack;
@@ -51,7 +53,7 @@ export class ProgramMachine implements Machine<Packet> {
 
   constructor(host: MachineHost<Packet>, options: MachineOptions) {
     const { hosts, diagnostics } = options;
-    const notify = (event: GuestEvent) => this.#process?.notify(event);
+    const notify = (event: MachineEvent) => this.#process?.notify(event);
     this.#host = host;
     this.#options = options;
     this.#requests = new RequestQueue(host, diagnostics, (request) => notify({ type: 'request', request }));
@@ -124,7 +126,10 @@ export class ProgramMachine implements Machine<Packet> {
     else this.#request(operation);
   }
 
-  /** A client that does not handle `disconnect` loses its network. */
+  /**
+   * A client that does not handle `disconnect` loses its network. If `isSilent`, every client does, and its packets
+   * vanish without a reset.
+   */
   #disconnect(isSilent: boolean): void {
     if (this.#disconnection !== undefined) return;
     this.#disconnection = !isSilent && this.#options.diagnostics.handles.has('disconnect') ? 'logged-out' : 'offline';
@@ -158,8 +163,8 @@ export class ProgramMachine implements Machine<Packet> {
       },
       noteTimer: (durationUs) => diagnostics.timerSet(durationUs),
       warn: (description) => void diagnostics.warnings.add(description),
-      reportViolation: (clause, description, error) =>
-        recordContractViolation(clause, description, this.#withRealPaths(error)),
+      reportViolation: (kind, description, error) =>
+        recordContractViolation(kind, description, this.#withRealPaths(error)),
     };
   }
 
@@ -178,9 +183,11 @@ export class ProgramMachine implements Machine<Packet> {
   /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, with the violation `threw`. */
   #reportFailure({ code, error }: Exit): void {
     const { exitReason, output, warnings } = this.#options.diagnostics;
-    const early = this.#options.hosts.earlyTargetOf(this.#host.id);
-    if (code !== 0 && early !== undefined) {
-      warnings.add(`connects to ${early} before ${early} listens; \`after\` sets the order of starts`);
+    const notYetListening = this.#options.hosts.notYetListeningTargetOf(this.#host.id);
+    if (code !== 0 && notYetListening !== undefined) {
+      warnings.add(
+        `connects to ${notYetListening} before ${notYetListening} listens; \`after\` sets the order of starts`,
+      );
     }
     if (error !== undefined) {
       if (error.isReported !== true)

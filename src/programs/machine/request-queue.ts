@@ -1,13 +1,13 @@
 /**
- * Holds the simulated user's requests until a starting client listens for them through `tutti/user`. They keep their
- * order.
+ * Holds the simulated user's requests until a starting client listens for them through the API `tutti/user`. They keep
+ * their order.
  */
 import type { MachineHost } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import type { UserRequest } from './user-messages.ts';
 
-/** A client may ignore all other requests. */
+/** The kinds of request that a client must handle, each with its wording in the error message. */
 const requiredListeners = new Map([
   ['broadcast', 'sends messages'],
   ['read', 'reads history'],

@@ -1,6 +1,6 @@
 /**
  * The simulator's side of `tutti/user`, the API of client programs. The workload's operations become requests to the
- * program, and the program's reports become observations for the checker. It infers nothing. It outlives processes,
+ * program, and the program's reports become observations for the checker. The adapter outlives processes,
  * because a client with a durable outbox reports outcomes after a restart.
  */
 import { messageIdOf, messageOf } from '../../bytes/index.ts';
@@ -17,17 +17,17 @@ export class UserAdapter {
   readonly #roomOf = new Map<MessageId, RoomId>();
   /** Unanswered reads. */
   readonly #reads = new Map<number, Extract<Operation, { kind: 'read' }>>();
-  /** The first text of each room's latest page. */
+  /** The first text of each room's latest page of history, the answer to a `read`. */
   readonly #pageStarts = new Map<RoomId, string | undefined>();
   /**
    * Set only for a spare, the extra client that reads each room at the end of a run: its deliveries are the result of
    * that read.
    */
-  readonly #replayed: Map<RoomId, Message[]> | undefined;
+  readonly #finalDeliveries: Map<RoomId, Message[]> | undefined;
 
   constructor(diagnostics: Diagnostics, isSpare: boolean) {
     this.#diagnostics = diagnostics;
-    this.#replayed = isSpare ? new Map() : undefined;
+    this.#finalDeliveries = isSpare ? new Map() : undefined;
   }
 
   /** Returns the request for the program, unless the operation is already answered. */
@@ -40,8 +40,8 @@ export class UserAdapter {
         return { kind: 'broadcast', room, text: decoder.decode(message.bytes) };
       }
       case 'read':
-        if (this.#replayed !== undefined && !this.#diagnostics.handles.has('read')) {
-          const messages = [...(this.#replayed.get(operation.room) ?? [])];
+        if (this.#finalDeliveries !== undefined && !this.#diagnostics.handles.has('read')) {
+          const messages = [...(this.#finalDeliveries.get(operation.room) ?? [])];
           observe.readReturned(operation.read, 1, messages, messages.length, 1);
           return undefined;
         }
@@ -85,8 +85,8 @@ export class UserAdapter {
   #delivered({ room, text, position }: Extract<UserReport, { type: 'delivered' }>, observe: Observer): void {
     const message = messageOf(encoder.encode(text));
     getOrCreate(this.#diagnostics.shown, room, () => new Set()).add(message.id);
-    if (this.#replayed === undefined) observe.delivered(room, positionOf(position), message);
-    else getOrCreate(this.#replayed, room, () => []).push(message);
+    if (this.#finalDeliveries === undefined) observe.delivered(room, positionOf(position), message);
+    else getOrCreate(this.#finalDeliveries, room, () => []).push(message);
   }
 
   #returned({ read, texts, length }: Extract<UserReport, { type: 'returned' }>, observe: Observer): void {

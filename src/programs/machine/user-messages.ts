@@ -3,7 +3,10 @@
  * it saw (reports). Here both are plain data.
  */
 
-/** An action of the simulated user, which the client program must perform. */
+/**
+ * An action of the simulated user, which the client program must perform. `broadcast` sends a message to a room. `read`
+ * asks for up to `limit` messages of its history, and has the request's id in the field `read`.
+ */
 export type UserRequest =
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
   | { readonly kind: 'join' | 'leave' | 'typing' | 'presence'; readonly room: string }

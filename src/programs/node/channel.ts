@@ -3,7 +3,7 @@
  * passes the turn, and blocks until the turn comes back.
  */
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import type { ClockReadings, GuestEvent, GuestState, SystemCalls } from '../machine/guest.ts';
+import type { ClockReadings, GuestState, MachineEvent, SystemCalls } from '../machine/guest.ts';
 import type { ModuleCalls } from './modules/calls.ts';
 
 // Captured early: the determinism guard bans these in simulated code, and programs get a virtual `wait`.
@@ -19,7 +19,7 @@ export interface ThreadCalls extends SystemCalls {
 }
 
 /** One event for the process to handle, and the time at which it happens. */
-export type Step = readonly [event: GuestEvent, clocks: ClockReadings];
+export type Step = readonly [event: MachineEvent, clocks: ClockReadings];
 export type Call = [subject: keyof ThreadCalls, name: string, ...parameters: unknown[]];
 
 /** The thread gets a reply to the last message of its turn: the result of a call, or the next step. */

@@ -1,5 +1,5 @@
 /** Runs a Node program on a simulated machine. Each process gets a new worker thread, which is never reused. */
-import type { ClockReadings, Guest, GuestEvent, GuestState, ProcessImage, SystemCalls } from '../machine/guest.ts';
+import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessImage, SystemCalls } from '../machine/guest.ts';
 import { type Call, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
 import { type Thread, takeThread } from './threads.ts';
@@ -25,7 +25,7 @@ export class NodeGuest implements Guest {
     this.#thread.channel.send(image);
   }
 
-  step(event: GuestEvent, clocks: ClockReadings): GuestState {
+  step(event: MachineEvent, clocks: ClockReadings): GuestState {
     this.#watchdog = undefined;
     this.#callCount = 0;
     try {

@@ -1,4 +1,7 @@
-/** Runs a `setup` command in a simulation of its own: one machine, no faults, and the same result each time. */
+/**
+ * Runs a program's `setup` command, such as `initdb`, in a simulation of its own: one machine, no faults, and the same
+ * result each time.
+ */
 import type { ContractViolation } from '../../contract/index.ts';
 import { Decisions, hashText } from '../../random/index.ts';
 import { latencyDistribution, type ProgramNodeSpec, type RunObserver, Simulator } from '../../simulator/index.ts';
@@ -26,6 +29,7 @@ export const setupNodeId = 1;
 const maxMinutes = 10;
 const limits = { events: 10_000_000, virtualUs: maxMinutes * 60_000_000, handlerMs: 60_000 };
 const latency = latencyDistribution({ minUs: 10, p50Us: 10, p90Us: 10, p99Us: 10, maxUs: 10 });
+/** A network link without faults. Rates are in parts per million; a straggler is a very late packet. */
 const link = {
   latency,
   lossPpm: 0,
@@ -47,22 +51,23 @@ export function runSetup({ program, image, diskImage, createGuest }: Setup): Sav
     hosts: new Hosts([image.hostName], []),
     user: new UserAdapter(diagnostics, true),
     restartUs: undefined,
-    // The exit of a spare does not count as a violation. The exit code is checked below.
+    // With this flag, an exit of the program does not fail the run. The exit code is checked below.
     isSpare: true,
     createGuest(_, calls) {
       machineCalls = calls;
-      // The copies of a program must not generate the same ids.
+      // The replicas of a program must not generate the same ids.
       return createGuest({ ...image, seed: hashText(image.hostName) }, calls);
     },
   });
   const { isReady, exitReason, output } = diagnostics;
+  // Here `isReady` means that the command has ended with exit code 0.
   if (isReady && violation === undefined) return machineCalls!.inodes.save();
   const end =
     exitReason === undefined ? `does not end within ${maxMinutes} virtual minutes` : `ends with ${exitReason}`;
   throw new SetupFailure(program, violation?.description.replace(`${image.hostName} `, '') ?? end, output);
 }
 
-/** Runs until the program exits, or until it first violates the contract, as by an uncaught exception. */
+/** Runs until the program exits, or until it breaks a rule of the simulator, as by an unsupported system call. */
 function simulate(options: MachineOptions): ContractViolation | undefined {
   const { diagnostics, image } = options;
   const violations: ContractViolation[] = [];
@@ -78,8 +83,9 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
     layout: [node],
     codec,
     limits,
-    // Every random decision takes its default, so no seed is needed.
+    // Every random choice takes its default (no fault), so no seed is needed.
     decisions: new Decisions({ base: 'defaults', overrides: [] }, { nameOf: () => node.name }),
+    // The simulator needs a model for each class of link, although a single machine uses none.
     network: {
       'client-gateway': link,
       'gateway-replica': link,
@@ -90,6 +96,7 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
     clocks: { skewUs: 0, driftPpm: 0 },
     observer: ignoringAllBut({
       contractBroken: (_, violation) => void violations.push(violation),
+      // True ends the simulation.
       get isDecided() {
         return violations.length + diagnostics.exitCount > 0;
       },

@@ -1,6 +1,7 @@
 /**
- * Caches the results of `setup` commands, in memory and in the user's cache folder. The key is the command, its
- * environment and tutti's code. An entry is valid until a real file that the command accessed changes.
+ * Caches the files that programs' `setup` commands (such as `initdb`) create, in memory and in the user's cache folder.
+ * The key is the command, its environment and tutti's code. An entry is valid until a real file that the command
+ * accessed changes.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -34,7 +35,7 @@ export function cachedSetupResult(setup: Setup): SavedNode {
     inputs.every(([access, path, known]) => fingerprintOf(setup, access, path) === known);
   const cached = entries.get(key) ?? load(key);
   const entry = cached !== undefined && isValid(cached) ? cached : record(setup);
-  // Without a cache folder, each worker runs the command.
+  // Without a cache folder, each worker of tutti runs the command.
   if (entry !== cached) orUndefined(() => store(key, entry));
   entries.set(key, entry);
   if (entries.size > maxEntries) entries.delete(entries.keys().next().value!);

@@ -57,8 +57,8 @@ export abstract class OpenDescription {
   }
 
   /**
-   * Undefined if nothing is ready: the caller then waits for `notify`, or fails with `EAGAIN`. So only the disk needs a
-   * generator. The caller checks the access mode. Only files, directories and devices get an `offset`.
+   * Undefined if nothing is ready: the caller then waits for `notify`, or fails with `EAGAIN`. Only a read from the
+   * disk blocks in here. The caller checks the access mode. Only files, directories and devices get an `offset`.
    */
   read(_call: Call, _length: number, _offset?: number): MaybeBlocking<Uint8Array | undefined> {
     return fail('EINVAL');

@@ -65,7 +65,7 @@ function epollOf(call: Call): Epoll {
   return description instanceof Epoll ? description : fail('EINVAL');
 }
 
-/** An interest holds no reference. It ends when the last descriptor of its target is closed, in any process. */
+/** An entry of the interest list. It does not keep its target open, and ends with the target's last descriptor. */
 interface Interest {
   readonly descriptor: number;
   readonly target: OpenDescription;
@@ -143,7 +143,7 @@ class Epoll extends OpenDescription {
 }
 
 function readyEvents(call: Call, interest: Interest): number {
-  // The poll goes first, because it may discover an edge.
+  // `poll` comes first, because it may discover an edge, which arms the interest.
   const events = interest.target.poll(call);
   return interest.state === 'armed' ? reportedEvents(events, interest.wanted.events) : 0;
 }

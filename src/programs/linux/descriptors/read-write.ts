@@ -49,7 +49,7 @@ function vectorsOf(call: Call): Vectors {
   return readVectors(call.memory, call.pointer(1), call.int(2));
 }
 
-/** preadv2(2). Flags are refused, as by a file system that lacks them. */
+/** preadv2(2). Flags are refused, as on a file system that does not support them. */
 function optionalOffset(call: Call): number | undefined {
   if (call.int(5) !== 0) fail('EOPNOTSUPP');
   return call.long(3) === -1 ? undefined : call.long(3);

@@ -1,4 +1,4 @@
-/** The file descriptors of a process. They exist only in the tracer: the real process has none of them. */
+/** The file descriptors of a process. They exist only in the simulator: the real process has none of them. */
 import { fail } from '../kernel/errno.ts';
 import type { Process } from '../kernel/kernel.ts';
 import { O_CLOEXEC, type OpenDescription } from './description.ts';
@@ -51,7 +51,10 @@ class DescriptorTable {
     return this.#entries[descriptor] ?? fail('EBADF');
   }
 
-  /** Returns the lowest free descriptor. `flags` may set `O_CLOEXEC`. `EMFILE` closes a new description. */
+  /**
+   * Returns the lowest free descriptor. `flags` may set `O_CLOEXEC`. At `EMFILE`, a description without other
+   * references is closed.
+   */
   add(description: OpenDescription, flags = 0, lowest = 0): number {
     let descriptor = lowest;
     while (this.#entries[descriptor] !== undefined) descriptor++;

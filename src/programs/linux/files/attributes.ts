@@ -3,7 +3,7 @@ import type { Attributes } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import { guestUid } from '../kernel/kernel.ts';
+import { programUid } from '../kernel/kernel.ts';
 import { array, i64, timespec, timeval } from '../kernel/struct.ts';
 import { AT_EMPTY_PATH, lookUp, pathIn, type Target, targetAt, targetOf } from './paths.ts';
 
@@ -43,7 +43,7 @@ function chmod(call: Call, target: Target, mode: number): Result {
 
 /** chown(2). The owner and the group are the arguments from `index` on. */
 function chown(call: Call, target: Target, index: number): Result {
-  const isUnchanged = [call.int(index), call.int(index + 1)].every((id) => id === -1 || id === guestUid);
+  const isUnchanged = [call.int(index), call.int(index + 1)].every((id) => id === -1 || id === programUid);
   return isUnchanged ? set(call, target, {}) : fail('EPERM');
 }
 

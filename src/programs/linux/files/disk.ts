@@ -1,7 +1,7 @@
 /** Waits for the simulated disk. Only the calling thread waits, and no signal interrupts it. */
 import type { Failure } from '../../machine/failure.ts';
 import { type Answer, isPending } from '../../machine/files/calls.ts';
-import type { GuestEvent } from '../../machine/guest.ts';
+import type { MachineEvent } from '../../machine/guest.ts';
 import type { Call } from '../kernel/call.ts';
 import { orFail, ProgramViolation } from '../kernel/errno.ts';
 import type { Kernel, Subsystem } from '../kernel/kernel.ts';
@@ -15,7 +15,7 @@ interface Request {
 export class DiskRequests implements Subsystem {
   readonly pending = new Map<number, Request>();
 
-  onEvent(event: GuestEvent): void {
+  onEvent(event: MachineEvent): void {
     if (event.type !== 'file-answer') return;
     const request = this.pending.get(event.pending)!;
     this.pending.delete(event.pending);

@@ -30,10 +30,10 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
   return { file: outer.file, firstArgs: [...command, ...(argument === undefined ? [] : [argument]), path] };
 }
 
-/** Copies the binary into a memfd of the tracee. Returns the real descriptor, which execveat(2) closes. */
-export function copyIntoGuest({ tracee, process }: Thread, file: Inode): number {
+/** Copies the binary into a memfd of the real process. Returns the real descriptor, which execveat(2) closes. */
+export function copyIntoMemfd({ tracee, process }: Thread, file: Inode): number {
   if (file.status.size > MAX_RW_COUNT) fail('ENOMEM');
   const descriptor = tracee.inject('memfd_create', file.name, MFD_CLOEXEC);
-  writeFileSync(`/proc/${tracee.hostTid}/fd/${descriptor}`, process.kernel.machine.inodes.read(file, 0, Infinity));
+  writeFileSync(`/proc/${tracee.realTid}/fd/${descriptor}`, process.kernel.machine.inodes.read(file, 0, Infinity));
   return descriptor;
 }

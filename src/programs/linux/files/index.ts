@@ -1,4 +1,4 @@
-/** The system calls for paths and files. The files themselves are in `machine/files`. */
+/** The system calls for paths and files, on top of the simulated machine's file system. */
 import type { CallTable } from '../kernel/call.ts';
 import { attributeCalls } from './attributes.ts';
 import { contentCalls } from './content.ts';

@@ -95,12 +95,12 @@ class Inotify extends OpenDescription {
     for (const id of this.#watches.keys()) this.remove(id);
   }
 
-  #onEvent(id: number, { type, name, subject }: InodeEvent): void {
+  #onEvent(id: number, { type, name, inode }: InodeEvent): void {
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
     const bit = watch.mask & eventBits[type];
-    const isDirectory = subject.kind === 'directory' && !type.endsWith('self');
-    const cookie = type.startsWith('moved') ? subject.metadata.ino : 0;
+    const isDirectory = inode.kind === 'directory' && !type.endsWith('self');
+    const cookie = type.startsWith('moved') ? inode.metadata.ino : 0;
     if (bit) this.#queue(id, isDirectory ? bit | IN_ISDIR : bit, cookie, name);
     if (type === 'delete-self' || (bit && watch.mask & IN_ONESHOT)) this.remove(id);
   }

@@ -1,7 +1,7 @@
 /**
- * mmap(2) of files. An unchanged system or project file is mapped from the real disk. Each other file gets a region of
- * one sparse memfd, which all processes inherit and the machine keeps coherent. Left out: SIGBUS beyond the end of such
- * a file.
+ * mmap(2) of files. An unchanged file of the operating system or of the user's project is mapped from the real disk.
+ * Each other file gets a region of one sparse memfd, which all processes inherit. The simulated file system keeps that
+ * region coherent with the file. Left out: SIGBUS beyond the end of such a file.
  */
 
 import { closeSync, ftruncateSync, openSync } from 'node:fs';
@@ -34,7 +34,7 @@ export const mappingCalls: CallTable = {
 
 export class PageCache implements Subsystem {
   /** The real descriptor of the memfd in each process. */
-  guestDescriptor = -1;
+  programDescriptor = -1;
   readonly #kernel: Kernel;
   /** The mapped files, by the index of their region. */
   readonly #files: Inode[] = [];
@@ -46,8 +46,8 @@ export class PageCache implements Subsystem {
 
   onExec({ tracee }: Thread): void {
     if (this.#descriptor !== undefined) return;
-    this.guestDescriptor = tracee.inject('memfd_create', memoryName, 0);
-    this.#descriptor = openSync(`/proc/${tracee.hostTid}/fd/${this.guestDescriptor}`, 'r+');
+    this.programDescriptor = tracee.inject('memfd_create', memoryName, 0);
+    this.#descriptor = openSync(`/proc/${tracee.realTid}/fd/${this.programDescriptor}`, 'r+');
     ftruncateSync(this.#descriptor, memoryBytes);
   }
 
@@ -77,7 +77,10 @@ export class PageCache implements Subsystem {
   }
 }
 
-/** The path at which the real kernel finds the same bytes within the sandbox, if there is one. */
+/**
+ * The path at which the real kernel finds the same bytes within the sandbox. Undefined unless the inode is an unchanged
+ * real file: it has a `source`, and no `content` on the simulated disk.
+ */
 export function sandboxPathOf({ image }: Kernel, { source, content }: Inode): string | undefined {
   if (source === undefined || content !== undefined) return undefined;
   const isInProject = source.realPaths[0] === image.sourceRoot + source.path.slice(image.mountPoint.length);
@@ -111,7 +114,7 @@ function mmap(call: Call): Result {
   const cache = kernel.get(PageCache);
   const start = cache.offsetOf(file);
   if (allowsStores) kernel.machine.inodes.allowStores(file);
-  return map(cache.guestDescriptor, start + offset);
+  return map(cache.programDescriptor, start + offset);
 }
 
 function withRealFile(call: Call, path: string, use: (descriptor: number) => Result): Result {

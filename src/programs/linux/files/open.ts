@@ -49,6 +49,7 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
 }
 
 function openDevice(call: Call, device: Inode, flags: number): OpenDescription {
+  // Client programs talk to the simulator through /dev/tutti.
   if (device.name === 'tutti') return new UserDescription(call.kernel, statusFlags(flags));
   const stream = standardStreams.indexOf(device.name);
   return stream < 0

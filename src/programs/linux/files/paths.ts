@@ -15,7 +15,10 @@ export const AT_FDCWD = -100;
 export const AT_SYMLINK_NOFOLLOW = 0x100;
 export const AT_EMPTY_PATH = 0x1000;
 
-/** An `OpenDescription` is a pipe, a socket or another file without a path. */
+/**
+ * The file that a path or descriptor refers to. A `SyntheticNode` is in /proc or /sys. An `OpenDescription` is a pipe,
+ * a socket or another file without a path.
+ */
 export type Target = Inode | SyntheticNode | OpenDescription;
 
 interface PathContext {

@@ -1,11 +1,11 @@
-/** The calls that read the attributes of files and file systems. The guest's user owns every file. */
+/** The calls that read the attributes of files and file systems. The program's user owns every file. */
 import type { FileStatus } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import { blockBytes, kindBits } from '../../machine/files/source-tree.ts';
 import { OpenDescription } from '../descriptors/description.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail, orFail } from '../kernel/errno.ts';
-import { guestUid } from '../kernel/kernel.ts';
+import { programUid } from '../kernel/kernel.ts';
 import { chars, i64, struct, timespec, u32 } from '../kernel/struct.ts';
 import { statStruct } from '../x86-64.ts';
 import { lookUp, pathIn, type Target, targetAt, targetOf } from './paths.ts';
@@ -92,7 +92,7 @@ function statusOf({ kernel }: Call, target: Target): FileStatus {
 
 function fileSystemOf(target: Target) {
   if (!(target instanceof Inode)) return fileSystems.proc;
-  return target.isVolatile ? fileSystems.tmpfs : fileSystems.overlay;
+  return target.isOnTmpfs ? fileSystems.tmpfs : fileSystems.overlay;
 }
 
 function timeOf(timeUs: number) {
@@ -109,8 +109,8 @@ function fieldsOf(call: Call, target: Target) {
     ino: status.ino,
     nlink: status.nlink,
     mode: (target.kind === 'anonymous' ? 0 : kindBits[target.kind]) | status.mode,
-    uid: guestUid,
-    gid: guestUid,
+    uid: programUid,
+    gid: programUid,
     size: status.size,
     blockBytes,
     blocks: Math.ceil(status.allocatedBytes / S_BLKSIZE),

@@ -1,6 +1,6 @@
 /**
- * The files of the operating system that a Linux guest sees. It gets only those parts of the real /etc that libraries
- * need, because the rest may hold secrets and differs between hosts.
+ * The files of the operating system that a Linux program sees. It gets only those parts of the real /etc that libraries
+ * need, because the rest may hold secrets and differs between real machines.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -9,7 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../../contract/maps.ts';
 import type { SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessImage } from '../../machine/guest.ts';
-import { guestUid } from '../kernel/kernel.ts';
+import { programUid } from '../kernel/kernel.ts';
 
 const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/nix/store', '/etc/ssl/certs'];
 const publicSettings = /^(alternatives|ld\.so\.cache|protocols|services|mime\.types|os-release|java.*|php|mono)$/;
@@ -53,14 +53,14 @@ export function systemLayer({ binaries, hostName, address }: Omit<ProcessImage, 
   return {
     mounts: systemMounts(binaries),
     files: Object.entries({
-      '/etc/passwd': `root:x:0:0::/root:/bin/sh\napp:x:${guestUid}:${guestUid}::/home/app:/bin/sh\n`,
-      '/etc/group': `root:x:0:\napp:x:${guestUid}:\n`,
+      '/etc/passwd': `root:x:0:0::/root:/bin/sh\napp:x:${programUid}:${programUid}::/home/app:/bin/sh\n`,
+      '/etc/group': `root:x:0:\napp:x:${programUid}:\n`,
       '/etc/hostname': `${hostName}\n`,
       '/etc/hosts': `127.0.0.1 localhost\n${address} ${hostName}\n`,
       '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\n',
       '/etc/resolv.conf': 'nameserver 127.0.0.53\n',
       '/etc/timezone': 'Etc/UTC\n',
-      // Node looks here last, so `tutti/user` loads even if the project has not installed tutti.
+      // Node looks here last, so the client API `tutti/user` loads even if the project has not installed tutti.
       '/node_modules/tutti/package.json': JSON.stringify({ type: 'module', exports: { './user': './user.js' } }),
       '/node_modules/tutti/user.js': readFileSync(createRequire(import.meta.url).resolve('tutti/user'), 'utf8'),
       '/proc/': '',

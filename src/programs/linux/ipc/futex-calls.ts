@@ -142,7 +142,7 @@ function changeAndWake(call: Call): Result {
   return wakesSecond ? woken + call.kernel.get(Futexes).wake(second, Math.max(1, call.int(3))) : woken;
 }
 
-/** `FUTEX_WAITERS` makes the owner unlock through the kernel. */
+/** Always sets `FUTEX_WAITERS`, which makes the owner unlock through the kernel. */
 function tryLock(call: Call): boolean {
   const futex = futexAt(call, 0);
   const { value } = futex;

@@ -10,7 +10,10 @@ export interface Timer {
 const bootNs = 1e9;
 
 export class Clock {
-  /** The monotonic time and the wall clock's offset, shared with tracees. Each clock read advances the first. */
+  /**
+   * The monotonic time and the wall clock's offset, in memory that is shared with the program. Each clock read advances
+   * the monotonic time.
+   */
   readonly #words: BigInt64Array;
   /** Sorted by time, then by age. */
   readonly #timers: Timer[] = [];

@@ -112,11 +112,11 @@ export function orFail<Value>(result: Value | Failure): Value {
  * follows the program's name: "calls ioctl with request 0x5412".
  */
 export class ProgramViolation extends Error {
-  readonly clause: 'banned' | 'endless';
+  readonly kind: 'banned' | 'endless';
 
-  constructor(clause: ProgramViolation['clause'], message: string) {
+  constructor(kind: ProgramViolation['kind'], message: string) {
     super(message);
-    this.clause = clause;
+    this.kind = kind;
   }
 }
 

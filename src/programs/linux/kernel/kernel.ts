@@ -2,14 +2,15 @@
  * The types of the emulated kernel: its subsystems, processes and threads. Pids and tids are those of the sandbox's pid
  * namespace, and start at 2.
  */
-import type { GuestEvent, MachineCalls, ProcessImage } from '../../machine/guest.ts';
+import type { MachineCalls, MachineEvent, ProcessImage } from '../../machine/guest.ts';
 import type { Tracee } from '../tracer/tracee.ts';
 import type { Clock } from './clock.ts';
 import type { Memory } from './memory.ts';
 
-export const guestUid = 1000;
+export const programUid = 1000;
 
 export interface Kernel {
+  /** The binary, arguments and environment with which the program starts. */
   readonly image: ProcessImage;
   /** The simulated machine below the kernel: its files, its sockets, and reports to the simulator. */
   readonly machine: MachineCalls;
@@ -26,7 +27,7 @@ export interface Kernel {
 
 /** The hooks of a subsystem. */
 export interface Subsystem {
-  onEvent?(event: GuestEvent): void;
+  onEvent?(event: MachineEvent): void;
   /** `process.parent` has forked, or the first process starts. */
   onProcessStart?(process: Process): void;
   /** Also for the first thread of a process. `creator` has called clone(2). */
@@ -41,7 +42,10 @@ export interface Subsystem {
   onKill?(): void;
   /** Whether a signal is pending that would interrupt a wait of this thread. */
   hasSignal?(thread: Thread): boolean;
-  /** The thread returns to its own code. `isRestartable`: its call has failed with `EINTR` in a `restart` wait. */
+  /**
+   * The thread returns to its own code. `isRestartable`: its call has failed with `EINTR`, and `SA_RESTART` applies to
+   * that call.
+   */
   onResume?(thread: Thread, isRestartable: boolean): void;
   /** An instruction has raised a signal, such as SIGSEGV. The real signal is discarded. */
   onFault?(thread: Thread, signal: number, siginfo: Buffer): void;
@@ -83,6 +87,7 @@ export class Thread {
   readonly process: Process;
   /** execve(2) changes it to the id of the process. */
   tid: number;
+  /** The real thread, under ptrace(2). */
   readonly tracee: Tracee;
   /** The address from `CLONE_CHILD_CLEARTID` or set_tid_address(2), or 0. */
   clearTidAddress = 0;

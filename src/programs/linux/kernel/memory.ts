@@ -35,7 +35,8 @@ export abstract class Memory {
 }
 
 /**
- * Strings and bytes are copied into the guest, and passed by address. Bytes are copied back after the call. A list
- * becomes an array of pointers that ends with null.
+ * An argument of a system call that the simulator makes in a real process. Strings and bytes are copied into that
+ * process, and passed by address. Bytes are copied back after the call. A list becomes an array of pointers that ends
+ * with null.
  */
 export type Argument = number | bigint | string | Uint8Array | readonly (string | number)[];

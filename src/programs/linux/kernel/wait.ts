@@ -1,11 +1,14 @@
-/** Blocking. A handler that must wait is a generator: it yields a `Wait`, and its thread is parked meanwhile. */
+/**
+ * Blocking system calls. The handler of a call that must wait is a generator: it yields a `Wait`, and its thread is
+ * parked meanwhile.
+ */
 
 export interface Wait {
   readonly queues: readonly WaitQueue[];
   /** On the monotonic clock. */
   readonly deadlineNs?: number | undefined;
   /**
-   * The effect of a signal, as in signal(7). With `none`, the signal stays pending. Otherwise the handler is resumed
+   * The effect of a signal, as in signal(7). With `none`, the signal stays pending. Otherwise the generator is resumed
    * with `signal`. If it then fails with `EINTR`, `restart` repeats the call under `SA_RESTART`, and `eintr` never
    * does.
    */

@@ -34,7 +34,10 @@ const optionalFlags =
   CLONE_DETACHED |
   CLONE_CHILD_SETTID;
 
-/** clone(2), fork(2) and vfork(2). Threads share descriptors, directory and handlers; processes share none of them. */
+/**
+ * clone(2), fork(2) and vfork(2). Threads share descriptors, working directory and signal handlers; processes share
+ * none of them.
+ */
 function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
   if (flags & namespaceFlags) return -errno.EPERM;
   if (![0, CLONE_VFORK, threadFlags].includes(flags & ~optionalFlags))

@@ -1,5 +1,5 @@
-/** execve(2). The tracer finds the file and follows `#!` lines; the real kernel loads the binary. */
-import { copyIntoGuest, findExecutable } from '../files/executable.ts';
+/** execve(2). The simulator finds the file and follows `#!` lines; the real kernel loads the binary. */
+import { copyIntoMemfd, findExecutable } from '../files/executable.ts';
 import { sandboxPathOf } from '../files/mappings.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
@@ -22,7 +22,10 @@ export const execCalls: CallTable = {
   execveat: 'ENOSYS',
 };
 
-/** The first execve(2) of a machine's process. A failure ends the run as `banned`: it cannot be simulated. */
+/**
+ * The first execve(2) of a machine's process. A failure ends the run with the violation `banned`, which marks a program
+ * that cannot be simulated.
+ */
 export function startProgram(call: Call): Result {
   const { file, args, env } = call.kernel.image;
   // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.
@@ -48,7 +51,7 @@ function execute(call: Call, path: string, givenArgs: Words, env: Words): Result
   const realPath = sandboxPathOf(kernel, file);
   const result =
     realPath === undefined
-      ? executeCopy(call, copyIntoGuest(thread, file), args, env)
+      ? executeCopy(call, copyIntoMemfd(thread, file), args, env)
       : call.inject('execve', realPath, args, env);
   if (result < 0) return result;
   prepareProgram(thread.tracee, kernel.randomBytes(startRandomBytes));

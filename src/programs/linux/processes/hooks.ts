@@ -1,4 +1,4 @@
-/** Calls the hooks of all subsystems. */
+/** Calls the hooks of all subsystems of the emulated kernel. */
 import { CallFailure } from '../kernel/errno.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
 

@@ -1,7 +1,7 @@
 /** Ids of processes, groups, sessions and the user. There is one user, who has no privileges. */
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import { guestUid, type Process } from '../kernel/kernel.ts';
+import { type Process, programUid } from '../kernel/kernel.ts';
 import { initPid, ProcessTree } from './process-tree.ts';
 
 /** `passed`: the real kernel runs the call. With an errno name, the call fails. */
@@ -28,8 +28,8 @@ export const identityCalls: CallTable = {
   setregid: setIds(2),
   setresuid: setIds(3),
   setresgid: setIds(3),
-  setfsuid: () => guestUid,
-  setfsgid: () => guestUid,
+  setfsuid: () => programUid,
+  setfsgid: () => programUid,
   capget: 'passed',
   capset: 'passed',
 };
@@ -69,6 +69,6 @@ function setsid({ kernel, process }: Call): Result {
 function setIds(count: number): Handler {
   return (call) => {
     const ids = Array.from({ length: count }, (_, index) => call.int(index));
-    return ids.every((id) => id === guestUid || id === -1) ? 0 : -errno.EPERM;
+    return ids.every((id) => id === programUid || id === -1) ? 0 : -errno.EPERM;
   };
 }

@@ -29,8 +29,8 @@ export class MachineKernel implements Kernel {
   }
 
   randomBytes(length: number): Buffer {
-    // Shrinking gives all processes of a node one seed. The time keeps a restarted server from repeating its unique
-    // ids.
+    // In a shrunk run, a program gets the same seed at each restart. The time is mixed in, so that a restarted server
+    // does not repeat its unique ids.
     this.#random ??= keyStream(`${this.image.seed} ${this.clock.nowNs} ${this.clock.wallOffsetNs}`);
     return this.#random.update(Buffer.alloc(length));
   }

@@ -39,7 +39,7 @@ const options: Readonly<Record<number, Handler>> = {
     return 0;
   },
   [PR_GET_CHILD_SUBREAPER]: (call) => writeResult(call, Number(relations(call).isSubreaper)),
-  // The tracer cannot read a process that is not dumpable.
+  // The simulator cannot read a process that is not dumpable.
   [PR_SET_DUMPABLE]: () => 0,
   [PR_GET_DUMPABLE]: () => 1,
   [PR_SET_TIMERSLACK]: () => 0,

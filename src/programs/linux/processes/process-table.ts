@@ -73,7 +73,7 @@ export class ProcessTable {
     this.#dying.push({ process, status });
   }
 
-  /** Ends the terminated processes. No handler may be running. */
+  /** Ends the terminated processes. No system call handler may be running. */
   reap(): void {
     while (this.#dying.length > 0) {
       const { process, status } = this.#dying.shift()!;

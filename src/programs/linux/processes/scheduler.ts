@@ -1,7 +1,7 @@
 /**
- * Chooses the thread that runs next. Threads switch only at ptrace stops. One random number seeds the whole schedule of
- * a program, so shrinking has little to remove. If that number is 0, threads run in wakeup order with the longest time
- * slice.
+ * Chooses the thread that runs next. Threads switch only at ptrace stops. One random number seeds all thread switches
+ * of a program, so shrinking has little to remove. If that number is 0, threads run in wakeup order with the longest
+ * time slice.
  */
 import { mix32 } from '../../../random/hash.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
@@ -12,7 +12,7 @@ const maxSliceExponent = 8;
 
 export class Scheduler implements Subsystem {
   readonly #context: TaskContext;
-  readonly #decide: () => number;
+  readonly #random: () => number;
   readonly #tasks = new Map<Thread, Task>();
   #current: Task | undefined;
   #sliceLeft = 0;
@@ -20,9 +20,9 @@ export class Scheduler implements Subsystem {
   #seed: number | undefined;
   #draws = 0;
 
-  constructor(context: Omit<TaskContext, 'runnable'>, decide: () => number) {
+  constructor(context: Omit<TaskContext, 'runnable'>, random: () => number) {
     this.#context = { ...context, runnable: new Set() };
-    this.#decide = decide;
+    this.#random = random;
   }
 
   onThreadStart(thread: Thread): void {
@@ -54,7 +54,7 @@ export class Scheduler implements Subsystem {
 
   #draw(bound: number): number {
     if (bound <= 1 || this.#tasks.size <= 1) return 0;
-    this.#seed ??= Math.floor(this.#decide() * 2 ** 32);
+    this.#seed ??= Math.floor(this.#random() * 2 ** 32);
     return this.#seed === 0 ? 0 : (mix32(this.#seed ^ mix32(++this.#draws)) >>> 0) % bound;
   }
 }

@@ -6,7 +6,7 @@ import type { Thread } from '../kernel/kernel.ts';
 import type { Blocking, Wait, Wakeup } from '../kernel/wait.ts';
 import { SIGSEGV, stops } from '../tracer/ptrace.ts';
 import { TracedCall } from '../tracer/traced-call.ts';
-import { counterReads, registers } from '../x86-64.ts';
+import { registers, tscReads } from '../x86-64.ts';
 import type { Hooks } from './hooks.ts';
 
 /** All tasks of a machine share these. */
@@ -14,12 +14,13 @@ export interface TaskContext {
   readonly table: CallTable;
   readonly hooks: Hooks;
   readonly clock: Clock;
+  /** Records the duration of a timeout. The simulator derives the durations of faults from these. */
   noteTimer(durationUs: number): void;
   /** In the order in which the tasks became runnable. */
   readonly runnable: Set<Task>;
 }
 
-const counterReadNs = 100;
+const tscReadNs = 100;
 
 export class Task {
   readonly thread: Thread;
@@ -76,7 +77,7 @@ export class Task {
     if (thread.process.isStopped || thread.process.isDying) return;
     const stop = thread.tracee.run();
     if (stop === stops.seccomp) this.handle();
-    else if (stop !== SIGSEGV || !this.#emulateCounterRead())
+    else if (stop !== SIGSEGV || !this.#emulateTscRead())
       hooks.each((hook) => hook.onFault?.(thread, stop, thread.tracee.siginfo));
   }
 
@@ -138,14 +139,17 @@ export class Task {
     this.thread.interrupt = undefined;
   }
 
-  /** The time stamp counter counts nanoseconds. Returns false if the fault has another cause. */
-  #emulateCounterRead(): boolean {
+  /**
+   * Emulates `rdtsc` and `rdtscp`, which trap. The time stamp counter (TSC) counts nanoseconds. Returns false if the
+   * fault has another cause.
+   */
+  #emulateTscRead(): boolean {
     const { tracee } = this.thread;
     const { clock } = this.#context;
     const address = tracee.get(registers.instruction);
-    const read = counterReads.find(({ bytes }) => tracee.memory.holds(address, bytes));
+    const read = tscReads.find(({ bytes }) => tracee.memory.holds(address, bytes));
     if (read === undefined) return false;
-    clock.spend(counterReadNs);
+    clock.spend(tscReadNs);
     tracee.set(registers.counter.low, clock.nowNs % 2 ** 32);
     tracee.set(registers.counter.high, Math.floor(clock.nowNs / 2 ** 32));
     if (read.readsProcessor) tracee.set(registers.counter.processor, 0);

@@ -33,7 +33,7 @@ export const signalCalls: CallTable = {
   rt_tgsigqueueinfo: (call) => tgkill(call, call.int(0), call.int(1), queuedInfo(call, 2)),
 };
 
-/** sigaction(2). The real kernel needs only handlers. */
+/** sigaction(2). Only an action with a handler is also set in the real kernel, which builds the signal frames. */
 function changeAction(call: Call): Result {
   const signal = call.int(0);
   if (!isSignal(signal) || call.long(3) !== u64.size) return -errno.EINVAL;

@@ -131,7 +131,10 @@ export class ProcessSignals {
     return this.#nextCaught(thread) !== undefined;
   }
 
-  /** Stacks one frame for each signal that the thread can take. The first handler decides about the restart. */
+  /**
+   * Stacks one frame for each signal that the thread can take. `SA_RESTART` of the first handler decides whether the
+   * interrupted call is repeated.
+   */
   runHandlers(thread: Thread, isRestartable: boolean): void {
     let next = this.#nextCaught(thread);
     if (isRestartable && (next === undefined || this.action(next.signal).flags & SA_RESTART))

@@ -1,6 +1,6 @@
 /** Connects the signals of each process to the scheduler. A handler starts only at a system call or a CPU fault. */
 import { constants } from 'node:os';
-import type { GuestEvent } from '../../machine/guest.ts';
+import type { MachineEvent } from '../../machine/guest.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
 import type { Kernel, Process, Subsystem, Thread } from '../kernel/kernel.ts';
@@ -23,7 +23,7 @@ export class Signals implements Subsystem {
     return this.#processes.get(process)!;
   }
 
-  onEvent(event: GuestEvent): void {
+  onEvent(event: MachineEvent): void {
     if (event.type !== 'signal') return;
     const [program] = this.#kernel.processes.values();
     const signal = constants.signals[event.name as NodeJS.Signals];

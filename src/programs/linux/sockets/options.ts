@@ -1,7 +1,7 @@
 /** Calls that read and set socket options. An unknown option fails as on a kernel without it. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { type ErrnoName, errno, fail } from '../kernel/errno.ts';
-import { guestUid } from '../kernel/kernel.ts';
+import { programUid } from '../kernel/kernel.ts';
 import { type Codec, encode, i32, struct, timeval, type ValueOf } from '../kernel/struct.ts';
 import { AF_INET, AF_INET6 } from './addresses.ts';
 import { IPPROTO_IPV6, IPPROTO_TCP, IPPROTO_UDP, type OptionName, optionNamed, SOL_SOCKET } from './option-values.ts';
@@ -27,7 +27,7 @@ const computed: Partial<Record<OptionName, (socket: Socket) => number>> = {
 export const optionCalls: CallTable = { getsockopt, setsockopt };
 
 export function credentialsOf(pid: number): Buffer {
-  return encode(ucred, { pid, uid: guestUid, gid: guestUid });
+  return encode(ucred, { pid, uid: programUid, gid: programUid });
 }
 
 /** getsockopt(2) */

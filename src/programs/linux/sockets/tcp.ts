@@ -1,6 +1,6 @@
-/** TCP sockets, as in tcp(7). The connections are those of `machine/network`, so all network faults apply. */
+/** TCP sockets, as in tcp(7). They wrap the sockets of the simulated machine, so all network faults apply. */
 import { type Failure, isFailure } from '../../machine/failure.ts';
-import type { GuestEvent } from '../../machine/guest.ts';
+import type { MachineEvent } from '../../machine/guest.ts';
 import { isIpv6, isLoopback, isWildcard, unmapIpv4 } from '../../machine/network/addresses.ts';
 import type { InetAddress, SocketCalls, SocketEvent, SocketId, SocketStatus } from '../../machine/network/calls.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../descriptors/description.ts';
@@ -17,7 +17,7 @@ import { type Directions, endOfStream, type Message, SOCK_STREAM, Socket } from 
 export class TcpSockets implements Subsystem {
   readonly byId = new Map<SocketId, TcpSocket>();
 
-  onEvent(event: GuestEvent): void {
+  onEvent(event: MachineEvent): void {
     if (event.type === 'socket') this.byId.get(event.socket)?.onReady(event.readiness);
   }
 }
@@ -29,7 +29,7 @@ export class TcpSocket extends Socket {
   /** No call of connect(2) has returned the result of the attempt yet. */
   #isConnecting = false;
   #isLoopback = false;
-  /** Remote bytes are visible only after their `readable` event, which the slow-reader fault delays. */
+  /** Remote bytes are visible only after their `readable` event, which a fault can delay to simulate a slow reader. */
   #hasReadableEvent = false;
   /** The state of a loopback connection at its latest poll. `progress` grows with each arrival, and at the close. */
   #seen = { progress: 0, isWritable: false };
@@ -187,7 +187,10 @@ export class TcpSocket extends Socket {
     return id;
   }
 
-  /** Avoids the simulated short reads after a FIN, because programs then treat a short read as the last one. */
+  /**
+   * The machine sometimes returns fewer bytes than it has. After a FIN this method reads on, because programs then
+   * treat a short read as the last one.
+   */
   #read(length: number): Uint8Array | Failure {
     const { hasEnded, unreadBytes } = this.#status;
     if (!hasEnded || unreadBytes === 0) return this.#machine.read(this.#id, length);

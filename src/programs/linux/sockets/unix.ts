@@ -44,7 +44,7 @@ function keyOf(call: Call, path: string): number | string {
   return orFail(call.kernel.machine.files.stat({ path: absolutePath(call.process, path), follows: true })).ino;
 }
 
-/** The file stays after the machine's socket is closed. */
+/** Binds a temporary socket of the simulated machine, whose file stays after the close. */
 function createSocketFile(call: Call, path: string): void {
   const { sockets } = call.kernel.machine;
   const address = { path: absolutePath(call.process, path) };

@@ -8,13 +8,13 @@ interface Mapping {
   /** Such as `rw-p`. A shared mapping ends in `s`. */
   readonly permissions: string;
   readonly offset: number;
-  /** The real device and inode. They differ between runs, so a guest must not see them. */
+  /** The real device and inode. They differ between runs, so the program must not see them. */
   readonly file: string;
   readonly name: string;
 }
 
 export function memoryMap(thread: Thread): Mapping[] {
-  const text = readFileSync(`/proc/${thread.tracee.hostTid}/maps`, 'utf8');
+  const text = readFileSync(`/proc/${thread.tracee.realTid}/maps`, 'utf8');
   const lines = [...text.matchAll(/^(\w+)-(\w+) (\S+) (\w+) (\S+ \d+) *(.*)$/gm)];
   return lines.map(([, start, end, permissions, offset, file, name]) => ({
     start: Number.parseInt(start!, 16),

@@ -1,8 +1,8 @@
-/** The parts of proc(5) and sysfs(5) that runtimes and databases read. Nothing in them describes the host. */
+/** The parts of proc(5) and sysfs(5) that runtimes and databases read. Nothing in them describes the real machine. */
 
 import { posix } from 'node:path';
 import { descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
-import { guestUid, type Kernel, type Process } from '../kernel/kernel.ts';
+import { type Kernel, type Process, programUid } from '../kernel/kernel.ts';
 import { initPid, ProcessTree } from '../processes/process-tree.ts';
 import { secondNs, tickNs, toTimespec } from '../time/time-values.ts';
 import { pageBytes } from '../x86-64.ts';
@@ -135,7 +135,7 @@ function processStat(process: Process): string {
 
 /** proc_pid_status(5) */
 function processStatus(process: Process): string {
-  const ids = new Array(4).fill(guestUid).join('\t');
+  const ids = new Array(4).fill(programUid).join('\t');
   return fields({
     Name: nameOf(process),
     State: process.isStopped ? 'T (stopped)' : 'R (running)',

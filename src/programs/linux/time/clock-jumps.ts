@@ -1,4 +1,4 @@
-/** Notices steps of the wall clock, which move the deadlines on that clock. A guest sees a step at its next event. */
+/** Notices steps of the wall clock, which move the deadlines on that clock. A program sees a step at its next event. */
 import type { Clock } from '../kernel/clock.ts';
 import type { Kernel, Subsystem } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';

@@ -1,6 +1,6 @@
 /**
- * Pins the tracer and the thread that it resumes to one CPU. They never run at the same time, and waking another CPU
- * costs more than the rest of a ptrace stop. While the program waits, the tracer is unpinned.
+ * Pins the tracer (the simulator's thread) and the thread that it resumes to one CPU. They never run at the same time,
+ * and waking another CPU costs more than the rest of a ptrace stop. While the program waits, the tracer is unpinned.
  */
 import { libc } from './libc.ts';
 
@@ -13,9 +13,9 @@ const self = 0;
 let current: number | undefined;
 
 /** Moves a thread from CPU `last` to the tracer's CPU, and returns the tracer's CPU. A failure only costs speed. */
-export function pinToTracerCpu(hostTid: number, last: number | undefined): number {
+export function pinToTracerCpu(realTid: number, last: number | undefined): number {
   current ??= pinTracer();
-  if (current !== last) libc().sched_setaffinity(hostTid, setBytes, single);
+  if (current !== last) libc().sched_setaffinity(realTid, setBytes, single);
   return current;
 }
 

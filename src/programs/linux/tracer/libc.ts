@@ -1,4 +1,7 @@
-/** The functions of the real C library that the tracer calls. koffi is optional, so the first use loads it. */
+/**
+ * The functions of the real C library that the tracer calls. The FFI package koffi is optional, so the first use loads
+ * it.
+ */
 import { createRequire } from 'node:module';
 import { getSystemErrorName } from 'node:util';
 

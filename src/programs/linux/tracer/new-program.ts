@@ -2,7 +2,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Memory } from '../kernel/memory.ts';
 import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
-import { bootstrap, callNumbers, jumpTo, registers, routines, sharedAddress } from '../x86-64.ts';
+import { bootstrap, callNumbers, jumpTo, registers, sharedAddress, sharedCode } from '../x86-64.ts';
 import { sharedMapping } from './shared-pages.ts';
 import type { Tracee } from './tracee.ts';
 
@@ -36,11 +36,14 @@ interface Patch {
 /** All processes have the same vDSO. */
 let vdsoPatches: readonly Patch[] | undefined;
 
-/** Maps the shared pages, redirects the functions of vdso(7) to them, and replaces the kernel's random bytes. */
+/**
+ * Maps the pages that the process shares with the simulator, redirects the functions of vdso(7) to the code there, and
+ * replaces the kernel's random bytes.
+ */
 export function prepareProgram(tracee: Tracee, randomBytes: Buffer): void {
   const { memory } = tracee;
   // This file can write to read-only pages.
-  const file = openSync(`/proc/${tracee.hostTid}/mem`, 'r+');
+  const file = openSync(`/proc/${tracee.realTid}/mem`, 'r+');
   const patch = (address: number, bytes: Buffer) => writeSync(file, bytes, 0, bytes.length, address);
   try {
     const entry = tracee.get(registers.instruction);
@@ -75,9 +78,9 @@ function findPatches(memory: Memory, vdso: number): readonly Patch[] {
   const sections = memory.get(vdso + sectionsOffset, array(elfSection, sectionCount));
   const table = sections.find(({ type }) => type === SHT_DYNSYM)!;
   const names = vdso + sections[table.link]!.offset;
-  const replacements = new Map(Object.entries(routines));
+  const replacements = new Map(Object.entries(sharedCode));
   return memory.get(vdso + table.offset, array(elfSymbol, table.size / elfSymbol.size)).flatMap(({ name, value }) => {
-    const routine = replacements.get(memory.string(names + name));
-    return routine === undefined ? [] : [{ offset: value, bytes: jumpTo(sharedAddress + routine.offset) }];
+    const replacement = replacements.get(memory.string(names + name));
+    return replacement === undefined ? [] : [{ offset: value, bytes: jumpTo(sharedAddress + replacement.offset) }];
   });
 }

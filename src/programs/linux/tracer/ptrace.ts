@@ -39,15 +39,15 @@ export function killedFromOutside(): ProgramViolation {
   return new ProgramViolation('endless', 'is killed by the real machine, which may be out of memory');
 }
 
-export function request(type: number, hostTid: number, address: number, data: number | Uint8Array): void {
+export function request(type: number, realTid: number, address: number, data: number | Uint8Array): void {
   const ptrace = typeof data === 'number' ? libc().ptrace : libc().ptraceBytes;
-  if (ptrace(type, hostTid, address, data) >= 0) return;
+  if (ptrace(type, realTid, address, data) >= 0) return;
   throw lastError() === 'ESRCH' ? killedFromOutside() : new Error(`ptrace request ${type} fails with ${lastError()}`);
 }
 
 /**
- * The real process group of a sandbox. Waiting for one thread could hang, because the kernel reports a leader only
- * after its other threads. Waiting for any child would take the children of Node.
+ * The real process group of a sandbox. Waiting for one thread could hang, because the kernel reports a thread group
+ * leader only after its other threads. Waiting for any child would take the children of Node.
  */
 export class TracedGroup {
   readonly id: number;
@@ -60,25 +60,25 @@ export class TracedGroup {
   }
 
   /** The next stop of any thread. Undefined if no thread is left. */
-  next(): { readonly hostTid: number; readonly stop: number } | undefined {
+  next(): { readonly realTid: number; readonly stop: number } | undefined {
     this.stopCount++;
     for (;;) {
-      const hostTid = libc().waitpid(-this.id, status, waitOptions);
-      if (hostTid > 0) return { hostTid, stop: (status[0]! & 0xff) === stoppedStatus ? status[0]! >> 8 : stops.gone };
+      const realTid = libc().waitpid(-this.id, status, waitOptions);
+      if (realTid > 0) return { realTid, stop: (status[0]! & 0xff) === stoppedStatus ? status[0]! >> 8 : stops.gone };
       if (lastError() !== 'EINTR') return undefined;
     }
   }
 
   /** The first stop of a new thread may come before its creator's. */
-  awaitStart(hostTid: number): void {
-    if (!this.#early.delete(hostTid)) this.awaitStop(hostTid);
+  awaitStart(realTid: number): void {
+    if (!this.#early.delete(realTid)) this.awaitStop(realTid);
   }
 
-  awaitStop(hostTid: number): number {
+  awaitStop(realTid: number): number {
     for (let next = this.next(); next !== undefined; next = this.next()) {
       // execve(2) changes the id of a thread. Only one thread runs, so the stop is its own.
-      if (next.hostTid === hostTid || next.stop === stops.exec) return next.stop;
-      if (next.stop !== stops.gone) this.#early.add(next.hostTid);
+      if (next.realTid === realTid || next.stop === stops.exec) return next.stop;
+      if (next.stop !== stops.gone) this.#early.add(next.realTid);
     }
     return stops.gone;
   }

@@ -13,11 +13,11 @@ let transferAddress: number | undefined;
 
 export class RemoteMemory extends Memory {
   /** 0 once the thread is gone. */
-  hostTid: number;
+  realTid: number;
 
-  constructor(hostTid: number) {
+  constructor(realTid: number) {
     super();
-    this.hostTid = hostTid;
+    this.realTid = realTid;
   }
 
   read(address: number, length: number): Buffer {
@@ -51,7 +51,7 @@ export class RemoteMemory extends Memory {
     transferAddress ??= Number(libc().koffi.address(transfer));
     setVector(layout.local, transferAddress + layout.data, length);
     setVector(layout.remote, address, length);
-    const copied = copy(this.hostTid, transferAddress + layout.local, 1, transferAddress + layout.remote, 1, 0);
+    const copied = copy(this.realTid, transferAddress + layout.local, 1, transferAddress + layout.remote, 1, 0);
     return copied === length;
   }
 }

@@ -1,9 +1,9 @@
 /**
  * The namespaces of one machine, built by bubblewrap: no network, and only read-only folders. Process 1 is a stub that
- * never runs its own code. When it dies, the real kernel kills all others, and it dies with the tracer's thread.
+ * never runs its own code. It dies with the simulator's thread, and the real kernel then kills all other processes.
  */
 import { readFileSync, writeSync } from 'node:fs';
-import { guestUid } from '../kernel/kernel.ts';
+import { programUid } from '../kernel/kernel.ts';
 import { array, encode, i64 } from '../kernel/struct.ts';
 import { unpinTracer } from './affinity.ts';
 import { checked, libc, memoryFile } from './libc.ts';
@@ -12,7 +12,7 @@ import { PTRACE, request, SIGCHLD, SIGKILL, stops, TracedGroup, traceOptions } f
 import { SharedPages, sharedDescriptor } from './shared-pages.ts';
 import { Tracee } from './tracee.ts';
 
-/** The host lacks a prerequisite. The message comes from the tool that failed. */
+/** The real machine lacks a prerequisite. The message comes from the tool that failed. */
 export class SandboxError extends Error {
   readonly missing: 'bubblewrap' | 'ptrace' | 'namespaces';
 
@@ -26,14 +26,14 @@ interface SandboxOptions {
   /** Options of bwrap(1). */
   readonly mounts: readonly string[];
   readonly filter: Buffer;
-  /** The watchdog's timer has stopped a thread. */
+  /** The periodic timer on CPU time, which detects endless loops, has stopped a thread. */
   onTick(): void;
 }
 
 const stub = '/usr/bin/env';
 const filterDescriptor = sharedDescriptor + 1;
 const optionsDescriptor = sharedDescriptor + 2;
-const isolation = `--unshare-all --unshare-user --uid ${guestUid} --gid ${guestUid} --cap-drop ALL --as-pid-1 --die-with-parent`;
+const isolation = `--unshare-all --unshare-user --uid ${programUid} --gid ${programUid} --cap-drop ALL --as-pid-1 --die-with-parent`;
 
 const O_CLOEXEC = 0o2000000;
 const ADDR_NO_RANDOMIZE = 0x40000;
@@ -41,7 +41,7 @@ const PR_SET_TSC = 26;
 const PR_TSC_SIGSEGV = 2;
 const RLIMIT_STACK = 3;
 const SIG_IGN = 1;
-/** The limit also decides where mappings begin. */
+/** `RLIMIT_STACK`. It also decides where mappings begin. */
 export const stackBytes = 8 * 2 ** 20;
 
 export class Sandbox {
@@ -123,15 +123,17 @@ export class Sandbox {
 /** Follows the child of bubblewrap until it has executed the stub. */
 function awaitStub(group: TracedGroup): number | undefined {
   for (let next = group.next(); next !== undefined; next = group.next()) {
-    const { hostTid, stop } = next;
-    if (stop === stops.exec && hostTid !== group.id) return hostTid;
+    const { realTid, stop } = next;
+    if (stop === stops.exec && realTid !== group.id) return realTid;
     if (stop !== stops.gone)
-      request(stop === stops.fork && hostTid === group.id ? PTRACE.DETACH : PTRACE.CONT, hostTid, 0, 0);
+      request(stop === stops.fork && realTid === group.id ? PTRACE.DETACH : PTRACE.CONT, realTid, 0, 0);
   }
   return undefined;
 }
 
-/** `POSIX_SPAWN_SETPGROUP`, `SETSIGDEF` and `SETSIGMASK`: neither Ctrl-C nor Node's signal settings reach a guest. */
+/**
+ * `POSIX_SPAWN_SETPGROUP`, `SETSIGDEF` and `SETSIGMASK`: neither Ctrl-C nor Node's signal settings reach the program.
+ */
 const spawnFlags = 0x2 | 0x4 | 0x8;
 /** Enough for each opaque type of posix_spawn(3). */
 const opaqueBytes = 512;

@@ -6,7 +6,7 @@ import { ftruncateSync } from 'node:fs';
 import { fail } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
 import { alignUp, i64 } from '../kernel/struct.ts';
-import { pageBytes, routines, sharedAddress } from '../x86-64.ts';
+import { pageBytes, sharedAddress, sharedCode } from '../x86-64.ts';
 import { libc, memoryFile } from './libc.ts';
 
 const PROT_READ_WRITE = 3;
@@ -14,14 +14,14 @@ const PROT_EXEC = 4;
 const MAP_SHARED = 1;
 const MAP_FIXED_NOREPLACE = 0x100000;
 
-/** The real descriptor of the pages in each guest. */
+/** The real descriptor of the pages in each tracee. */
 export const sharedDescriptor = 3;
 
 const argumentsOffset = 2 * pageBytes;
 /** Large enough for `ARG_MAX`. */
 const sharedBytes = argumentsOffset + 2 ** 21;
 
-/** The arguments of the guest's mmap(2). */
+/** The arguments of the tracee's mmap(2). */
 export const sharedMapping = [
   sharedAddress,
   sharedBytes,
@@ -44,7 +44,7 @@ export class SharedPages {
   static take(): SharedPages {
     const pages = unused.pop() ?? new SharedPages();
     pages.clockWords.fill(0n);
-    for (const { offset, bytes } of Object.values(routines)) pages.#bytes.set(bytes, offset);
+    for (const { offset, bytes } of Object.values(sharedCode)) pages.#bytes.set(bytes, offset);
     return pages;
   }
 
@@ -60,7 +60,7 @@ export class SharedPages {
     unused.push(this);
   }
 
-  /** Calls `use` with the values of the arguments in the guest's registers. */
+  /** Calls `use` with the values of the arguments in the tracee's registers. */
   withArguments<Value>(args: readonly Argument[], use: (values: readonly (number | bigint)[]) => Value): Value {
     this.#end = argumentsOffset;
     const values = args.map((argument) => this.#store(argument));

@@ -18,7 +18,7 @@ import type { SharedPages } from './shared-pages.ts';
 export interface TraceContext {
   readonly group: TracedGroup;
   readonly pages: SharedPages;
-  /** The watchdog's timer has stopped a thread. */
+  /** The watchdog's periodic timer, which detects endless loops, has stopped a thread. */
   onTick(): void;
 }
 
@@ -37,7 +37,7 @@ function isStoppedAtInjectedCall(number: number): boolean {
 }
 
 export class Tracee {
-  readonly hostPid: number;
+  readonly realPid: number;
   readonly memory: RemoteMemory;
   readonly registers = Buffer.alloc(registers.size);
   /** The number of the program's last system call. */
@@ -49,16 +49,16 @@ export class Tracee {
   #processor: number | undefined;
 
   /** The thread must be stopped. */
-  constructor(context: TraceContext, hostTid: number, hostPid: number) {
+  constructor(context: TraceContext, realTid: number, realPid: number) {
     this.#context = context;
-    this.hostPid = hostPid;
-    this.memory = new RemoteMemory(hostTid);
+    this.realPid = realPid;
+    this.memory = new RemoteMemory(realTid);
     this.#loadRegisters();
   }
 
   /** The thread id outside the sandbox. It differs between runs. */
-  get hostTid(): number {
-    return this.memory.hostTid;
+  get realTid(): number {
+    return this.memory.realTid;
   }
 
   get(register: number): number {
@@ -76,7 +76,7 @@ export class Tracee {
   }
 
   set signalMask(mask: bigint) {
-    request(PTRACE.SETSIGMASK, this.hostTid, u64.size, encode(u64, mask));
+    request(PTRACE.SETSIGMASK, this.realTid, u64.size, encode(u64, mask));
   }
 
   get siginfo(): Buffer {
@@ -85,7 +85,7 @@ export class Tracee {
 
   /** Runs the program's code. Returns `stops.seccomp` at a system call, or the signal of a fault. */
   run(): number {
-    request(PTRACE.SETREGS, this.hostTid, 0, this.registers);
+    request(PTRACE.SETREGS, this.realTid, 0, this.registers);
     const stop = this.#resume(PTRACE.CONT);
     this.callNumber = this.#loadRegisters();
     this.#isAtCall = stop === stops.seccomp;
@@ -116,7 +116,7 @@ export class Tracee {
         this.#childId = i64.decode(this.#query(PTRACE.GETEVENTMSG, i64.size));
         continue;
       }
-      request(PTRACE.GETREGS, this.hostTid, 0, stopped);
+      request(PTRACE.GETREGS, this.realTid, 0, stopped);
       if (stop === stops.seccomp && i64.decode(stopped, registers.instruction) === injection.done)
         return i64.decode(stopped, registers.arguments[0]);
       if (stop !== stops.seccomp || !isStoppedAtInjectedCall(number))
@@ -127,7 +127,7 @@ export class Tracee {
   /** The thread that an injected clone(2) has made. It continues in the program's code, as this thread does. */
   takeChild(isThread: boolean): Tracee {
     this.#context.group.awaitStart(this.#childId);
-    const child = new Tracee(this.#context, this.#childId, isThread ? this.hostPid : this.#childId);
+    const child = new Tracee(this.#context, this.#childId, isThread ? this.realPid : this.#childId);
     const own = [registers.result, registers.stack, registers.threadPointer].map(
       (name) => [name, child.get(name)] as const,
     );
@@ -148,10 +148,10 @@ export class Tracee {
    */
   enterHandler(signal: number, siginfo: Buffer, savedMask: bigint): void {
     // SIGSTOP cannot be blocked. At its delivery, the tracer replaces it with the signal.
-    request(PTRACE.SETREGS, this.hostTid, 0, this.registers);
-    libc().tgkill(this.hostPid, this.hostTid, SIGSTOP);
+    request(PTRACE.SETREGS, this.realTid, 0, this.registers);
+    libc().tgkill(this.realPid, this.realTid, SIGSTOP);
     this.#resumeOnce(PTRACE.CONT, 0);
-    request(PTRACE.SETSIGINFO, this.hostTid, 0, Buffer.concat([siginfo], siginfoBytes));
+    request(PTRACE.SETSIGINFO, this.realTid, 0, Buffer.concat([siginfo], siginfoBytes));
     this.signalMask = 0n;
     if (this.#resume(PTRACE.SINGLESTEP, signal) !== SIGTRAP) {
       throw new ProgramViolation('endless', `has no room on its stack for the handler of signal ${signal}`);
@@ -160,9 +160,11 @@ export class Tracee {
     this.memory.set(this.get(registers.arguments[2]) + savedMaskOffset, u64, savedMask);
   }
 
-  /** Ends this thread alone. A leader stays stopped instead, because the kernel would not report its end. */
+  /**
+   * Ends this thread alone. A thread group leader stays stopped instead, because the kernel would not report its end.
+   */
   exit(): void {
-    if (this.hostTid !== this.hostPid) {
+    if (this.realTid !== this.realPid) {
       this.#prepareCall(injection.start, callNumbers.get('exit')!, [0]);
       while (this.#resumeOnce(PTRACE.CONT, 0) !== stops.gone);
     }
@@ -171,11 +173,11 @@ export class Tracee {
 
   /** The real thread is gone, and another may get its id. */
   forget(): void {
-    this.memory.hostTid = 0;
+    this.memory.realTid = 0;
   }
 
   killProcess(): void {
-    if (libc().kill(this.hostPid, SIGKILL) === 0) this.#context.group.awaitStop(this.hostPid);
+    if (libc().kill(this.realPid, SIGKILL) === 0) this.#context.group.awaitStop(this.realPid);
   }
 
   #prepareCall(address: number, number: number, values: readonly (number | bigint)[]): void {
@@ -183,18 +185,18 @@ export class Tracee {
     i64.encodeInto(injected, registers.instruction, address);
     i64.encodeInto(injected, registers.result, number);
     for (const [index, value] of values.entries()) u64.encodeInto(injected, registers.arguments[index]!, BigInt(value));
-    request(PTRACE.SETREGS, this.hostTid, 0, injected);
+    request(PTRACE.SETREGS, this.realTid, 0, injected);
   }
 
   #onExec(): number {
-    this.memory.hostTid = this.hostPid;
+    this.memory.realTid = this.realPid;
     this.#loadRegisters();
     return 0;
   }
 
   /** Returns the number of the current call. The real kernel skips that call once the registers are written back. */
   #loadRegisters(): number {
-    request(PTRACE.GETREGS, this.hostTid, 0, this.registers);
+    request(PTRACE.GETREGS, this.realTid, 0, this.registers);
     const number = this.get(registers.callNumber);
     this.set(registers.callNumber, noCall);
     return number;
@@ -202,7 +204,7 @@ export class Tracee {
 
   #query(type: number, size: number): Buffer {
     const bytes = Buffer.allocUnsafe(size);
-    request(type, this.hostTid, size, bytes);
+    request(type, this.realTid, size, bytes);
     return bytes;
   }
 
@@ -216,8 +218,8 @@ export class Tracee {
 
   #resumeOnce(type: number, signal: number): number {
     this.#isAtCall = false;
-    this.#processor = pinToTracerCpu(this.hostTid, this.#processor);
-    request(type, this.hostTid, 0, signal);
-    return this.#context.group.awaitStop(this.hostTid);
+    this.#processor = pinToTracerCpu(this.realTid, this.#processor);
+    request(type, this.realTid, 0, signal);
+    return this.#context.group.awaitStop(this.realTid);
   }
 }

@@ -5,7 +5,7 @@ import type { Subsystem, Thread } from '../kernel/kernel.ts';
 import type { Sandbox } from './sandbox.ts';
 import type { Watchdog } from './watchdog.ts';
 
-export interface GuestUsage {
+export interface ProgramUsage {
   /** The number of ptrace stops. */
   readonly stops: number;
   readonly processorMs: number;
@@ -13,7 +13,7 @@ export interface GuestUsage {
   readonly memoryMb: number;
 }
 
-/** Gets a `GuestUsage` at the end of each guest. */
+/** Gets a `ProgramUsage` at the end of each program. */
 export const usageChannel = channel('tutti:linux-usage');
 
 export class UsageMeter implements Subsystem {
@@ -32,15 +32,15 @@ export class UsageMeter implements Subsystem {
   }
 
   onThreadExit(thread: Thread): void {
-    const { hostTid } = thread.tracee;
+    const { realTid } = thread.tracee;
     this.#threads.delete(thread);
-    if (hostTid !== 0)
-      this.#processorMs += Number.parseInt(readFileSync(`/proc/${hostTid}/schedstat`, 'latin1'), 10) / 1e6;
+    if (realTid !== 0)
+      this.#processorMs += Number.parseInt(readFileSync(`/proc/${realTid}/schedstat`, 'latin1'), 10) / 1e6;
   }
 
   onKill(): void {
     for (const thread of this.#threads) this.onThreadExit(thread);
-    const usage: GuestUsage = {
+    const usage: ProgramUsage = {
       stops: this.#sandbox.stopCount,
       processorMs: this.#processorMs,
       memoryMb: this.#watchdog.memoryMb,

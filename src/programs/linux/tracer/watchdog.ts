@@ -1,5 +1,5 @@
 /**
- * Ends a guest that computes or allocates without end, with the violation `endless`. The tracer is blocked while a
+ * Ends a program that computes or allocates without end, with the violation `endless`. The tracer is blocked while a
  * thread runs, so each process has a real timer on its CPU time. At each tick the timer sends SIGSTOP, which no program
  * can block, and the tracer discards it.
  */
@@ -32,7 +32,7 @@ export function startWatchdogTimer(thread: Tracee): void {
 export class Watchdog {
   readonly #processes: ReadonlyMap<number, Process>;
   readonly #openedFiles = new WeakSet<object>();
-  /** CPU time since all threads were last waiting, or since the guest loaded another file. */
+  /** CPU time since all threads were last waiting, or since the program loaded another file. */
   #busyMs = 0;
   /** The tracer's CPU time at the last check within this step (the handling of one simulator event). */
   #checkedMs: number | undefined;
@@ -89,7 +89,7 @@ export class Watchdog {
       threads: [thread],
     } of this.#processes.values()) {
       if (thread === undefined) continue;
-      const text = readFileSync(`/proc/${thread.tracee.hostTid}/${file}`, 'latin1');
+      const text = readFileSync(`/proc/${thread.tracee.realTid}/${file}`, 'latin1');
       for (const [, count] of text.matchAll(kilobytes)) sum += Number(count);
     }
     return sum / 1024;

@@ -1,21 +1,22 @@
 /**
- * The side effects of a change: new timestamps in the inode, and events for its watchers (inotify(7)). The disk applies
- * changes outside any system call, so timestamps come from the last system call, and events wait for the next `flush`.
+ * The side effects of a change to a file: new timestamps in the inode, and events for its watchers (inotify(7)). The
+ * disk applies changes outside any system call, so timestamps come from the last system call, and events wait for the
+ * next `flush`.
  */
 import type { FileEvent } from './calls.ts';
 import type { EntryEdit, Inode } from './inode.ts';
 
 export interface InodeEvent {
   readonly type: 'modify' | 'attrib' | 'moved-from' | 'moved-to' | 'create' | 'delete' | 'delete-self' | 'move-self';
-  readonly subject: Inode;
-  /** The subject's name in the watched directory. */
+  readonly inode: Inode;
+  /** The inode's name in the watched directory. */
   readonly name?: string;
 }
 
-/** Called at once, before the guest gets `file-change`. */
+/** Called at once, before the program gets `file-change`. */
 export type InodeListener = (event: InodeEvent) => void;
 
-export class Changes {
+export class ChangeNotifier {
   nowUs = 0;
   readonly #wallClockUs: () => number;
   readonly #events: FileEvent[] = [];
@@ -59,10 +60,10 @@ export class Changes {
     this.attributesChanged(file, 'modify');
   }
 
-  attributesChanged(subject: Inode, type: 'modify' | 'attrib' = 'attrib'): void {
-    subject.metadata.ctimeUs = this.nowUs;
-    this.#emit(subject.parent, { type, subject, name: subject.name });
-    this.#emit(subject, { type, subject });
+  attributesChanged(inode: Inode, type: 'modify' | 'attrib' = 'attrib'): void {
+    inode.metadata.ctimeUs = this.nowUs;
+    this.#emit(inode.parent, { type, inode, name: inode.name });
+    this.#emit(inode, { type, inode });
   }
 
   /** `previous` is the inode that the entry referred to before the edit. */
@@ -70,15 +71,14 @@ export class Changes {
     directory.metadata.mtimeUs = this.nowUs;
     for (const each of [directory, node, previous]) if (each !== undefined) each.metadata.ctimeUs = this.nowUs;
     if (previous !== undefined) this.#unlinked(previous, isRename && node === undefined);
-    if (node === undefined)
-      this.#emit(directory, { type: isRename ? 'moved-from' : 'delete', subject: previous!, name });
-    else this.#emit(directory, { type: isRename ? 'moved-to' : 'create', subject: node, name });
+    if (node === undefined) this.#emit(directory, { type: isRename ? 'moved-from' : 'delete', inode: previous!, name });
+    else this.#emit(directory, { type: isRename ? 'moved-to' : 'create', inode: node, name });
   }
 
-  #unlinked(subject: Inode, isMoved: boolean): void {
-    if (isMoved) this.#emit(subject, { type: 'move-self', subject });
-    else if (subject.kind === 'file') this.#emit(subject, { type: 'attrib', subject });
-    if (subject.metadata.nlink === 0) this.#emit(subject, { type: 'delete-self', subject });
+  #unlinked(inode: Inode, isMoved: boolean): void {
+    if (isMoved) this.#emit(inode, { type: 'move-self', inode });
+    else if (inode.kind === 'file') this.#emit(inode, { type: 'attrib', inode });
+    if (inode.metadata.nlink === 0) this.#emit(inode, { type: 'delete-self', inode });
   }
 
   #emit(watched: Inode, event: InodeEvent): void {

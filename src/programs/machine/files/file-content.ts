@@ -8,14 +8,20 @@ import { type CachedWrite, sectorIdOf, survivingSectors } from '../../../simulat
 import type { StoredFile } from '../../../simulator/disk/volume.ts';
 import { SparseBytes } from './sparse-bytes.ts';
 
-/** Reports and rollbacks see only this much of a file, because they need its bytes in one piece. */
-const maxImageBytes = 64 * 2 ** 20;
+/**
+ * The checker, and the fault that rolls a file back to old content, see only this much of a file, because they need its
+ * bytes in one piece.
+ */
+const maxContiguousBytes = 64 * 2 ** 20;
 
 /** A write or a truncation. */
 interface Change {
   /** The sequence number of the change within its file, from 1. */
   readonly nth: number;
-  /** The disk operation that made the change. The ids of random decisions about the change contain it. */
+  /**
+   * The disk operation that made the change. Random decisions about the change, such as whether it survives a power
+   * loss, are named after it.
+   */
   readonly operationId: string;
   /** The file's size after the change. */
   readonly size: number;
@@ -186,13 +192,14 @@ export class FileContent implements StoredFile {
   }
 
   cachedBytes(): Uint8Array {
-    return this.#cache.read(0, maxImageBytes);
+    return this.#cache.read(0, maxContiguousBytes);
   }
 
   durableBytes(): Uint8Array {
-    return this.#durable.read(0, maxImageBytes);
+    return this.#durable.read(0, maxContiguousBytes);
   }
 
+  /** The bytes that the checker sees. */
   reportedBytes(): Uint8Array {
     return this.durableBytes();
   }
@@ -216,7 +223,7 @@ export class FileContent implements StoredFile {
   }
 
   rollBack(bytes: Uint8Array): void {
-    if (bytes.length < maxImageBytes) this.#durable.resize(0);
+    if (bytes.length < maxContiguousBytes) this.#durable.resize(0);
     this.#durable.write(0, bytes);
     this.#cache = this.#durable.clone();
   }

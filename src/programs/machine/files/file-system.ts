@@ -7,17 +7,17 @@ import { posix } from 'node:path';
 import type { SimDisk } from '../../../simulator/disk/disk.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import { type Answer, type Attributes, type FileCalls, type FileEvent, type FileTarget, openFlags } from './calls.ts';
-import { Changes } from './changes.ts';
+import { ChangeNotifier } from './changes.ts';
 import type { Inode } from './inode.ts';
 import type { InodeCalls } from './inode-calls.ts';
 import type { MappedMemory } from './mappings.ts';
-import { Names } from './names.ts';
+import { DirectoryCalls } from './names.ts';
 import { OpenFile } from './open-file.ts';
 import { type DiskImage, Overlay } from './overlay.ts';
-import { DiskWork, type Plan, Requests, replanAtCompletion } from './requests.ts';
+import { DiskDispatcher, DiskWork, type Plan, replanAtCompletion } from './requests.ts';
 import { find, locate } from './resolve-path.ts';
 import { saveTree } from './saved-tree.ts';
-import { volatileDirectory } from './source-tree.ts';
+import { tmpfsDirectory } from './source-tree.ts';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_DIRECTORY, O_NOFOLLOW } = openFlags;
 
@@ -31,18 +31,18 @@ interface FileSystemOptions extends DiskImage {
 
 export class FileSystem {
   readonly #overlay: Overlay;
-  readonly #changes: Changes;
-  readonly #names: Names;
-  readonly #requests: Requests;
+  readonly #changes: ChangeNotifier;
+  readonly #directories: DirectoryCalls;
+  readonly #dispatcher: DiskDispatcher;
   readonly #files = new Map<number, OpenFile>();
   #opened = 0;
 
   constructor(options: FileSystemOptions) {
     const overlay = options.disk.mount((device) => new Overlay(device, options));
     this.#overlay = overlay;
-    this.#changes = new Changes(options.wallClockUs, options.notify);
-    this.#names = new Names(overlay, this.#changes);
-    this.#requests = new Requests(overlay, (answer) => {
+    this.#changes = new ChangeNotifier(options.wallClockUs, options.notify);
+    this.#directories = new DirectoryCalls(overlay, this.#changes);
+    this.#dispatcher = new DiskDispatcher(overlay, (answer) => {
       this.#changes.flush();
       options.notify(answer);
     });
@@ -70,12 +70,12 @@ export class FileSystem {
     readlink: (path) =>
       this.#withNode({ path, follows: false }, (node) => (node.kind === 'symlink' ? node.target : { errno: 'EINVAL' })),
     realpath: (path) => this.#withNode({ path, follows: true }, () => this.#realpath(path)),
-    mkdir: (path, mode) => this.#byName(() => this.#names.mkdir(path, mode)),
-    rmdir: (path) => this.#byName(() => this.#names.rmdir(path)),
-    link: (existing, path) => this.#byName(() => this.#names.link(existing, path)),
-    symlink: (target, path) => this.#byName(() => this.#names.symlink(target, path)),
-    unlink: (path) => this.#byName(() => this.#names.unlink(path)),
-    rename: (from, to) => this.#byName(() => this.#names.rename(from, to)),
+    mkdir: (path, mode) => this.#byName(() => this.#directories.mkdir(path, mode)),
+    rmdir: (path) => this.#byName(() => this.#directories.rmdir(path)),
+    link: (existing, path) => this.#byName(() => this.#directories.link(existing, path)),
+    symlink: (target, path) => this.#byName(() => this.#directories.symlink(target, path)),
+    unlink: (path) => this.#byName(() => this.#directories.unlink(path)),
+    rename: (from, to) => this.#byName(() => this.#directories.rename(from, to)),
     watch: (path) => this.#withNode({ path, follows: true }, (node) => this.#changes.watch(node)),
     unwatch: (watch) => this.#changes.unwatch(watch),
     changedPaths: (known) => [...this.#overlay.changedPaths].slice(known),
@@ -91,10 +91,10 @@ export class FileSystem {
     createAnonymous: (name) => this.#changes.during(() => this.#createAnonymous(name)),
     setAttributes: (node, attributes) => this.#setAttributes(node, attributes),
     watch: (node, listener) => this.#changes.watch(node, listener),
-    mkfifo: (path, mode) => this.#byName(() => this.#names.mkfifo(path, mode)),
+    mkfifo: (path, mode) => this.#byName(() => this.#directories.mkfifo(path, mode)),
     fallocate: (file, end, keepsSize) => this.#withFile(file, (open) => open.fallocate(end, keepsSize)),
-    syncfs: () => this.#requests.answer(this.#syncAll()),
-    cancel: (pending) => this.#requests.cancel(pending),
+    syncfs: () => this.#dispatcher.answer(this.#syncAll()),
+    cancel: (pending) => this.#dispatcher.cancel(pending),
     writtenBytes: () => this.#writtenBytes(),
     map: (file, memory) => this.#map(file, memory),
     allowStores: (file) => {
@@ -107,23 +107,23 @@ export class FileSystem {
 
   /** The socket files of Unix sockets. Both functions return an inode number. */
   readonly socketFiles = {
-    create: (path: string) => this.#changes.during(() => this.#names.bind(path)),
+    create: (path: string) => this.#changes.during(() => this.#directories.bind(path)),
     find: (path: string) => this.#withNode({ path, follows: true }, (node) => node.metadata.ino),
   };
 
   processEnded(): void {
-    this.#requests.abandon();
+    this.#dispatcher.abandon();
     this.#files.clear();
     this.#changes.unwatchAll();
   }
 
   #byName<Value>(plan: () => Plan<Value>): Answer<Value> {
-    return this.#changes.during(() => this.#requests.answer(replanAtCompletion(plan)));
+    return this.#changes.during(() => this.#dispatcher.answer(replanAtCompletion(plan)));
   }
 
   #withFile<Value>(file: number, plan: (open: OpenFile) => Plan<Value>): Answer<Value> {
     const open = this.#files.get(file);
-    return open === undefined ? { errno: 'EBADF' } : this.#changes.during(() => this.#requests.answer(plan(open)));
+    return open === undefined ? { errno: 'EBADF' } : this.#changes.during(() => this.#dispatcher.answer(plan(open)));
   }
 
   #withNode<Value>(target: FileTarget, use: (node: Inode) => Value): Value | Failure {
@@ -142,7 +142,7 @@ export class FileSystem {
     if (isFailure(at)) return at;
     if (at.hasFinalSlash) return { errno: 'EISDIR' };
     if (at.node !== undefined) return flags & O_EXCL ? { errno: 'EEXIST' } : this.#openExisting(at.node, flags);
-    return this.#names.create(
+    return this.#directories.create(
       at,
       () => this.#overlay.allocate('file', mode, this.#changes.nowUs),
       (node) => this.#register(new OpenFile(node, flags, this.#overlay, this.#changes)),
@@ -162,7 +162,7 @@ export class FileSystem {
 
   #createAnonymous(name: string): Inode {
     const node = this.#overlay.allocate('file', 0o777, this.#changes.nowUs);
-    this.#withNode({ path: volatileDirectory, follows: true }, (directory) => (node.parent = directory));
+    this.#withNode({ path: tmpfsDirectory, follows: true }, (directory) => (node.parent = directory));
     node.name = name;
     return node;
   }
@@ -170,11 +170,11 @@ export class FileSystem {
   /** A failure leaves the pages dirty. So does a lying sync, a fault that only reports success. */
   #syncAll(): DiskWork<0> {
     const { device, journal, mappings, writeBack } = this.#overlay;
-    mappings.collectAll();
+    mappings.collectAllStores();
     return new DiskWork<0>('sync', ['/'], (operationId) => {
       if (device.faultInjector.isLyingSync(operationId)) return 0;
       for (const file of writeBack.files) file.makeDurable(file.snapshot());
-      journal.commit(journal.nth);
+      journal.commit(journal.lastSequence);
       return 0;
     });
   }

@@ -1,6 +1,6 @@
 /**
- * File system calls for a guest that runs on the simulator's thread, such as the emulated Linux kernel. They pass
- * objects, which the guest must not change.
+ * File system calls for callers on the simulator's thread, such as the emulated Linux kernel. They pass objects, which
+ * the caller must not change.
  */
 import type { Failure } from '../failure.ts';
 import type { Answer, Attributes } from './calls.ts';
@@ -18,7 +18,7 @@ export interface InodeCalls {
   read(file: Inode, offset: number, length: number): Uint8Array;
   /** Opens an inode without any check or truncation. */
   open(node: Inode, flags: number): number;
-  /** The guest may set the position and the flags. */
+  /** The caller may set the position and the flags. */
   opened(file: number): Pick<OpenFile, 'node' | 'position' | 'flags'>;
   /** A file in memory without a link, for memfd_create(2). */
   createAnonymous(name: string): Inode;

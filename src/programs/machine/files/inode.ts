@@ -1,13 +1,13 @@
 /** A file, directory, symbolic link or device, as in inode(7). Modes, owners and times are durable at once. */
 import type { FileKind, FileStatus } from './calls.ts';
 import type { FileContent } from './file-content.ts';
-import { childPath, isVolatilePath, type SourceNode } from './source-tree.ts';
+import { childPath, isTmpfsPath, type SourceNode } from './source-tree.ts';
 
 export class Inode {
   readonly kind: FileKind;
   /** A directory has one link, as on Btrfs and OverlayFS. `size` is only valid without `content`. */
   readonly metadata: { -readonly [Key in keyof FileStatus]: FileStatus[Key] };
-  /** The original in the read-only lower layer. */
+  /** The original in the lower layer: the read-only files that the machine starts with, as in OverlayFS. */
   readonly source: SourceNode | undefined;
   /** `parent` and `name` are those of the newest hard link. The root is its own parent. */
   parent: Inode = this;
@@ -35,8 +35,8 @@ export class Inode {
     return this.parent === this ? '/' : childPath(this.parent.path, this.name);
   }
 
-  get isVolatile(): boolean {
-    return isVolatilePath(this.path);
+  get isOnTmpfs(): boolean {
+    return isTmpfsPath(this.path);
   }
 
   get status(): FileStatus {

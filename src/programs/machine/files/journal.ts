@@ -7,7 +7,7 @@ import type { PowerLoss } from '../../../simulator/disk/context.ts';
 import { applyEdit, type EntryEdit, type Inode } from './inode.ts';
 
 interface Transaction {
-  readonly nth: number;
+  readonly sequence: number;
   readonly operationId: string;
   readonly edits: readonly EntryEdit[];
   /** The directories that are edited, created, moved or removed. */
@@ -18,11 +18,11 @@ interface Transaction {
 
 export class Journal {
   #open: Transaction[] = [];
-  #nth = 0;
+  #lastSequence = 0;
 
   /** The sequence number of the newest change. */
-  get nth(): number {
-    return this.#nth;
+  get lastSequence(): number {
+    return this.#lastSequence;
   }
 
   /** The ids of the random decisions that a power loss would make now: whether each change is kept. */
@@ -38,16 +38,17 @@ export class Journal {
     const isBarrier = edits.some(
       ({ directory, node }) => node?.kind === 'directory' && directory !== edits[0]?.directory,
     );
-    this.#open.push({ nth: ++this.#nth, operationId, edits, directories, isBarrier });
+    this.#open.push({ sequence: ++this.#lastSequence, operationId, edits, directories, isBarrier });
   }
 
-  /** Commits the changes up to `nth`: those of one directory, or all. */
-  commit(nth: number, directory?: Inode): void {
+  /** Commits the changes up to `sequence`: those of one directory, or all. */
+  commit(sequence: number, directory?: Inode): void {
     const needed = new Set([directory]);
     const chosen = new Set<Transaction>();
     let needsAll = directory === undefined;
     for (const transaction of this.#open.toReversed()) {
-      if (transaction.nth > nth || !(needsAll || transaction.directories.some((each) => needed.has(each)))) continue;
+      if (transaction.sequence > sequence || !(needsAll || transaction.directories.some((each) => needed.has(each))))
+        continue;
       chosen.add(transaction);
       for (const each of transaction.directories) needed.add(each);
       needsAll ||= transaction.isBarrier;
@@ -56,7 +57,10 @@ export class Journal {
     this.#open = this.#open.filter((transaction) => !chosen.has(transaction));
   }
 
-  /** Finds the end of the journal by bisection, so that a long journal may end anywhere. */
+  /**
+   * Chooses how many changes survive. One random decision for each change in turn would nearly always keep only a few,
+   * so the choice is a bisection.
+   */
   losePower(loss: PowerLoss): void {
     const decisions = this.powerLossDecisions;
     let kept = 0;
@@ -65,7 +69,8 @@ export class Journal {
       if (loss.isKept(decisions[middle]!)) kept = middle + 1;
       else firstLost = middle;
     }
+    // `lost-name` counts the lost changes for the statistics of the run.
     for (const _ of this.#open.splice(kept)) loss.count('lost-name');
-    this.commit(this.#nth);
+    this.commit(this.#lastSequence);
   }
 }

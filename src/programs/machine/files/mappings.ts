@@ -41,11 +41,11 @@ export class Mappings {
   /** Call this for a writable shared mapping. The file must be on the simulated disk. */
   allowStores(file: Inode): void {
     this.#writable.add(file);
-    if (!file.isVolatile) this.#writeBack.poll(() => this.collectAll());
+    if (!file.isOnTmpfs) this.#writeBack.poll(() => this.collectAllStores());
   }
 
   /** Moves the stores within a range into the page cache. */
-  collect(file: Inode, offset = 0, length = Infinity): void {
+  collectStores(file: Inode, offset = 0, length = Infinity): void {
     if (!this.#writable.has(file)) return;
     const content = file.content!;
     const { sectorBytes } = this.#device;
@@ -58,13 +58,13 @@ export class Mappings {
     }
   }
 
-  collectAll(): void {
-    for (const file of this.#writable) if (file.metadata.nlink > 0) this.collect(file);
+  collectAllStores(): void {
+    for (const file of this.#writable) if (file.metadata.nlink > 0) this.collectStores(file);
   }
 
   /** Call this when the process ends. The mapped memory is not accessed afterwards. */
   clear(): void {
-    this.collectAll();
+    this.collectAllStores();
     for (const { content } of this.#memories.keys()) if (content !== undefined) content.mirror = undefined;
     this.#memories.clear();
     this.#writable.clear();

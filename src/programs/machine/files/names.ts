@@ -3,18 +3,18 @@
  * returns a `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it.
  */
 import { type Failure, isFailure } from '../failure.ts';
-import type { Changes } from './changes.ts';
+import type { ChangeNotifier } from './changes.ts';
 import type { EntryEdit, Inode } from './inode.ts';
 import type { Overlay } from './overlay.ts';
 import { DiskWork, type Plan } from './requests.ts';
 import { find, type Location, locate } from './resolve-path.ts';
 import { childPath } from './source-tree.ts';
 
-export class Names {
+export class DirectoryCalls {
   readonly #overlay: Overlay;
-  readonly #changes: Changes;
+  readonly #changes: ChangeNotifier;
 
-  constructor(overlay: Overlay, changes: Changes) {
+  constructor(overlay: Overlay, changes: ChangeNotifier) {
     this.#overlay = overlay;
     this.#changes = changes;
   }
@@ -67,7 +67,7 @@ export class Names {
     if (isFailure(node)) return node;
     const at = this.#freeName(path);
     if (isFailure(at)) return at;
-    if (node.isVolatile !== at.directory.isVolatile) return { errno: 'EXDEV' };
+    if (node.isOnTmpfs !== at.directory.isOnTmpfs) return { errno: 'EXDEV' };
     return node.kind === 'directory' ? { errno: 'EPERM' } : this.create(at, () => node, succeed);
   }
 
@@ -92,7 +92,7 @@ export class Names {
     if (isFailure(from)) return from;
     const to = locate(this.#overlay, toPath, false);
     if (isFailure(to)) return to;
-    if (from.directory.isVolatile !== to.directory.isVolatile) return { errno: 'EXDEV' };
+    if (from.directory.isOnTmpfs !== to.directory.isOnTmpfs) return { errno: 'EXDEV' };
     if ([from, to].some(({ name }) => name === '.' || name === '..')) return { errno: 'EBUSY' };
     const { node } = from;
     if (node === undefined) return { errno: 'ENOENT' };
@@ -129,7 +129,7 @@ export class Names {
   #edit(operationId: string, edits: readonly EntryEdit[]): 0 {
     const previous = edits.map(({ directory, name }) => directory.entries.get(name));
     this.#overlay.edit(operationId, edits);
-    this.#overlay.writeBack.addNames();
+    this.#overlay.writeBack.addDirectoryChange();
     for (const [nth, edit] of edits.entries()) this.#changes.entryChanged(edit, previous[nth], edits.length > 1);
     return 0;
   }

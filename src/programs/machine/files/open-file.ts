@@ -3,7 +3,7 @@
  * a `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it.
  */
 import { openFlags } from './calls.ts';
-import type { Changes } from './changes.ts';
+import type { ChangeNotifier } from './changes.ts';
 import type { FileContent } from './file-content.ts';
 import type { Inode } from './inode.ts';
 import type { Overlay } from './overlay.ts';
@@ -19,10 +19,10 @@ export class OpenFile {
   position = 0;
   flags: number;
   readonly #overlay: Overlay;
-  readonly #changes: Changes;
+  readonly #changes: ChangeNotifier;
   #reportedFailures: number;
 
-  constructor(node: Inode, flags: number, overlay: Overlay, changes: Changes) {
+  constructor(node: Inode, flags: number, overlay: Overlay, changes: ChangeNotifier) {
     this.node = node;
     this.flags = flags;
     this.#overlay = overlay;
@@ -30,7 +30,10 @@ export class OpenFile {
     this.#reportedFailures = node.failedSyncs;
   }
 
-  /** Unchanged files of the lower layer are not on the simulated disk, so their reads take no time and never fail. */
+  /**
+   * Unchanged files that the machine started with are not on the simulated disk, so their reads take no time and never
+   * fail.
+   */
   read(length: number, offset: number | undefined): Plan<Uint8Array> {
     const { node } = this;
     if (this.flags & O_WRONLY) return { errno: 'EBADF' };
@@ -101,20 +104,20 @@ export class OpenFile {
   fsync(): Plan<0> {
     const { node } = this;
     if (node.kind === 'device') return { errno: 'EINVAL' };
-    if (node.isVolatile) return 0;
-    this.#overlay.mappings.collect(node);
+    if (node.isOnTmpfs) return 0;
+    this.#overlay.mappings.collectStores(node);
     if (node.kind === 'file') return node.content === undefined ? 0 : this.#syncContent<0>(node.content, 0);
     const { journal, device } = this.#overlay;
-    const { nth } = journal;
+    const { lastSequence } = journal;
     return new DiskWork<0>('syncDirectory', [node.path], (operationId) => {
-      if (!device.faultInjector.isLyingSync(operationId)) journal.commit(nth, node);
+      if (!device.faultInjector.isLyingSync(operationId)) journal.commit(lastSequence, node);
       return 0;
     });
   }
 
   #writeToCache(content: FileContent, offset: number, bytes: Uint8Array, operationId: string): void {
     const { sectorBytes, faultInjector } = this.#overlay.device;
-    const sectors = this.node.isVolatile ? 0 : Math.ceil(content.size / sectorBytes);
+    const sectors = this.node.isOnTmpfs ? 0 : Math.ceil(content.size / sectorBytes);
     const targetSector = faultInjector.misdirectedSector(operationId, Math.floor(offset / sectorBytes), sectors);
     this.#overlay.writeBack.addFile(content);
     content.write(offset, bytes, operationId, targetSector);

@@ -1,6 +1,7 @@
 /**
- * The tree of inodes on a machine's disk, across all its boots. As in OverlayFS, the project is a read-only lower
- * layer: a file is copied up to the simulated disk at its first change, and its old bytes are durable there.
+ * The tree of inodes on a machine's disk, across all its boots. As in OverlayFS, the user's project folder is a
+ * read-only lower layer: a file is copied up to the simulated disk at its first change, and its old bytes are durable
+ * there.
  */
 import {
   closeSync,
@@ -25,7 +26,7 @@ import { restoreTree, type SavedNode } from './saved-tree.ts';
 import {
   blockBytes,
   childPath,
-  isVolatilePath,
+  isTmpfsPath,
   orUndefined,
   type RealFiles,
   SourceTree,
@@ -36,10 +37,10 @@ import { WriteBack } from './write-back.ts';
 export interface DiskImage {
   readonly sourceRoot: string;
   readonly mountPoint: string;
-  /** Absolute paths of the guest, with their text. A path that ends with a slash is a directory. */
+  /** Absolute paths within the machine, with their text. A path that ends with a slash is a directory. */
   readonly initialFiles: readonly (readonly [path: string, text: string])[];
   readonly system?: SystemLayer | undefined;
-  /** The result of a `setup` command, which includes `initialFiles`. */
+  /** The files after the program's `setup` command. They include `initialFiles`. */
   readonly saved?: SavedNode | undefined;
   /** Default: `realFiles`. */
   readonly real?: RealFiles;
@@ -77,7 +78,7 @@ export class Overlay implements Volume {
     this.root = new Inode(this.#source.root.status, this.#source.root);
     if (saved !== undefined) restoreTree(this, saved);
     else for (const [path, text] of initialFiles) this.#install(path, path.endsWith('/') ? undefined : text);
-    this.journal.commit(this.journal.nth);
+    this.journal.commit(this.journal.lastSequence);
   }
 
   child(directory: Inode, name: string): Inode | undefined {
@@ -121,7 +122,7 @@ export class Overlay implements Volume {
 
   /** Changes directory entries in the cache, as one transaction. Each name must have been looked up. */
   edit(operationId: string, edits: readonly EntryEdit[]): void {
-    if (!edits[0]!.directory.isVolatile) this.journal.add(operationId, edits);
+    if (!edits[0]!.directory.isOnTmpfs) this.journal.add(operationId, edits);
     for (const edit of edits) {
       const { directory, name, node } = edit;
       const replaced = directory.entries.get(name);
@@ -142,7 +143,7 @@ export class Overlay implements Volume {
 
   /** The result must not be changed. */
   bytesOf(file: Inode): Uint8Array {
-    this.mappings.collect(file);
+    this.mappings.collectStores(file);
     if (file.content !== undefined) return file.content.read(0, Infinity);
     file.lowerBytes ??= (file.source && this.#source.read(file.source)) ?? noBytes;
     return file.lowerBytes;
@@ -150,7 +151,7 @@ export class Overlay implements Volume {
 
   /** Reads from the page cache. A loader reads only the header of a library, so large real files are read in parts. */
   read(file: Inode, offset: number, length: number): Uint8Array {
-    this.mappings.collect(file, offset, length);
+    this.mappings.collectStores(file, offset, length);
     if (file.content !== undefined) return file.content.read(offset, length);
     const available = Math.max(0, Math.min(length, file.metadata.size - offset));
     if (file.source !== undefined && file.metadata.size > largeFileBytes)
@@ -164,7 +165,7 @@ export class Overlay implements Volume {
   }
 
   isFullFor(node: Inode): boolean {
-    return this.device.isFull && !node.isVolatile;
+    return this.device.isFull && !node.isOnTmpfs;
   }
 
   copyUp(file: Inode): FileContent {
@@ -210,7 +211,7 @@ export class Overlay implements Volume {
   }
 
   #contents(view: 'entries' | 'durableEntries'): ReadonlyMap<string, FileContent> {
-    const links = linksBelow(this.root, view).filter(({ path }) => !isVolatilePath(path));
+    const links = linksBelow(this.root, view).filter(({ path }) => !isTmpfsPath(path));
     return new Map(links.flatMap(({ path, node }) => (node.content ? [[this.nameOf(path), node.content]] : [])));
   }
 

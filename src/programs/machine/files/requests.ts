@@ -4,7 +4,7 @@ import type { DiskOperation, DiskResult } from '../../../simulator/disk/operatio
 import { type Failure, isFailure } from '../failure.ts';
 import type { Answer, FileEvent } from './calls.ts';
 import type { Overlay } from './overlay.ts';
-import { isVolatilePath } from './source-tree.ts';
+import { isTmpfsPath } from './source-tree.ts';
 
 /** The part of a system call that needs the disk. */
 export class DiskWork<Value> {
@@ -38,10 +38,10 @@ export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> 
   });
 }
 
-/** The disk tags each operation with the incarnation (the start) of a process. These belong to the kernel. */
+/** The disk tags each operation with the incarnation (the restart count) of a process. The kernel's have none. */
 const noIncarnation = 0;
 
-export class Requests {
+export class DiskDispatcher {
   readonly #overlay: Overlay;
   readonly #notify: (event: FileEvent) => void;
   readonly #cancelled = new Set<number>();
@@ -54,7 +54,7 @@ export class Requests {
 
   answer<Value>(plan: Plan<Value>): Answer<Value> {
     if (!(plan instanceof DiskWork)) return plan;
-    if (plan.paths.every(isVolatilePath)) return plan.effect('');
+    if (plan.paths.every(isTmpfsPath)) return plan.effect('');
     const pending = ++this.#count;
     this.#start(pending, plan);
     return { pending };
@@ -73,6 +73,7 @@ export class Requests {
     const names = work.paths.map((path) => this.#overlay.nameOf(path));
     const operation: DiskOperation<Value | Failure> = {
       kind: work.kind,
+      // The operation's id is built from this: `log-#`, or `old>new` for a rename.
       subject: names.map(fileClassOf).join('>'),
       inputs: [...names, ...work.details],
       emptyValue: { errno: 'EIO' },
@@ -96,8 +97,9 @@ export class Requests {
 }
 
 /**
- * Normalizes a path for the ids of random decisions, which cannot contain spaces. Numbers and random words such as
- * `vM7qM3Yk` become `#`: they change during shrinking, and a fault must still hit the same file.
+ * Normalizes a path for use in the id of a disk operation. A replay finds its faults by these ids, which cannot contain
+ * spaces. Numbers and random words such as `vM7qM3Yk` become `#`: they change during shrinking, and a fault must still
+ * hit the same file.
  */
 export function fileClassOf(path: string): string {
   const looksRandom = (word: string) => /.[A-Z]/.test(word) && /[a-z]/.test(word);

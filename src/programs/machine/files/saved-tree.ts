@@ -1,6 +1,7 @@
 /**
- * The changes that a `setup` command has made to the files, as plain data. A restored file belongs to the read-only
- * lower layer: it moves to the simulated disk at its first change, so all runs share its bytes.
+ * The changes that a program's `setup` command has made to the files, as plain data. A restored file belongs to the
+ * read-only lower layer, as in OverlayFS: it moves to the simulated disk at its first change, so all runs share its
+ * bytes.
  */
 import { getOrCreate } from '../../../contract/maps.ts';
 import type { FileKind } from './calls.ts';
@@ -41,7 +42,7 @@ export function saveTree(tree: Tree): SavedNode {
       const { kind, target, metadata } = node;
       const isMerged = kind === 'directory' && isInPlace(node);
       if (kind === 'directory' && !isMerged) for (const { name } of tree.list(node)) tree.child(node, name);
-      const changed = [...node.entries].filter(([, child]) => isChanged(child) && child?.isVolatile !== true);
+      const changed = [...node.entries].filter(([, child]) => isChanged(child) && child?.isOnTmpfs !== true);
       const entries = new Map(changed.map(([name, child]) => [name, child && save(child)]));
       const bytes = kind === 'file' ? tree.bytesOf(node) : undefined;
       return { kind, mode: metadata.mode, target, bytes, isMerged, entries };

@@ -1,8 +1,9 @@
 /**
- * The read-only lower layer of every machine: a few standard directories, and the project (the user's source folder) at
- * its mount point. `/node_modules` merges the `node_modules` above the project, so that packages resolve as they really
- * do. A symbolic link that leaves the project appears as its target, like a bind mount. Nothing else of the real disk
- * is visible, and neither are its times, owners and inode numbers. A Linux guest also gets a `SystemLayer`.
+ * The read-only files that every machine starts with, like the lower layer of OverlayFS: a few standard directories,
+ * and the project (the user's source folder) at its mount point. `/node_modules` merges the `node_modules` above the
+ * project, so that packages resolve as they really do. A symbolic link that leaves the project appears as its target,
+ * like a bind mount. Nothing else of the real disk is visible, and neither are its times, owners and inode numbers. A
+ * Linux program also gets a `SystemLayer`.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import type { FileKind, FileStatus } from './calls.ts';
@@ -43,29 +44,20 @@ export const blockBytes = 4_096;
 const sourceTimeUs = 1_577_836_800_000_000;
 
 /** A tmpfs: its files never reach the disk, get no disk faults, and are gone after a power loss. */
-export const volatileDirectory = '/dev/shm';
+export const tmpfsDirectory = '/dev/shm';
 
-export function isVolatilePath(path: string): boolean {
-  return path.startsWith(volatileDirectory) && (path[volatileDirectory.length] ?? '/') === '/';
+export function isTmpfsPath(path: string): boolean {
+  return path.startsWith(tmpfsDirectory) && (path[tmpfsDirectory.length] ?? '/') === '/';
 }
 
-const standardDirectories = [
-  volatileDirectory,
-  '/etc',
-  '/home/app',
-  '/run',
-  '/tmp',
-  '/var/lib',
-  '/var/log',
-  '/var/tmp',
-];
+const standardDirectories = [tmpfsDirectory, '/etc', '/home/app', '/run', '/tmp', '/var/lib', '/var/log', '/var/tmp'];
 const devices = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr', 'tutti'];
 
 export class SourceNode {
   readonly name: string;
   readonly kind: FileKind;
   readonly parent: SourceNode;
-  /** As the guest sees it, without symbolic links. */
+  /** As the program sees it, without symbolic links. */
   readonly path: string;
   /** The real file, or the real directories that are merged here, in order of precedence. */
   realPaths: readonly string[] = [];
@@ -219,7 +211,7 @@ export class SourceTree {
     return node;
   }
 
-  /** The guest's path for a real one that lies in the project, in its packages, or in a directory above `from`. */
+  /** The program's path for a real one that lies in the project, in its packages, or in a directory above `from`. */
   #visiblePath(realPath: string, from: SourceNode): string | undefined {
     const mounts = [this.#project, this.#packages];
     for (let node = from; node !== this.root; node = node.parent) mounts.push(node);
@@ -262,7 +254,7 @@ export function inodeNumberOf(path: string): number {
   return (1 + (high >>> 16)) * 2 ** 32 + (low >>> 0);
 }
 
-/** A real file that cannot be reached does not exist for the guest. */
+/** A real file that cannot be reached does not exist for the program. */
 export function orUndefined<Value>(access: () => Value): Value | undefined {
   try {
     return access();

@@ -34,8 +34,8 @@ export class WriteBack {
   }
 
   /** Call this after each change of a directory. */
-  addNames(): void {
-    this.#commits.set(this.#round + expiryRounds, this.#journal.nth);
+  addDirectoryChange(): void {
+    this.#commits.set(this.#round + expiryRounds, this.#journal.lastSequence);
     this.#schedule();
   }
 

@@ -5,6 +5,7 @@ import type { Hosts } from './hosts.ts';
 import { type Packet, resetFor, type Syn } from './packets.ts';
 import { type Medium, TcpConnection } from './tcp.ts';
 
+/** The simulator's network, timers and randomness for one machine. */
 export interface NetworkHost extends Pick<Host<Packet>, 'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs'> {
   /**
    * A random choice that depends on the seed, `name` and the call count. `draw` maps a random uint32 to the result.
@@ -126,7 +127,8 @@ export class ConnectionTable {
       medium,
       send,
       nowUs: () => host.monotonicUs(),
-      // Loopback has segments of 64 KiB, and its writes are coalesced in the receive buffer.
+      // Only Ethernet splits reads and coalesces writes at random. Loopback has segments of 64 KiB, and its receive
+      // buffer coalesces writes anyway.
       decide: (name, draw) => (medium === 'ethernet' ? host.decide(`${name} ${id}`, draw) : 0),
       clearTimer: (timer) => host.clearTimer(`${timer} ${id}`),
       setTimer: (timer, delayUs) =>

@@ -74,7 +74,7 @@ export class Hosts {
   }
 
   /** The target of the client's latest connect, if that failed before the target had ever listened. */
-  earlyTargetOf(client: NodeId): string | undefined {
+  notYetListeningTargetOf(client: NodeId): string | undefined {
     return this.#earlyTargets.get(client);
   }
 

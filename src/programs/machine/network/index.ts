@@ -1,5 +1,5 @@
 /**
- * The network of programs. A run has one `Hosts`. A machine has one `NetworkStack` for each boot.
+ * The network of programs. A run has one `Hosts`, its name service. A machine has one `NetworkStack` for each boot.
  *
  *     system call → stack → tcp → connection-table → simulated network → connection-table → tcp → socket → event
  */

@@ -33,7 +33,8 @@ export type Syn = Extract<Packet, { readonly kind: 'syn' }>;
 
 export const codec: Codec<Packet> = {
   ...framed(packetFormat),
-  // Random decisions identify a packet by this key and a count. A byte offset would change with each earlier message.
+  // A replay finds the packet to drop or delay by this key and a count. A byte offset would change with each earlier
+  // message.
   key: (packet) => packet.connection,
 };
 

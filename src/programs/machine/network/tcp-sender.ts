@@ -22,7 +22,7 @@ export class TcpSender {
   #windowEnd = 0;
   /** The end of the latest segment that was smaller than the MSS. */
   #smallSegmentEnd = 0;
-  /** Everything before `lostEnd` was in flight at the latest timeout. */
+  /** Everything before this offset was in flight at the latest timeout. */
   #lostEnd = 0;
   #retransmittedEnd = 0;
   #retransmitBytes = mssBytes;

@@ -25,8 +25,8 @@ export interface TcpEnvironment {
   setTimer(timer: TcpTimer, delayUs: number): void;
   clearTimer(timer: TcpTimer): void;
   /**
-   * A seeded random choice: whether to split a read, or to coalesce writes. `draw` maps a random uint32 to the result.
-   * Shrinking sets the result to 0.
+   * A seeded random choice: whether to split a read (`split`), or to coalesce writes (`join`). `draw` maps a random
+   * uint32 to the result. Shrinking sets the result to 0.
    */
   decide(name: 'split' | 'join', draw: (word: number) => number): number;
 }

@@ -4,7 +4,7 @@
  * loop, so no real I/O callback can run in between.
  */
 import { AsyncResource } from 'node:async_hooks';
-import type { GuestEvent } from '../../machine/guest.ts';
+import type { MachineEvent } from '../../machine/guest.ts';
 import { memoryMb } from '../channel.ts';
 import { binding, errorOf, exit, internal, replace, system, systemNoReply } from './system.ts';
 import { block, inbox, monotonicUs, spend, startUs } from './time.ts';
@@ -51,9 +51,9 @@ let realWorkCount = 0;
 let realTurnCount = 0;
 
 /** Handles all events of one type in the poll phase, each as a macrotask. */
-export function subscribe<Type extends GuestEvent['type']>(
+export function subscribe<Type extends MachineEvent['type']>(
   type: Type,
-  listener: (event: GuestEvent & { readonly type: Type }) => void,
+  listener: (event: MachineEvent & { readonly type: Type }) => void,
 ): void {
   listeners.set(type, listener);
 }

@@ -2,7 +2,7 @@
  * Virtual time within a process, and blocking. Time passes while the process blocks, and a little while it computes.
  * Events that arrive meanwhile wait in the inbox for the event loop.
  */
-import type { ClockReadings, GuestEvent } from '../../machine/guest.ts';
+import type { ClockReadings, MachineEvent } from '../../machine/guest.ts';
 import { nextStep } from './system.ts';
 
 /** A busy process advances its own clock at most this far beyond the machine's clock. */
@@ -16,7 +16,7 @@ let nowUs = 0;
 let machineUs = 0;
 let wallOffsetUs = 0;
 
-export const inbox: GuestEvent[] = [];
+export const inbox: MachineEvent[] = [];
 
 /** Unlike the clocks of the program, these two cost no time. */
 export const monotonicUs = (): number => nowUs;
@@ -44,9 +44,9 @@ export function block(deadlineUs: number): void {
 }
 
 /** For synchronous calls: blocks until a matching event arrives, and takes it. No callback runs meanwhile. */
-export function blockUntil<Event extends GuestEvent>(matches: (event: GuestEvent) => event is Event): Event;
-export function blockUntil(matches: (event: GuestEvent) => boolean): GuestEvent;
-export function blockUntil(matches: (event: GuestEvent) => boolean): GuestEvent {
+export function blockUntil<Event extends MachineEvent>(matches: (event: MachineEvent) => event is Event): Event;
+export function blockUntil(matches: (event: MachineEvent) => boolean): MachineEvent;
+export function blockUntil(matches: (event: MachineEvent) => boolean): MachineEvent {
   for (let index = 0; ; index++) {
     while (index === inbox.length) block(Infinity);
     if (matches(inbox[index]!)) return inbox.splice(index, 1)[0]!;
