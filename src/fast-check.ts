@@ -15,7 +15,7 @@ export interface PlanConstraints {
   readonly protocol: ProtocolSource;
   /**
    * `budget`, the default: only faults that the protocol must survive (its fault budget). `anything`: also wiped and
-   * corrupt disks, lying syncs and files that are rolled back. Messages may be lost then.
+   * corrupt disks, syncs that write nothing, and files that are rolled back. Messages may be lost then.
    */
   readonly within?: FaultLimit | undefined;
   /** The most fault rules. Default: 3. */
@@ -35,8 +35,8 @@ const planConstraints = { protocol: true, within: true, maxFaults: true } as con
 export type FaultData = ScenarioData;
 
 /**
- * Fault plans for the section `faults:`. Each rule applies once, repeatedly, or after an observation that every run
- * has. Rules name nodes by role, so a plan fits clusters of any size.
+ * Fault plans for the section `faults:`. Each rule applies once, repeatedly, or after an event that every run has.
+ * Rules name nodes by role, so a plan fits clusters of any size.
  *
  * @throws InputError for an unknown protocol, or one that fits no small cluster.
  * @example
@@ -51,7 +51,7 @@ export function faultPlans(constraints: PlanConstraints): fc.Arbitrary<readonly 
 
 /**
  * Whole scenarios with a seed. A run takes a few seconds of virtual time and some milliseconds of real time. Rarely,
- * all clients fail before a message reaches them, and the run is vacuous.
+ * all clients fail before a message reaches them, and the run is `vacuous`: it proves nothing.
  *
  * @throws InputError for an unknown protocol, or one that fits no small cluster.
  * @example
@@ -131,7 +131,7 @@ export type FaultLimit = (typeof faultLimits)[number];
 /** @throws InputError for an unknown word. */
 function faultLimitOf({ within = 'budget' }: PlanConstraints): FaultLimit {
   if (faultLimits.includes(within)) return within;
-  throw InputError.of('within', keywordIssue(within, faultLimits).wrong);
+  throw InputError.of('within', keywordIssue(within, faultLimits).problem);
 }
 
 function plansFor(
@@ -149,6 +149,7 @@ function faultRules(roles: readonly ('replica' | 'gateway')[], within: FaultLimi
   const servers = fc.constantFrom('server', ...roles);
   const clients = fc.constantFrom('client', 'clients');
   const anyNode = fc.oneof(servers, fc.constantFrom('client', 'servers', 'clients'));
+  // Shapes of partitions.
   const cuts = fc.oneof(
     fc.record({ isolate: anyNode }),
     fc.record({ from: servers, to: fc.constant('clients') }),

@@ -1,5 +1,5 @@
 /**
- * The public API for protocols, properties and tests. Importing it installs the sandbox's guard, which reports banned
+ * The public API for protocols, properties and tests. Importing it installs a guard, which reports nondeterministic
  * calls (such as `Math.random`) in protocol code that is loaded later. Services import `tutti/contract` and
  * `tutti/bytes` instead, which change nothing.
  */

@@ -12,7 +12,8 @@ export interface UserRequests {
   readonly connect: object;
   readonly disconnect: object;
   /**
-   * Load at most `limit` messages, beginning with the room's `from`th (1 is the oldest). Answer with `user.returned`.
+   * Load at most `limit` messages, beginning with the room's `from`th (1 is the oldest). Answer with `user.returned`,
+   * and pass it the request's id, `read`.
    */
   readonly read: { readonly read: number; readonly room: string; readonly from: number; readonly limit: number };
   readonly typing: { readonly room: string };
@@ -22,10 +23,10 @@ export interface UserRequests {
 
 export type UserListener<Kind extends keyof UserRequests> = (request: UserRequests[Kind]) => unknown;
 
-/** The other side of this module, if the program runs in the simulator. */
+/** The connection to the simulator, if the program runs in one. */
 interface Simulation {
   listen(kind: string, listener: (request: never) => unknown): void;
-  report(effect: { readonly type: string } & Readonly<Record<string, unknown>>): void;
+  report(event: { readonly type: string } & Readonly<Record<string, unknown>>): void;
   assert(condition: unknown, description: string): void;
 }
 
@@ -49,7 +50,7 @@ function openDevice(): Simulation | undefined {
   if (!fs?.existsSync(devicePath)) return undefined;
   const output = fs.openSync(devicePath, 'w');
   const withoutBigints = (_key: string, value: unknown) => (typeof value === 'bigint' ? String(value) : value);
-  const report = (effect: object) => fs.writeFileSync(output, `${JSON.stringify(effect, withoutBigints)}\n`);
+  const report = (event: object) => fs.writeFileSync(output, `${JSON.stringify(event, withoutBigints)}\n`);
   let lines: NodeJS.EventEmitter | undefined;
   return {
     report,
@@ -85,7 +86,7 @@ export const user = {
 
   /**
    * The application shows a message. Report the user's own messages too. Only `accepted` confirms them.
-   * `position` is the service's id for the message, if ids are ascending integers from 1. Holes are fine.
+   * `position` is the service's id for the message, if ids are ascending integers from 1. Gaps are allowed.
    *
    * @example
    * socket.on('message', ({ room, text, id }) => user.delivered(room, text, id));
@@ -105,7 +106,7 @@ export const user = {
   },
 
   /**
-   * The service has refused the message for good. Nobody may ever see it.
+   * The service has refused the message permanently. Nobody may ever see it.
    *
    * @example
    * if (response.status === 429) user.refused(text, 'rate limit');

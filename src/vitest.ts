@@ -1,7 +1,7 @@
 /**
- * `import 'tutti/vitest'` adds a matcher to vitest: `expect(simulate(…)).toHold()`. If the run fails, the matcher
- * shrinks the failure, prints it, and writes a failure file for `tutti replay`. `explore()` and the matcher stop before
- * the timeout of the test, and print what they have found.
+ * `import 'tutti/vitest'` adds a matcher to vitest: `expect(simulate(…)).toHold()`. A run *holds* if it violates no
+ * guarantee. If the run fails, the matcher shrinks the failure, prints it, and writes a failure file for `tutti
+ * replay`. `explore()` and the matcher stop before the timeout of the test, and print what they have found.
  */
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { type Exploration, type Run, replay, shrink, writeFailureFile } from './api/index.ts';
@@ -18,7 +18,7 @@ export interface HoldOptions {
   readonly allowVacuous?: boolean;
 }
 
-export type Holdable = Run | Exploration;
+export type RunOrExploration = Run | Exploration;
 
 declare module 'vitest' {
   interface Matchers<T> {
@@ -32,7 +32,9 @@ declare module 'vitest' {
      * @example
      * expect(await explore('tutti.yaml', { seeds: 20 })).toHold({ failures: false });
      */
-    toHold(...options: T extends Holdable | PromiseLike<Holdable> ? [options?: HoldOptions] : [never]): void;
+    toHold(
+      ...options: T extends RunOrExploration | PromiseLike<RunOrExploration> ? [options?: HoldOptions] : [never]
+    ): void;
   }
 }
 
@@ -40,7 +42,7 @@ expect.extend({
   toHold(received: unknown, options: HoldOptions = {}) {
     rejectUnknownOptions('toHold', options, { shrinkRuns: true, failures: true, allowVacuous: true });
     const { shrinkRuns = 300, failures = 'failures', allowVacuous = false } = options;
-    if (!isHoldable(received)) {
+    if (!isRunOrExploration(received)) {
       throw new TypeError('toHold() needs the result of simulate(), or the awaited result of explore()');
     }
     const verdict = verdictOf(received);
@@ -72,7 +74,7 @@ provideTimeLimit((): TimeLimit | undefined => {
 });
 
 /** For messages, if the timeout of the test ended exploring or shrinking. */
-function timeoutNote(received: Holdable): string {
+function timeoutNote(received: RunOrExploration): string {
   const limit = currentTimeLimit();
   const wasInterrupted = 'isInterrupted' in received && received.isInterrupted;
   if (limit === undefined || limit.usedShare() < (wasInterrupted ? exploreShare : 1)) return '';
@@ -83,7 +85,7 @@ stopped early, because vitest ends this test after ${limit.timeoutMs} ms
 for more time, write it(name, test, ${moreMs}), or set testTimeout in the config of vitest`;
 }
 
-function isHoldable(received: unknown): received is Holdable {
+function isRunOrExploration(received: unknown): received is RunOrExploration {
   if (typeof received !== 'object' || received === null) return false;
   return ('verdict' in received && 'failure' in received) || ('batches' in received && 'failing' in received);
 }
@@ -92,7 +94,7 @@ function isHoldable(received: unknown): received is Holdable {
  * The worst verdict of an exploration's scenarios. `vacuous`: too little happened to mean anything. `unknown`: runs are
  * missing, or differ when repeated.
  */
-function verdictOf(received: Holdable): Run['verdict'] | 'unknown' {
+function verdictOf(received: RunOrExploration): Run['verdict'] | 'unknown' {
   if ('verdict' in received) return received.verdict;
   const { batches, lost, isInterrupted } = received;
   const verdicts = batches.map(({ verdict }) => verdict);
@@ -103,7 +105,7 @@ function verdictOf(received: Holdable): Run['verdict'] | 'unknown' {
   return verdicts.includes('vacuous') ? 'vacuous' : 'held';
 }
 
-function summaryOf(received: Holdable): string {
+function summaryOf(received: RunOrExploration): string {
   if ('verdict' in received) return runText(received);
   const lines = received.batches.map(({ scenario, protocol, verdict, runs, problems }) => {
     const why = problems.map(({ description }) => `\n  ${description}`).join('');
@@ -119,7 +121,7 @@ function summaryOf(received: Holdable): string {
 type FailureTextOptions = Required<Pick<HoldOptions, 'shrinkRuns' | 'failures'>>;
 
 /** The first failure in full, and one line for each other one. */
-function failuresText(received: Holdable, options: FailureTextOptions): string {
+function failuresText(received: RunOrExploration, options: FailureTextOptions): string {
   if ('verdict' in received) return failureText(received, options);
   const [first, ...others] = received.failing;
   if (first === undefined) return summaryOf(received);

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
-import { asFound, type Failure, failureFileName, newFailure } from '../failures/failure.ts';
+import { asFound, type Failure, failureFileName, failureOfSeed } from '../failures/failure.ts';
 import {
   type FailureFile,
   failureText,
@@ -255,7 +255,7 @@ function recordFailure(given: string, protocol: string | undefined): string {
   const chosenSeed = seed ?? prepared.scenario.seed;
   const problem = seedError(chosenSeed);
   if (problem !== undefined) throw InputError.of(given, problem);
-  const failure = withInputErrors(prepared, () => newFailure(prepared, chosenSeed, tool));
+  const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, tool));
   if (failure !== undefined) return writeFailure(failure, prepared);
   throw new NoFailureError([
     usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail'),

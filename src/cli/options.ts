@@ -203,7 +203,7 @@ export function parseMs(option: string, text: string): number {
 export function parseQuantity(option: string, text: string, kind: QuantityKind): number {
   const read = readQuantity(kind, text);
   if ('value' in read) return read.value;
-  throw InputError.of(option, read.wrong, read.remedy);
+  throw InputError.of(option, read.problem, read.remedy);
 }
 
 /** The upper limit of `--workers`. */

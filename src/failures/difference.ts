@@ -25,7 +25,7 @@ export interface Difference {
 /** Events shown before and after the difference. */
 const contextLines = 6;
 
-/** Undefined if the runs are the same. */
+/** Each argument executes one of the runs. Undefined if the runs are the same. */
 export function differenceOf(one: Execute, other: Execute): Difference | undefined {
   const view = divergenceView(one, other, contextLines);
   if (view === undefined) return undefined;

@@ -46,12 +46,13 @@ export interface Failure {
   readonly protocol?: string;
   /** For programs: the folder of the scenario, where their paths start. Relative to the folder where tutti ran. */
   readonly folder?: string;
+  /** The deliberate bug in the protocol, if any. */
   readonly mutant?: string;
   /** A hash of the protocol's code; empty for a protocol that was passed as a value. */
   readonly fingerprint: string;
   /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
-  /** The seed, or the explicit faults, operations and random decisions of the run. */
+  /** The seed, or the explicit faults, operations and random values of the run. */
   readonly schedule: Schedule;
   readonly violation: FailureViolation;
   /** Number of nodes of each role. Undefined if the file does not have it. */
@@ -60,13 +61,13 @@ export interface Failure {
   readonly events?: number;
   /** The hash of the whole run. Undefined if a time limit ended the run. */
   readonly digest?: string;
-  /** Set once the bug is fixed. The file is then a regression test. */
+  /** Set once the bug is fixed: the run must have no violation. The file is then a regression test. */
   readonly expect?: 'held';
   /** Set by shrinking. */
   readonly counterexample?: Counterexample;
   /** Set by shrinking: the failure as it was found. */
   readonly found?: FailureAsFound;
-  /** Digests during the run, to find where another run first differs. */
+  /** Hashes taken during the run, to find where another run first differs. */
   readonly checkpoints?: CompactCheckpoints;
 }
 
@@ -85,7 +86,10 @@ export function asFound(failure: Failure): Failure {
   return found === undefined ? failure : { ...rest, ...found };
 }
 
-/** Runs the schedule until its first finding is decided. Undefined if there is none. */
+/**
+ * Runs the schedule up to its first violation, and further if that is needed to classify it. Undefined if there is
+ * none.
+ */
 export function failureOf(
   given: PreparedScenario,
   schedule: Schedule,
@@ -97,7 +101,7 @@ export function failureOf(
   return failureOfRun(prepared, schedule, tool, runWithDetails(options, { checkpoints: { every: 1 } }));
 }
 
-/** Repeats a seed that has failed, once for both its file and its report. Undefined if it holds now. */
+/** Repeats a seed that has failed, once for both its file and its report. Undefined if it passes now. */
 export function recordFailure(
   given: PreparedScenario,
   { seed, violations: [first] }: Pick<RunResult, 'seed' | 'violations'>,
@@ -146,6 +150,7 @@ function failureOfRun(
 
 function nodeCountsOf({ nodes }: Simulator): NodeCounts {
   const counts: Partial<Record<Role, number>> = {};
+  // A spare is an extra client that only reads back what was persisted.
   for (const node of nodes)
     if (node !== undefined && !node.spec.isSpare) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
   return counts;
@@ -178,7 +183,7 @@ export function inputHashOf(scenario: Failure['scenario'], protocolSpecifier: st
   ).slice(0, 6);
 }
 
-export function newFailure(
+export function failureOfSeed(
   prepared: PreparedScenario,
   seed: string,
   tool: string,

@@ -1,4 +1,7 @@
-/** Failure files: their schema, writing, reading, and loading the scenario and protocol to replay them. */
+/**
+ * Failure files: their schema, writing, reading, and loading the scenario and protocol to replay them. A *mutant* is a
+ * deliberate bug in the protocol. `held` means that a run has no violation.
+ */
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
@@ -49,8 +52,8 @@ const operationSchema = z.discriminatedUnion('kind', [
 ]);
 
 /**
- * The faults, operations and random decisions of a run. A decision without an override comes from `base`: a seed, or
- * the fault-free `defaults`. Faults end at `healAtUs`.
+ * The faults, operations and random choices (decisions) of a run. A decision without an override comes from `base`: a
+ * seed, or the fault-free `defaults`. Faults end at `healAtUs`.
  */
 const scheduleSchema = z.strictObject({
   base: z.union([z.literal('defaults'), z.strictObject({ seed: z.string() })]),
@@ -375,7 +378,7 @@ function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined
 
 function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string): ChosenProtocol {
   if (!isProtocolFile(protocolSpecifier)) return chooseProtocol(protocolSpecifier);
-  const base = findBase(file, protocolSpecifier);
+  const base = findBaseFolder(file, protocolSpecifier);
   if (base !== undefined) return chooseProtocol(base === '.' ? protocolSpecifier : join(base, protocolSpecifier));
   throw new InputError([
     errorAt(
@@ -390,11 +393,11 @@ function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string
 export function findFolder({ folder, scenario }: Failure, file: string): string | undefined {
   if (folder === undefined) return undefined;
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
-  return join(findBase(file, join(folder, programs.find((program) => program?.run)?.run ?? '')) ?? '.', folder);
+  return join(findBaseFolder(file, join(folder, programs.find((program) => program?.run)?.run ?? '')) ?? '.', folder);
 }
 
 /** Paths in a failure file start in the folder where tutti ran: the current folder, or one above the file. */
-function findBase(file: string, path: string): string | undefined {
+function findBaseFolder(file: string, path: string): string | undefined {
   const folders = ['.'];
   for (let folder = resolve(dirname(file)); folder !== dirname(folder); folder = dirname(folder)) {
     folders.push(relative('.', folder) || '.');
@@ -408,7 +411,7 @@ function errorInFailureFile(error: ScenarioError, { file, text }: FailureFile): 
   return path === undefined ? error : errorAt(locationOfValue(text, file, path), error.message, error.remedy);
 }
 
-/** The failure file of a fixed bug. Its run is checked for violations only, not for what it exercises. */
+/** The failure file of a fixed bug. Its run is checked for violations only, and not for a minimum of activity. */
 export interface Regression {
   /** The name of its file without `.json`. */
   readonly name: string;

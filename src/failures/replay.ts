@@ -1,7 +1,7 @@
 /**
- * Replays a failure: runs its schedule (faults, operations and random decisions) up to the first finding and compares
- * the run with the recorded one. If they differ, the recorded checkpoints tell where: they are samples of the digest, a
- * running hash of all events.
+ * Replays a failure: runs its schedule (faults, operations and *decisions*, which are named random choices) up to the
+ * first finding and compares the run with the recorded one. If they differ, the recorded checkpoints tell where: they
+ * are samples of the digest, a running hash of all events.
  */
 
 import { binaryBuilds } from '../loader/fingerprint.ts';
@@ -23,8 +23,8 @@ import {
 
 /**
  * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run.
- * `not-reproduced`: no such violation. A regression, which expects no violation, `holds` or `fails`. Other binaries
- * give another run, so with them the same violation counts as `reproduced`.
+ * `not-reproduced`: no such violation. A regression test, which expects no violation, `holds` (passes) or `fails`.
+ * Other binaries give another run, so with them the same violation counts as `reproduced`.
  */
 export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'holds' | 'fails';
 
@@ -62,7 +62,7 @@ export function replayOptionsOf({ schedule, violation }: Failure, prepared: Prep
 /** @throws SetupError if scenario, protocol and schedule no longer fit each other. */
 export function replay(failure: Failure, prepared: PreparedScenario): Replay {
   const options = replayOptionsOf(failure, prepared);
-  // Checkpoints get sparser the longer they are taken. Ending with the recorded run keeps both equally dense.
+  // A long run keeps fewer checkpoints per event. Stopping where the recorded run ended keeps both equally dense.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
   const { result, execution } = runWithDetails(options, {
     checkpoints: checkpointOptions,
@@ -179,6 +179,7 @@ function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Executio
   const { faults = [], base, overrides } = schedule;
   const made = recordedDecisionIds(simulator.decisions);
   const unmatched = overrides.filter(({ decision }) => !made.has(decision));
+  // The nemesis, as in Jepsen, injects the faults.
   const injectedFaults = new Set(nemesis.injectedFaults.map(({ fault }) => fault));
   const unusedFaults = faults.map(({ fault }) => fault).filter((fault) => !injectedFaults.has(fault));
   if (unmatched.length === 0 || base === 'defaults')
@@ -194,7 +195,7 @@ function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Executio
   ];
 }
 
-/** Ids and patterns of all decisions that did not have their default value. */
+/** Ids, and the wildcard patterns that match them, of all decisions that did not have their default value. */
 function recordedDecisionIds({ recorded = [], determined = [] }: Decisions): ReadonlySet<string> {
   return new Set([...recorded, ...determined].flatMap(({ decisionId }) => [decisionId, patternOf(decisionId)]));
 }

@@ -34,6 +34,7 @@ export function syncPointsOf(prepared: PreparedScenario, seed: string): readonly
     tracer: {
       record(entry) {
         const { what, node } = entry;
+        // At `heal`, all faults end.
         if (what === 'heal') isHealed = true;
         if (!isHealed && isCompletedSync(entry)) counts.set(node, (counts.get(node) ?? 0) + 1);
       },

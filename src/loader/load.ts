@@ -1,8 +1,8 @@
 /**
  * Loads a user's protocol from a TypeScript or JavaScript file. `jiti` evaluates the module, so every version of Node
- * behaves the same. The module's code runs in the sandbox, which reports banned calls and limits its time. Errors name
- * the user's file and line. Nothing is cached between two evaluations, except CommonJS files and packages, which Node
- * keeps.
+ * behaves the same. The module's code runs in the sandbox, which reports banned calls (nondeterministic APIs such as
+ * `Math.random`) and limits its time. Errors name the user's file and line. Nothing is cached between two evaluations,
+ * except CommonJS files and packages, which Node keeps.
  */
 import { createRequire, SourceMap } from 'node:module';
 import { dirname, extname, relative, resolve } from 'node:path';
@@ -168,6 +168,7 @@ function createModuleEvaluator(path: string, source: string): ModuleEvaluator {
   };
 }
 
+/** Runs unguarded, which means outside the sandbox: the compiler may make banned calls. */
 function compile(source: TransformOptions, compiler: Jiti): TransformResult {
   return runUnguarded(() => {
     const file = source.filename ?? '';

@@ -7,6 +7,7 @@ import { type ChosenProtocol, chooseProtocol, isProtocolFile, type ScenarioInput
 export interface OwnProtocol {
   /** The scenario with the protocol's name in place of its file. */
   readonly input: ScenarioInput;
+  /** The loaded protocol. Undefined if the scenario names no file. */
   readonly chosen: ChosenProtocol | undefined;
 }
 

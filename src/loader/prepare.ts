@@ -61,7 +61,10 @@ export interface PreparedScenario extends ParsedScenario {
   readonly protocolSpecifier: string | undefined;
   /** A hash of the protocol's code: 16 hex digits. */
   readonly fingerprint: string;
-  /** A shorter time limit for handlers than the scenario's. Shrinking uses it, and repeats the last run without it. */
+  /**
+   * A shorter time limit for the protocol's event handlers than the scenario's. Shrinking uses it, and repeats the last
+   * run without it.
+   */
   readonly handlerMs?: number;
   /** The kind of finding that a failure is about, if its run has several. */
   readonly leadingKind?: FindingKind | undefined;
@@ -172,7 +175,7 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
 }
 
 /**
- * The scenario that a schedule (a seed, or explicit random decisions) runs in. With `chaos` it is generated from the
+ * The scenario that a schedule (a seed, or explicit random values) runs in. With `chaos` it is generated from the
  * seed; any other scenario stays as it is. A mutant gets the same scenario as its protocol.
  *
  * @throws SetupError if the scenario does not fit its protocol.
@@ -208,7 +211,7 @@ export function withLeadingFinding(
 /** The short time limit of a handler. Every run with a handler that never returns takes this long. */
 const handlerMs = 400;
 
-/** For repeating a run with an endless handler many times. */
+/** For many repetitions of a run in which a handler never returns. */
 export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario {
   return { ...prepared, handlerMs };
 }
@@ -299,7 +302,7 @@ export function runPrepared(
   );
 }
 
-/** Also returns digests taken during the run. */
+/** Also returns checkpoints: hashes taken during the run. */
 export function runWithCheckpoints(
   prepared: PreparedScenario,
   schedule: Schedule,

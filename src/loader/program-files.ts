@@ -20,6 +20,7 @@ export function missingPartOf({ run, exec, setup, cwd = '.' }: ProgramPlan, fold
     return { key: 'run', message: noSuchFile(run, folder), remedy };
   }
   if (exec === undefined) return undefined;
+  // The reason why this machine cannot run Linux binaries in the simulator, if any.
   const obstacle = linuxObstacle();
   if (obstacle !== undefined) return { key: 'exec', ...obstacle };
   const mayBeBuilt = setup !== undefined && exec[0].startsWith('./');

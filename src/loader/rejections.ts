@@ -4,8 +4,8 @@ import { BannedCall, HostMisuse } from '../simulator/sandbox/guard.ts';
 
 /**
  * Keeps rejected promises of protocol code from ending the process. The sandbox causes them when it throws inside
- * asynchronous code, and has recorded the banned call by then. Any other rejection is a bug in tutti and ends the
- * process as usual.
+ * asynchronous code, at a nondeterministic call (`BannedCall`) or a wrong use of tutti's API (`HostMisuse`), and has
+ * recorded that mistake by then. Any other rejection is a bug in tutti and ends the process as usual.
  */
 export function ignoreReportedRejections(): void {
   process.on('unhandledRejection', (reason) => {

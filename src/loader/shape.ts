@@ -1,4 +1,7 @@
-/** Checks that a value is a protocol, member by member. The result of `layout` is checked when it is called. */
+/**
+ * Checks that a value is a protocol, member by member. The list of nodes that `layout` returns is checked when it is
+ * called.
+ */
 import { z } from 'zod';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../contract/index.ts';
 
@@ -27,6 +30,7 @@ const commands = z.array(line.or(command)).refine((all) => {
   return specs.every(({ name, followedBy = name }) => specs.some((other) => other.name === followedBy));
 });
 
+/** A variant with a deliberate bug. It `breaks` these properties, and the run `canary` is known to catch it. */
 const mutant = z.object({
   breaks: lines,
   canary: z.object({ scenario: line, seed: line }).optional(),
@@ -47,9 +51,12 @@ const protocolSchema = z.object({
     z.object({ encode: callable, decode: callable, key: callable.optional() }),
     '{ encode, decode, key? } with functions',
   ),
+  // Whether a client may send a packet.
   admits: optional(callable, 'a function of a packet and the rights of a client'),
   diskReader: optional(callable, 'a function of a node'),
+  // The events that the protocol reports to the checker.
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
+  // The damage that the protocol claims to survive.
   faultBudget: optional(
     z.object({ badCopies: count, lostNodes: count.or(z.literal('minority')), redundantFiles: lines.optional() }),
     '{ badCopies, lostNodes, redundantFiles? } with whole numbers, or lostNodes: minority, and names of files',
@@ -61,7 +68,9 @@ const protocolSchema = z.object({
   positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
   heartbeats: optional(lines, 'a list of kinds of packets'),
   neverQuiescent: optional(z.boolean(), 'true or false'),
+  // Coverage points: rare events that runs should reach.
   sometimes: optional(lines, 'a list of names'),
+  // Its own checks. Each clause is one rule.
   properties: optional(
     z.array(z.object({ name: line, clauses: z.object(), create: callable })),
     'a list of { name, summary, clauses, create }',

@@ -1,4 +1,4 @@
-/** The `chaos:` section: the classes of faults from which each seed may draw. */
+/** The `chaos:` section: the classes of faults from which each seed may pick at random. */
 import type { z } from 'zod';
 import { keyword, list, oneOf } from './fields.ts';
 import type { FaultClass, Scenario } from './types.ts';

@@ -1,7 +1,7 @@
 /**
  * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants (variants with known
- * bugs), settings and `sometimes` names (coverage points), properties, counters. With `--protocol`, names that only the
- * file's own protocol knows are ignored and reported.
+ * bugs), settings and `sometimes` names (coverage points), properties, counters of faults. With `--protocol`, names
+ * that only the file's own protocol knows are ignored and reported.
  */
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
 import { triggerEventsOf } from './checks.ts';
@@ -50,11 +50,11 @@ export function checkNames(
   parts: NamedParts,
   source: SourceDocument,
   names: KnownNames,
-  { protocol: substitute, allowUnknownProtocol = false }: ParseOptions,
+  { protocol: replacement, allowUnknownProtocol = false }: ParseOptions,
 ): CheckedNames {
   const isUnknownProtocol =
     allowUnknownProtocol && parts.protocol !== undefined && !names.protocols.has(parts.protocol);
-  const check = new NameChecker(parts, source, names, { substitute, isUnknownProtocol });
+  const check = new NameChecker(parts, source, names, { replacement, isUnknownProtocol });
   const settings: Record<string, number> = {};
   for (const name of source.keysAt(['settings'])) {
     const value = check.checkSetting(name, parts.settings[name]);
@@ -81,7 +81,7 @@ export function checkNames(
   for (const [index, name] of expected.entries()) {
     check.checkKnown(name, ['expect', 'violated', index], [...findingKinds, ...names.properties], 'finding');
   }
-  const protocol = substitute ?? parts.protocol ?? '';
+  const protocol = replacement ?? parts.protocol ?? '';
   const { errors, ignored } = check;
   return { protocol, mutant: hasMutant ? mutant : undefined, settings, sometimes, ignored, errors };
 }
@@ -104,19 +104,22 @@ class NameChecker {
   readonly #fileProtocolName: string | undefined;
   readonly #fileProtocol: ProtocolNames | undefined;
   /** The protocol of `--protocol`. */
-  readonly #substitute: ProtocolNames | undefined;
+  readonly #replacement: ProtocolNames | undefined;
 
   constructor(
     parts: NamedParts,
     source: SourceDocument,
     names: KnownNames,
-    { substitute, isUnknownProtocol }: { readonly substitute: string | undefined; readonly isUnknownProtocol: boolean },
+    {
+      replacement,
+      isUnknownProtocol,
+    }: { readonly replacement: string | undefined; readonly isUnknownProtocol: boolean },
   ) {
     this.#source = source;
     this.#fileProtocolName = parts.protocol;
     const protocols = [...names.protocols.keys()];
-    if (substitute !== undefined && !names.protocols.has(substitute)) {
-      const message = `unknown protocol "${substitute}"${didYouMean(substitute, protocols)}`;
+    if (replacement !== undefined && !names.protocols.has(replacement)) {
+      const message = `unknown protocol "${replacement}"${didYouMean(replacement, protocols)}`;
       this.errors.push(
         errorAt({ file: '--protocol', line: 0, column: 0 }, message, `protocols are ${joinShortened(protocols)}`),
       );
@@ -124,11 +127,11 @@ class NameChecker {
     if (source.has(['programs'])) this.#fileProtocol = namesOfPrograms;
     else if (parts.protocol !== undefined) {
       // With --protocol the file's own protocol does not matter.
-      if (substitute === undefined && !isUnknownProtocol)
+      if (replacement === undefined && !isUnknownProtocol)
         this.checkKnown(parts.protocol, ['protocol'], protocols, 'protocol', ownProtocolHint);
       this.#fileProtocol = names.protocols.get(parts.protocol);
     }
-    if (substitute !== undefined) this.#substitute = names.protocols.get(substitute);
+    if (replacement !== undefined) this.#replacement = names.protocols.get(replacement);
   }
 
   /** Whether `words` include the name; adds an error if not. `more` is appended to the error's advice. */
@@ -146,7 +149,7 @@ class NameChecker {
   /** Whether the protocol in use has the name. Adds an error if the file's own protocol lacks it too. */
   checkInProtocol(name: string, path: Path, wordsOf: NamesOf, what: string): boolean {
     if (!this.checkInEither(name, path, wordsOf, what)) return false;
-    if (this.#substitute === undefined || wordsOf(this.#substitute).includes(name)) return true;
+    if (this.#replacement === undefined || wordsOf(this.#replacement).includes(name)) return true;
     const description = `${path[0]}${path.length > 1 ? `.${name}` : ` ${name}`} (${this.#fileProtocolName} only)`;
     if (!this.ignored.includes(description)) this.ignored.push(description);
     return false;
@@ -154,7 +157,7 @@ class NameChecker {
 
   /** Whether the file's own protocol has the name, or that of `--protocol`. Adds an error if neither has. */
   checkInEither(name: string, path: Path, wordsOf: NamesOf, what: string): boolean {
-    if (this.#substitute !== undefined && wordsOf(this.#substitute).includes(name)) return true;
+    if (this.#replacement !== undefined && wordsOf(this.#replacement).includes(name)) return true;
     return this.#fileProtocol === undefined || this.checkKnown(name, path, wordsOf(this.#fileProtocol), what);
   }
 
@@ -176,7 +179,7 @@ class NameChecker {
   checkSetting(name: string, value: number | undefined): number | undefined {
     const path = ['settings', name];
     if (!this.checkInProtocol(name, path, (protocol) => [...protocol.settings.keys()], 'setting')) return undefined;
-    const bounds = (this.#substitute ?? this.#fileProtocol)?.settings.get(name);
+    const bounds = (this.#replacement ?? this.#fileProtocol)?.settings.get(name);
     if (bounds !== undefined && value !== undefined && (value < bounds.min || value > bounds.max)) {
       const message = `expected ${name} from ${bounds.min} to ${bounds.max}, found ${value}`;
       this.errors.push(errorAt(this.#source.locationOf(path), message));
@@ -190,7 +193,7 @@ export interface KnownNames {
   readonly protocols: ReadonlyMap<string, ProtocolNames>;
   /** Every property, including those of protocols. */
   readonly properties: readonly string[];
-  /** Counters of a report, for `atLeast`. */
+  /** The names under which reports count faults, for `atLeast`. */
   readonly counters: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** Checks scenarios of programs: rejects keys that apply only to protocols, and faults that name no program. */
+/**
+ * Checks scenarios of programs: rejects keys that apply only to protocols, and faults whose target (the nodes to hit)
+ * is no program.
+ */
 import { type LocatedTarget, targetsOf, triggerTargetsOf, type UncheckedScenario } from './checks.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { joinShortened } from './fields.ts';
@@ -43,6 +46,7 @@ export function checkPrograms(
     if (source.has(['topology', key]))
       errors.push(errorAt(source.locationOfKey(['topology', key]), `programs have no ${key}`, countRemedy));
   }
+  // `core` repairs only a quorum of each shard when faults end.
   if (heal?.mode === 'core') {
     addError(['heal', 'mode'], 'programs have no shards, so there is no core to heal', 'remove this key');
   }
@@ -52,19 +56,21 @@ export function checkPrograms(
     addError(['topology', 'clients'], message, 'raise `count` of a program with role: client');
   }
   for (const [index, rule] of faults.entries()) {
+    // Bit rot by default leaves data intact (`spares` it) if its loss would exceed what the protocol survives.
     if (rule?.verb === 'rot' && rule.spares === 'budget') {
       const message = 'programs do not say what damage they survive, so nothing would rot';
       addError(['faults', index, 'rot'], message, 'add spares: nothing, or spares: last-batch');
     }
     for (const [target, at] of rule === undefined ? [] : [...targetsOf(rule), ...triggerTargetsOf(rule)]) {
-      const wrong = targetProblem(target, programs);
-      if (wrong !== undefined) addError(['faults', index, ...at], wrong, targetRemedy(programs));
+      const problem = targetProblem(target, programs);
+      if (problem !== undefined) addError(['faults', index, ...at], problem, targetRemedy(programs));
     }
   }
   for (const { name, members } of network?.regions ?? []) {
     for (const [index, member] of members.entries()) {
-      const wrong = targetProblem(member, programs);
-      if (wrong !== undefined) addError(['network', 'regions', name, 'nodes', index], wrong, targetRemedy(programs));
+      const problem = targetProblem(member, programs);
+      if (problem !== undefined)
+        addError(['network', 'regions', name, 'nodes', index], problem, targetRemedy(programs));
     }
   }
   return errors;
@@ -106,6 +112,7 @@ function targetProblem(target: LocatedTarget[0], programs: Programs): string | u
     return unknown && `there is no program "${unknown}"${didYouMean(unknown, validTargetWords(programs))}`;
   }
   const isRole = target.kind === 'one' || target.kind === 'all';
+  // `it` is the node of the event that triggers the fault. `copy` is a random instance of a program.
   if (target.kind === 'it' || target.kind === 'copy') return undefined;
   if (isRole && target.role !== 'replica' && target.role !== 'gateway') return undefined;
   return `programs have no ${target.kind === 'gateway-of' ? 'gateways' : (wordOf(target) ?? `${target.kind} of a shard`)}`;

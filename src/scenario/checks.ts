@@ -1,4 +1,8 @@
-/** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
+/**
+ * Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. A fault
+ * has a *verb* (its kind, such as `crash`), and either a *target* (the nodes that it hits) or a *cut* (the shape of a
+ * partition). The target `it` is the node of the event that triggers the fault.
+ */
 import { nameOfRoom } from '../contract/index.ts';
 import { nodeGroupWords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
@@ -189,6 +193,7 @@ class SectionChecker {
   }
 
   #checkRoom(room: string, path: Path): void {
+    // A room that is deleted and created again has a generation number: `general~2`.
     const name = nameOfRoom(room);
     if (!this.#rooms.includes(name)) {
       const message = `there is no room "${name}"${didYouMean(name, this.#rooms)}`;
@@ -204,8 +209,8 @@ class SectionChecker {
 
   #checkClient(client: number, path: Path): void {
     if (client <= this.#topology.clients) return;
-    const { wrong, remedy } = unknownClient(client, this.#topology.clients);
-    this.#addError(path, wrong, remedy);
+    const { problem, remedy } = unknownClient(client, this.#topology.clients);
+    this.#addError(path, problem, remedy);
   }
 
   #checkTime(us: number, path: Path): void {

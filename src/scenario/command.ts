@@ -15,7 +15,7 @@ export function command() {
   return oneOf([line, words], (value) => {
     if (typeof value === 'string' && value.trim() !== '') return line;
     if (Array.isArray(value) && value.length > 0) return words;
-    return { wrong: `expected a command as a line or a list of words, found ${quoteValue(value)}` };
+    return { problem: `expected a command as a line or a list of words, found ${quoteValue(value)}` };
   });
 }
 

@@ -48,7 +48,7 @@ const quantiles: z.ZodType<LatencyPlan> = mapping({
   ];
   for (const [index, [name, us]] of ascending.entries()) {
     const [below, usBelow] = ascending[index - 1] ?? [name, us];
-    if (us < usBelow) addIssue(context, { wrong: `${name} is less than ${below}` }, [name]);
+    if (us < usBelow) addIssue(context, { problem: `${name} is less than ${below}` }, [name]);
   }
   return { minUs: min, p50Us: input.p50, p90Us: input.p90, p99Us: input.p99, maxUs: input.max };
 });
@@ -76,14 +76,14 @@ const maxNodesPerRange = 100_000;
 const member = scalar<RegionMember>(
   (value) => {
     if (typeof value !== 'string')
-      return { wrong: `expected a node's name, found ${quoteValue(value)}`, remedy: regionRemedy };
-    const meaning = nodeGroups.get(value);
-    if (meaning !== undefined) return { value: meaning };
+      return { problem: `expected a node's name, found ${quoteValue(value)}`, remedy: regionRemedy };
+    const group = nodeGroups.get(value);
+    if (group !== undefined) return { value: group };
     const range = /^([A-Za-z][A-Za-z0-9-]*?)([1-9]\d*)\.\.\1([1-9]\d*)$/.exec(value);
     if (range !== null) return readNodeRange(value, range[1] ?? '', Number(range[2]), Number(range[3]));
     return /^[A-Za-z][A-Za-z0-9-]*$/.test(value)
       ? { value: { kind: 'named', names: [value] } }
-      : { wrong: `expected a node's name, found ${quoteValue(value)}`, remedy: regionRemedy };
+      : { problem: `expected a node's name, found ${quoteValue(value)}`, remedy: regionRemedy };
   },
   { type: 'string' },
 );
@@ -102,24 +102,24 @@ function regionsSchema(latency: z.ZodType<LatencyPlan>) {
         nodes: readonly RegionMember[];
         to: Readonly<Record<string, LatencyPlan>>;
       };
-      if (name === 'any') addIssue(context, { wrong: 'a region cannot be called "any"' }, [name], true);
-      const reached = sortedKeys(to).map((region) => {
+      if (name === 'any') addIssue(context, { problem: 'a region cannot be called "any"' }, [name], true);
+      const latencies = sortedKeys(to).map((region) => {
         const path = [name, 'to', region];
         if (region === name)
-          addIssue(context, { wrong: `the latency inside ${name} is set by network.latency` }, path, true);
+          addIssue(context, { problem: `the latency inside ${name} is set by network.latency` }, path, true);
         else if (!Object.hasOwn(input, region)) {
           const others = names.filter((each) => each !== name);
-          const wrong = `there is no region "${region}"${didYouMean(region, others)}`;
+          const problem = `there is no region "${region}"${didYouMean(region, others)}`;
           const remedy =
             others.length === 0 ? 'there is no other region' : `other regions are ${joinShortened(others)}`;
-          addIssue(context, { wrong, remedy }, path, true);
+          addIssue(context, { problem, remedy }, path, true);
         } else if (givenPairs.has(`${region} ${name}`)) {
-          addIssue(context, { wrong: `the latency between ${region} and ${name} is given twice` }, path, true);
+          addIssue(context, { problem: `the latency between ${region} and ${name} is given twice` }, path, true);
         }
         givenPairs.add(`${name} ${region}`);
         return { region, latency: to[region] as LatencyPlan };
       });
-      return { name, members: nodes, to: reached };
+      return { name, members: nodes, to: latencies };
     });
   });
 }
@@ -127,7 +127,7 @@ function regionsSchema(latency: z.ZodType<LatencyPlan>) {
 function readNodeRange(value: string, prefix: string, first: number, last: number) {
   if (last < first || last - first >= maxNodesPerRange) {
     return {
-      wrong: `expected a range of nodes, from the lower number to the higher, found ${quoteValue(value)}`,
+      problem: `expected a range of nodes, from the lower number to the higher, found ${quoteValue(value)}`,
       remedy: regionRemedy,
     };
   }
@@ -137,7 +137,7 @@ function readNodeRange(value: string, prefix: string, first: number, last: numbe
 
 export const linkClasses: readonly LinkClass[] = ['client-gateway', 'gateway-replica', 'replica-replica'];
 
-/** For classes of links that a file does not name. */
+/** For classes of links that a file does not name. `stragglePpm`: packets of which a copy arrives much later. */
 const defaultLink: LinkPlan = {
   latency: 'zone',
   lossPpm: 0,
@@ -164,23 +164,24 @@ export function perLinkKeys(network: NetworkPlan, link: LinkClass): readonly str
   return linkKeys.filter(([, key]) => isSet(key)(link) && !linkClasses.every(isSet(key))).map(([name]) => name);
 }
 
+/** Names of preset latencies. `zone` is the latency between availability zones. */
 export const linkLatencies: readonly string[] = ['lan', 'zone', 'wan', 'mobile'];
 
 const linkLatency = latencyOf(linkLatencies);
 
 /**
  * One value for all links, or one per class of links. Classes that are not named have the default. A mapping with one
- * of `wholeKeys` is a single value.
+ * of `singleValueKeys` is a single value.
  */
-function perLinkClass<Value>(whole: z.ZodType<Value>, defaultValue: Value, wholeKeys: readonly string[] = []) {
-  const forAll = whole.transform((value) => new Map(linkClasses.map((link) => [link, value] as const)));
+function perLinkClass<Value>(single: z.ZodType<Value>, defaultValue: Value, singleValueKeys: readonly string[] = []) {
+  const forAll = single.transform((value) => new Map(linkClasses.map((link) => [link, value] as const)));
   const byClass = mapping({
-    'client-gateway': whole.optional().describe('Links with a client at one end.'),
-    'gateway-replica': whole.optional().describe('Links between a gateway and a replica.'),
-    'replica-replica': whole.optional().describe('Links between replicas.'),
+    'client-gateway': single.optional().describe('Links with a client at one end.'),
+    'gateway-replica': single.optional().describe('Links between a gateway and a replica.'),
+    'replica-replica': single.optional().describe('Links between replicas.'),
   }).transform((input) => new Map(linkClasses.map((link) => [link, input[link] ?? defaultValue] as const)));
   return oneOf<ReadonlyMap<LinkClass, Value>>([forAll, byClass], (value) =>
-    isMapping(value) && !sortedKeys(value).some((key) => wholeKeys.includes(key)) ? byClass : forAll,
+    isMapping(value) && !sortedKeys(value).some((key) => singleValueKeys.includes(key)) ? byClass : forAll,
   );
 }
 
@@ -232,7 +233,7 @@ export const networkSchema = mapping({
     addIssue(
       context,
       {
-        wrong: '`corrupt` needs an encoded wire: without one, packets are objects and have no bits to flip',
+        problem: '`corrupt` needs an encoded wire: without one, packets are objects and have no bits to flip',
         remedy: 'add wire: encoded',
       },
       ['corrupt'],

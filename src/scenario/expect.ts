@@ -1,6 +1,6 @@
 /**
  * The expectations of a scenario: rare events that must happen (`sometimes:`), minimum counts of faults (`atLeast:`)
- * and the verdict (`expect:`). Their names are checked in check-names.ts.
+ * and the verdict (`expect:`). Any name is accepted here, because the valid names depend on the protocol.
  */
 import type { z } from 'zod';
 import { findingKinds } from '../contract/index.ts';
@@ -50,6 +50,6 @@ const violated: z.ZodType<Expectation> = mapping({
 export const expectSchema = oneOf<Expectation>([verdictWord, violated], (value) => {
   if (typeof value === 'object' && value !== null) return violated;
   return value === 'violated'
-    ? { wrong: `expected which properties, found ${quoteValue(value)}`, remedy: 'write { violated: [persisted] }' }
+    ? { problem: `expected which properties, found ${quoteValue(value)}`, remedy: 'write { violated: [persisted] }' }
     : verdictWord;
 });

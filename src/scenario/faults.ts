@@ -1,6 +1,7 @@
 /**
- * The `faults:` section of a scenario. Each verb (`crash`, `partition`, …) has one schema in the tables below. A run is
- * vacuous if too little happened in it to mean anything.
+ * The `faults:` section of a scenario. Each verb (`crash`, `partition`, …) has one schema in the tables below. A
+ * *target* is the nodes that a fault hits, and a *cut* is the shape of a partition. A run is vacuous if too little
+ * happened in it to mean anything.
  */
 import { NEVER, z } from 'zod';
 import { atLeastSchema } from './expect.ts';
@@ -122,13 +123,13 @@ function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>): Timing
   if (kind === undefined) {
     const remedy =
       'write at: 1s (once), every: 400ms..900ms (repeatedly) or after: { observed: becameLeader } (after an event)';
-    addIssue(context, { wrong: 'this fault does not say when it happens', remedy });
+    addIssue(context, { problem: 'this fault does not say when it happens', remedy });
     return NEVER;
   }
   const allowed: readonly string[] = [kind, ...allowedWith[kind]];
   for (const key of new Set(['every', 'after', ...allowedWith.every, ...allowedWith.after] as const)) {
     if (input[key] === undefined || allowed.includes(key)) continue;
-    addIssue(context, { wrong: `"${key}" beside "${kind}"`, remedy: remedies[kind] }, [key], true);
+    addIssue(context, { problem: `"${key}" beside "${kind}"`, remedy: remedies[kind] }, [key], true);
   }
   if (input.at !== undefined) {
     checkCount(input, 1, 'a fault with at: happens once', context);
@@ -141,14 +142,14 @@ function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>): Timing
   }
   const fromUs = input.from ?? 0;
   if (input.until !== undefined && input.until <= fromUs) {
-    addIssue(context, { wrong: '"until" is not later than "from"' }, ['until']);
+    addIssue(context, { problem: '"until" is not later than "from"' }, ['until']);
   }
   return { kind: 'every', everyUs: input.every as Range, fromUs, untilUs: input.until, between: input.between };
 }
 
 function checkCount({ atLeast }: TimingInput, max: number, why: string, context: z.RefinementCtx<unknown>): void {
   if (atLeast === undefined || atLeast.count <= max) return;
-  addIssue(context, { wrong: `${why}, not ${atLeast.count} times` }, ['atLeast']);
+  addIssue(context, { problem: `${why}, not ${atLeast.count} times` }, ['atLeast']);
 }
 
 /** The fields of a fault with this verb. */
@@ -313,6 +314,7 @@ const clockFaults: VerbSchemas<FaultRule> = new Map([
   ),
 ]);
 
+/** `clog` and `hold` keep packets back and deliver them later. `swizzle` is FoundationDB's sequence of clogs. */
 const linkFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'partition',

@@ -44,7 +44,7 @@ export function addIssue(
   aboutKey = false,
 ): void {
   const details: IssueDetails = { remedy: issue.remedy, aboutKey };
-  context.addIssue({ code: 'custom', message: issue.wrong, path, params: { ...details } });
+  context.addIssue({ code: 'custom', message: issue.problem, path, params: { ...details } });
 }
 
 /** A mapping with exactly these keys. */
@@ -62,7 +62,7 @@ export function list<Item extends z.ZodType>(noun: string, item: Item) {
   return z.array(item, { error: (issue) => `expected a list of ${noun}, found ${quoteValue(issue.input)}` });
 }
 
-/** A mapping with free names as keys. */
+/** A mapping whose keys the user chooses. */
 export function mapOf<Value extends z.ZodType>(noun: string, value: Value) {
   return z.record(z.string(), value, {
     error: (issue) => `expected a mapping of ${noun}, found ${quoteValue(issue.input)}`,
@@ -88,7 +88,7 @@ export function oneOf<Value>(
     .unknown()
     .transform((value, context): Value => {
       const schema = pick(value);
-      if ('wrong' in schema) {
+      if ('problem' in schema) {
         addIssue(context, schema, schema.at === undefined ? [] : [schema.at], schema.at !== undefined);
         return z.NEVER;
       }
@@ -117,10 +117,10 @@ export function count(min: number, max: number) {
   return scalar<number>(
     (value) => {
       if (typeof value !== 'number' || !Number.isInteger(value)) {
-        return { wrong: `expected a whole number, found ${quoteValue(value)}` };
+        return { problem: `expected a whole number, found ${quoteValue(value)}` };
       }
-      if (value < min) return { wrong: `expected a whole number of at least ${min}, found ${value}` };
-      return value > max ? { wrong: `expected a whole number of at most ${max}, found ${value}` } : { value };
+      if (value < min) return { problem: `expected a whole number of at least ${min}, found ${value}` };
+      return value > max ? { problem: `expected a whole number of at most ${max}, found ${value}` } : { value };
     },
     { type: 'integer', minimum: min, maximum: max },
   );
@@ -140,7 +140,7 @@ export function keyword<Word extends string>(words: readonly Word[], others = ''
 /** `expected zone or lan, found "zon"; did you mean "zone"?` */
 export function keywordIssue(value: unknown, words: readonly string[], others = ''): Issue {
   const hint = typeof value === 'string' ? didYouMean(value, words) : '';
-  return { wrong: `expected ${joinWithOr(words)}${others}, found ${quoteValue(value)}${hint}` };
+  return { problem: `expected ${joinWithOr(words)}${others}, found ${quoteValue(value)}${hint}` };
 }
 
 export function text() {
@@ -149,7 +149,7 @@ export function text() {
       typeof value === 'string'
         ? { value }
         : {
-            wrong: `expected text, found ${quoteValue(value)}`,
+            problem: `expected text, found ${quoteValue(value)}`,
             remedy: 'quote text that looks like a number, a list or a mapping',
           },
     { type: 'string' },
@@ -161,7 +161,7 @@ export function textMatching(noun: string, pattern: RegExp) {
     (value) =>
       typeof value === 'string' && pattern.test(value)
         ? { value }
-        : { wrong: `expected ${noun}, found ${quoteValue(value)}` },
+        : { problem: `expected ${noun}, found ${quoteValue(value)}` },
     { type: 'string', pattern: pattern.source },
   );
 }
@@ -191,7 +191,8 @@ export function jsonSchemaOf(schema: z.ZodType): JsonSchema {
 }
 
 /**
- * The JSON Schemas of all schemas with an `id`. `oneOf` converts each alternative apart, so they are collected here.
+ * The JSON Schemas of all schemas with an `id`. `oneOf` converts each alternative separately, so they are collected
+ * here.
  */
 export const definitions: Record<string, JsonSchema> = {};
 
@@ -221,14 +222,14 @@ export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
   const words = [...verbs.keys()];
   return oneOf([...verbs.values()], (value) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-      return { wrong: `expected ${noun} with one of ${joinWithOr(words)}, found ${quoteValue(value)}` };
+      return { problem: `expected ${noun} with one of ${joinWithOr(words)}, found ${quoteValue(value)}` };
     }
     const keys = sortedKeys(value);
     const [first, second] = keys.filter((key) => verbs.has(key));
     if (first === undefined) return missingVerb(noun, keys, words);
     if (second === undefined) return verbs.get(first)!;
     return {
-      wrong: `two verbs in one entry, "${first}" and "${second}"`,
+      problem: `two verbs in one entry, "${first}" and "${second}"`,
       remedy: 'an entry has one verb: make two entries of it',
       at: second,
     };
@@ -240,16 +241,16 @@ function missingVerb(noun: string, keys: readonly string[], words: readonly stri
   for (const key of keys) {
     const suggestion = nearest(key, words);
     if (suggestion !== undefined)
-      return { wrong: `unknown verb "${key}"; did you mean "${suggestion}"?`, remedy, at: key };
+      return { problem: `unknown verb "${key}"; did you mean "${suggestion}"?`, remedy, at: key };
   }
-  return { wrong: `${noun} without a verb`, remedy };
+  return { problem: `${noun} without a verb`, remedy };
 }
 
 /** `true` or `false`. */
 export function flag() {
   return scalar<boolean>(
     (value) =>
-      typeof value === 'boolean' ? { value } : { wrong: `expected true or false, found ${quoteValue(value)}` },
+      typeof value === 'boolean' ? { value } : { problem: `expected true or false, found ${quoteValue(value)}` },
     { type: 'boolean' },
   );
 }

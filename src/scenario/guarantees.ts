@@ -21,7 +21,7 @@ export const guaranteesSchema = mapping({
   const contradiction = findContradiction(stated);
   if (contradiction !== undefined) {
     const { key, reason } = contradiction;
-    addIssue(context, { wrong: reason, remedy: `remove \`${key}\`` }, [key]);
+    addIssue(context, { problem: reason, remedy: `remove \`${key}\`` }, [key]);
   }
   return completeGuarantees(stated);
 });

@@ -1,4 +1,7 @@
-/** Maps over the targets of a fault rule: the nodes that it hits, and the nodes of the events that it waits for. */
+/**
+ * Maps over the targets of a fault rule: the nodes that it hits, the sides of its partition (`cut`), and the nodes of
+ * the events that it waits for.
+ */
 import type { CutShape, EventPattern, FaultRule, Target, Timing } from './types.ts';
 
 type Replace = (target: Target) => Target;

@@ -33,7 +33,7 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
       if (isEmpty(node)) {
         node = source.document.createNode({});
         source.setOrigin(node, origin);
-        put(parent, path.at(-1)!, node);
+        setChild(parent, path.at(-1)!, node);
       }
     }
     if (isSeq(node)) {
@@ -47,7 +47,7 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
     path.push(isSeq(node) ? Number(step) : step);
   }
   source.setOrigin(value, origin);
-  put(node, path.at(-1)!, value);
+  setChild(node, path.at(-1)!, value);
   return undefined;
 }
 
@@ -60,10 +60,10 @@ export function suggestSettingPath(path: Path): string | undefined {
 
 /** The value as a YAML node without positions. */
 function readValue(text: string, origin: string): Node | ScenarioError {
-  const nothing = errorAt({ file: origin, line: 0, column: 0 }, 'expected a value after "="');
-  if (/^\s*(null|~)?\s*$/i.test(text)) return nothing;
+  const missingValueError = errorAt({ file: origin, line: 0, column: 0 }, 'expected a value after "="');
+  if (/^\s*(null|~)?\s*$/i.test(text)) return missingValueError;
   const source = readSource(text, origin);
-  if (!(source instanceof SourceDocument)) return source[0] ?? nothing;
+  if (!(source instanceof SourceDocument)) return source[0] ?? missingValueError;
   let alias = false;
   visit(source.document, {
     Node(_, node) {
@@ -71,12 +71,12 @@ function readValue(text: string, origin: string): Node | ScenarioError {
       alias ||= isAlias(node);
     },
   });
-  if (alias) return { ...nothing, message: 'aliases cannot be used here' };
-  return source.document.contents ?? nothing;
+  if (alias) return { ...missingValueError, message: 'aliases cannot be used here' };
+  return source.document.contents ?? missingValueError;
 }
 
-function put(inside: Node | undefined, step: string | number, value: Node): void {
-  if (isMap(inside) || isSeq(inside)) inside.set(step, value);
+function setChild(parent: Node | undefined, step: string | number, value: Node): void {
+  if (isMap(parent) || isSeq(parent)) parent.set(step, value);
 }
 
 function isEmpty(node: Node | undefined): boolean {

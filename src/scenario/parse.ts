@@ -91,6 +91,8 @@ function readParts(data: unknown) {
   return {
     programs,
     protocol: isMapping(data) && 'programs' in data ? programsProtocol : read('protocol', sections.protocol),
+    // `mutant` names a deliberate bug in the protocol, `heal` the recovery after faults end, and `sometimes` the rare
+    // events that a run must reach.
     mutant: read('mutant', sections.mutant),
     topology: read('topology', sections.topology),
     settings: read('settings', sections.settings) ?? {},

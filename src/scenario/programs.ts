@@ -68,8 +68,8 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
       const isClient = role === 'client';
       const copies = Array.from({ length: count }, (_, nth) => `${name}${nth + 1}`);
       const nodes = isClient ? copies.map(() => `c${++clients}`) : count === 1 ? [name] : copies;
-      const wrong = nameProblem(name, isClient ? name : nodes[0]!, taken) ?? commandProblem(program);
-      if (wrong !== undefined) addIssue(context, { wrong }, [name], true);
+      const problem = nameProblem(name, isClient ? name : nodes[0]!, taken) ?? commandProblem(program);
+      if (problem !== undefined) addIssue(context, { problem }, [name], true);
       for (const node of nodes) taken.add(node);
       return {
         ...program,
@@ -97,7 +97,10 @@ function nameProblem(name: string, firstNode: string, taken: ReadonlySet<string>
   return /^c\d+$/.test(firstNode) ? `"${firstNode}" is the name of a client` : undefined;
 }
 
-/** Programs notice a broken connection by heartbeats of many seconds, so they need longer than protocols to recover. */
+/**
+ * Programs notice a broken connection by heartbeats of many seconds, so they need longer than protocols to recover.
+ * `heal.within` is the time allowed for recovery after faults end.
+ */
 export const programDefaults = [
   [['heal', 'within'], '3m'],
   [['deadlines', 'response'], '2m'],
@@ -139,7 +142,7 @@ function targetOf({ name, nodes }: ProgramPlan): Target {
   return nodes[0] === name ? { kind: 'named', names: nodes } : { kind: 'copy', program: name, names: nodes };
 }
 
-/** How a scenario file writes the target, if that is a single word. */
+/** How a scenario file writes the target (the nodes that a fault hits), if that is a single word. */
 export function wordOf(target: Target): string | undefined {
   switch (target.kind) {
     case 'one':

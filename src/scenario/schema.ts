@@ -1,4 +1,7 @@
-/** The schema of scenario files, and its JSON Schema for editors. */
+/**
+ * The schema of scenario files, and its JSON Schema for editors. *The chaos* is the phase of a run in which faults are
+ * injected; they are *healed* at its end. A run is *vacuous* if too little happened to prove anything.
+ */
 
 import type { Deadlines } from '../contract/index.ts';
 import { chaosSchema, faultClasses } from './chaos.ts';
@@ -153,7 +156,7 @@ function keysOf(schema: JsonSchema, prefix: string): readonly KeyDescription[] {
     const isSection = property.properties !== undefined;
     const defaultValue = value === undefined || isSection ? undefined : JSON.stringify(value).replaceAll('"', '');
     const [, ofPrograms] = programDefaults.find(([keys]) => keys.join('.') === path) ?? [];
-    // A mapping with free names, such as `programs`.
+    // A mapping whose keys the user chooses, such as `programs`.
     const entry = (property.additionalProperties ?? {}) as JsonSchema;
     return [
       {

@@ -63,11 +63,11 @@ export class SourceDocument {
     }
     return [...this.#aliases].flatMap(([alias, { node, isInside }]) => {
       if (node !== undefined && !isInside) return [];
-      const wrong =
+      const problem =
         node === undefined
           ? `no anchor "&${alias.source}" is defined before "*${alias.source}"`
           : `"*${alias.source}" is inside its own anchor`;
-      return [errorAt(this.locationAt(alias.range?.[0] ?? 0), wrong)];
+      return [errorAt(this.locationAt(alias.range?.[0] ?? 0), problem)];
     });
   }
 

@@ -36,7 +36,7 @@ export function nodeName() {
     (value) =>
       typeof value === 'string' && namePattern.test(value)
         ? { value }
-        : { wrong: `expected a node's name, found ${quoteValue(value)}` },
+        : { problem: `expected a node's name, found ${quoteValue(value)}` },
     { type: 'string', pattern: namePattern.source },
   );
 }
@@ -44,7 +44,7 @@ export function nodeName() {
 const targetWord: z.ZodType<Target> = scalar<Target>(
   (value) => {
     if (typeof value !== 'string' || !namePattern.test(value)) {
-      return { wrong: `expected a target, found ${quoteValue(value)}`, remedy: targetRemedy };
+      return { problem: `expected a target, found ${quoteValue(value)}`, remedy: targetRemedy };
     }
     return { value: targetsByWord.get(value) ?? { kind: 'named', names: [value] } };
   },
@@ -76,7 +76,7 @@ const oneClient = scalar<ClientTarget>(
     if (value === 'client') return { value: { kind: 'one', role: 'client' } };
     if (typeof value === 'string' && clientPattern.test(value)) return { value: { kind: 'named', names: [value] } };
     const remedy = 'write c1, c2, …; or client, for any connected client; or it';
-    return { wrong: `expected a client, found ${quoteValue(value)}`, remedy };
+    return { problem: `expected a client, found ${quoteValue(value)}`, remedy };
   },
   { anyOf: [{ enum: ['client', 'it'] }, { type: 'string', pattern: clientPattern.source }] },
 );
@@ -133,7 +133,7 @@ const zone: z.ZodType<CutShape> = mapping({
     (value) =>
       typeof value === 'string' && value !== ''
         ? { value }
-        : { wrong: `expected a region's name, found ${quoteValue(value)}` },
+        : { problem: `expected a region's name, found ${quoteValue(value)}` },
     { type: 'string' },
   ).describe('A region of network.regions on one side, all others on the other; or any, for a random region.'),
 }).transform((input): CutShape => ({ kind: 'zone', zone: input.zone === 'any' ? undefined : input.zone }));
@@ -155,7 +155,7 @@ const examples =
 export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring, split, zone], (value) => {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return {
-      wrong: `expected a cut, found ${quoteValue(value)}`,
+      problem: `expected a cut, found ${quoteValue(value)}`,
       remedy: 'cuts are written { isolate: q1 }, { between: [clients, q1] } or { from: q1, to: clients }',
     };
   }
@@ -215,8 +215,8 @@ export const eventSchema = oneOf<EventPattern>([...eventSchemas.values()], (valu
   const remedy =
     'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND } or { synced: leader }';
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    return { wrong: `expected an event, found ${quoteValue(value)}`, remedy };
+    return { problem: `expected an event, found ${quoteValue(value)}`, remedy };
   }
   for (const [key, schema] of eventSchemas) if (key in value) return schema;
-  return { wrong: 'this pattern does not say which kind of event it waits for', remedy };
+  return { problem: 'this pattern does not say which kind of event it waits for', remedy };
 }).meta({ id: 'event' });

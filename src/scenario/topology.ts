@@ -25,7 +25,7 @@ export function roomName() {
   return textMatching('a room name of the form [a-z][a-z0-9-]*', /^[a-z][a-z0-9-]{0,62}$/);
 }
 
-/** A room of the topology, or a later generation of it: `general~2`. */
+/** A room of the topology, or one that was deleted and created again under that name: `general~2`. */
 export function anyRoomName() {
   const form = /^[a-z][a-z0-9-]{0,62}(~([2-9]|[1-9]\d{1,5}))?$/;
   return textMatching('a room name of the form [a-z][a-z0-9-]*, or general~2 for the second room of that name', form);
@@ -37,7 +37,10 @@ export function clientNumber() {
     (value) =>
       typeof value === 'string' && /^c[1-9]\d{0,6}$/.test(value)
         ? { value: Number(value.slice(1)) }
-        : { wrong: `expected a client, found ${quoteValue(value)}`, remedy: 'clients are named c1, c2, c3 and so on' },
+        : {
+            problem: `expected a client, found ${quoteValue(value)}`,
+            remedy: 'clients are named c1, c2, c3 and so on',
+          },
     { type: 'string', pattern: '^c[1-9][0-9]*$' },
   );
 }
@@ -70,7 +73,7 @@ const roomFields = mapping({
 const roomMapping: z.ZodType<readonly RoomInput[]> = mapOf('rooms', roomFields.nullable()).transform((rooms, context) =>
   sortedKeys(rooms).map((name) => {
     const checked = roomName().safeParse(name);
-    if (!checked.success) addIssue(context, { wrong: checked.error.issues[0]!.message }, [name], true);
+    if (!checked.success) addIssue(context, { problem: checked.error.issues[0]!.message }, [name], true);
     return { name, members: rooms[name]?.members, path: [name] };
   }),
 );
@@ -80,7 +83,7 @@ const rooms = oneOf([roomCount, roomList, roomMapping], (value) => {
   if (Array.isArray(value)) return roomList;
   return typeof value === 'object' && value !== null
     ? roomMapping
-    : { wrong: `expected a number of rooms, a list of names or a mapping, found ${quoteValue(value)}` };
+    : { problem: `expected a number of rooms, a list of names or a mapping, found ${quoteValue(value)}` };
 });
 
 const replicas = scalar<number>(
@@ -88,7 +91,7 @@ const replicas = scalar<number>(
     value === 1 || value === 3 || value === 5 || value === 7
       ? { value }
       : {
-          wrong: `expected 1, 3, 5 or 7 replicas, found ${quoteValue(value)}`,
+          problem: `expected 1, 3, 5 or 7 replicas, found ${quoteValue(value)}`,
           remedy: 'an even number survives no more failures than the odd number below it',
         },
   { enum: [1, 3, 5, 7] },
@@ -100,7 +103,7 @@ const retention = scalar<number>(
       ? { value: Number.POSITIVE_INFINITY }
       : typeof value === 'number' && Number.isSafeInteger(value) && value > 0
         ? { value }
-        : { wrong: `expected all or a whole number of at least 1, found ${quoteValue(value)}` },
+        : { problem: `expected all or a whole number of at least 1, found ${quoteValue(value)}` },
   { anyOf: [{ const: 'all' }, { type: 'integer', minimum: 1 }] },
 );
 
@@ -129,15 +132,15 @@ export const topologySchema: z.ZodType<TopologyPlan> = mapping({
     0,
   );
   if (memberships > maxMemberships) {
-    const wrong = `${memberships} memberships in all rooms; the limit is ${maxMemberships}`;
-    addIssue(context, { wrong }, ['rooms']);
+    const problem = `${memberships} memberships in all rooms; the limit is ${maxMemberships}`;
+    addIssue(context, { problem }, ['rooms']);
     return z.NEVER;
   }
   const allClients = firstNumbers(input.clients);
   const seen = new Set<string>();
   const resolved = input.rooms.map(({ name, members = defaultMembers, path }, nth): RoomSpec => {
     const at = ['rooms', ...path];
-    if (seen.has(name)) addIssue(context, { wrong: `the room "${name}" is listed twice` }, at);
+    if (seen.has(name)) addIssue(context, { problem: `the room "${name}" is listed twice` }, at);
     seen.add(name);
     if (typeof members === 'object') checkMembers(name, members, input.clients, context, [...at, 'members']);
     else if (typeof members === 'number' && members > input.clients) {
@@ -146,14 +149,14 @@ export const topologySchema: z.ZodType<TopologyPlan> = mapping({
     const numbers = members === 'skewed' ? everyNth(nth + 1, allClients) : numbersOf(members, allClients);
     return { name, members: numbers };
   });
-  if (resolved.length === 0) addIssue(context, { wrong: 'expected at least one room, found none' }, ['rooms']);
+  if (resolved.length === 0) addIssue(context, { problem: 'expected at least one room, found none' }, ['rooms']);
   return { ...input, rooms: resolved };
 });
 
 /** The error for a client beyond `topology.clients`. */
 export function unknownClient(client: number, clients: number) {
   return {
-    wrong: `there is no client c${client}`,
+    problem: `there is no client c${client}`,
     remedy: clients === 0 ? 'topology.clients is 0' : `topology.clients is ${clients}: c1 to c${clients}`,
   };
 }
@@ -167,7 +170,8 @@ function checkMembers(
 ): void {
   const unknown = members.find((client) => client > clients);
   if (unknown !== undefined) addIssue(context, unknownClient(unknown, clients), at);
-  if (new Set(members).size < members.length) addIssue(context, { wrong: `a member of "${room}" is named twice` }, at);
+  if (new Set(members).size < members.length)
+    addIssue(context, { problem: `a member of "${room}" is named twice` }, at);
 }
 
 /** An upper bound of the number of members of the nth room. */

@@ -64,7 +64,10 @@ export interface DiskPlan {
   /** `ssd`, `hdd`, or quantiles of one write; a sync takes ten times as long, a read half. */
   readonly latency: LatencyPlan;
   readonly sectorBytes: number;
-  /** Shares of reads, writes and syncs that fail, of syncs that lie, of writes that land elsewhere. */
+  /**
+   * Shares of reads, writes and syncs that fail, of syncs that report success but write nothing, and of writes that go
+   * to a wrong offset.
+   */
   readonly failReadPpm: number;
   readonly failWritePpm: number;
   readonly failSyncPpm: number;

@@ -11,7 +11,7 @@ export type ReadResult<Value> = { readonly value: Value } | Issue;
 
 /** An invalid value: what is wrong, and advice on how to fix it. */
 export interface Issue {
-  readonly wrong: string;
+  readonly problem: string;
   readonly remedy?: string;
 }
 
@@ -86,8 +86,8 @@ export function readQuantity(kind: QuantityKind, value: unknown): ReadResult<num
   const [, whole = '', fraction = '', gap = '', unit = ''] = parts;
   if (unit === '') return /^0+$/.test(whole + fraction) ? { value: 0 } : missingUnit(kind, Number(value));
   const factor = kind.units.get(unit);
-  if (factor === undefined) return { wrong: `unknown unit "${unit}" in ${quoteValue(value)}`, remedy: kind.examples };
-  if (gap !== '') return { wrong: `a space inside ${quoteValue(value)}; did you mean "${value.replace(/ /g, '')}"?` };
+  if (factor === undefined) return { problem: `unknown unit "${unit}" in ${quoteValue(value)}`, remedy: kind.examples };
+  if (gap !== '') return { problem: `a space inside ${quoteValue(value)}; did you mean "${value.replace(/ /g, '')}"?` };
   return readExact(kind, value, whole, fraction, factor);
 }
 
@@ -102,7 +102,7 @@ export function readCountRange(value: unknown): ReadResult<Range> {
     /^\d{1,9}$/.test(String(end))
       ? { value: Number(end) }
       : {
-          wrong: `expected a whole number or a range of them, found ${quoteValue(end)}`,
+          problem: `expected a whole number or a range of them, found ${quoteValue(end)}`,
           remedy: 'ranges are written 1..20',
         },
   );
@@ -129,13 +129,13 @@ export function formatSize(bytes: number): string {
 function readEnds(value: unknown, read: (end: unknown) => ReadResult<number>): ReadResult<Range> {
   const ends: readonly unknown[] = typeof value === 'string' ? value.split('..') : [value];
   const first = read(ends[0]);
-  if ('wrong' in first) return first;
+  if ('problem' in first) return first;
   if (ends.length === 1) return { value: { min: first.value, max: first.value } };
   const last = read(ends[1]);
-  if ('wrong' in last) return last;
-  if (ends.length > 2) return { wrong: `expected one "..", found ${quoteValue(value)}` };
+  if ('problem' in last) return last;
+  if (ends.length > 2) return { problem: `expected one "..", found ${quoteValue(value)}` };
   if (first.value > last.value) {
-    return { wrong: `the range ${quoteValue(value)} is reversed; did you mean "${ends[1]}..${ends[0]}"?` };
+    return { problem: `the range ${quoteValue(value)} is reversed; did you mean "${ends[1]}..${ends[0]}"?` };
   }
   return { value: { min: first.value, max: last.value } };
 }
@@ -152,22 +152,22 @@ function readExact(
   const divisor = Number(`1${'0'.repeat(digits.length)}`);
   const rest = Number(digits) * factor;
   if (digits.length > 7 || rest % divisor !== 0) {
-    return { wrong: `${quoteValue(text)} is finer than ${kind.format(1)}`, remedy: kind.examples };
+    return { problem: `${quoteValue(text)} is finer than ${kind.format(1)}`, remedy: kind.examples };
   }
   const value = Number(whole) * factor + rest / divisor;
   return value > kind.max
-    ? { wrong: `${quoteValue(text)} is more than ${kind.format(kind.max)}, the limit` }
+    ? { problem: `${quoteValue(text)} is more than ${kind.format(kind.max)}, the limit` }
     : { value };
 }
 
 function missingUnit(kind: QuantityKind, value: number): Issue {
   const suggestion = kind === share && value > 0 && value < 1 ? Math.round(value * 1_000_000) : 0;
   const hint = suggestion > 0 ? `; did you mean "${formatShare(suggestion)}"?` : '';
-  return { wrong: `${value} has no unit${hint}`, remedy: kind.examples };
+  return { problem: `${value} has no unit${hint}`, remedy: kind.examples };
 }
 
 function unexpectedValue(kind: QuantityKind, value: unknown): Issue {
-  return { wrong: `expected ${kind.noun}, found ${quoteValue(value)}`, remedy: kind.examples };
+  return { problem: `expected ${kind.noun}, found ${quoteValue(value)}`, remedy: kind.examples };
 }
 
 function decimal(value: number, per: number, places: number): string {

@@ -1,4 +1,7 @@
-/** `workload:`, the generated operations, and `operations:`, the scripted ones. */
+/**
+ * `workload:`, the generated operations, and `operations:`, the scripted ones. A *broadcast* is a message to a room. A
+ * run is *vacuous* if too little happened to prove anything.
+ */
 import type { z } from 'zod';
 import {
   addIssue,
@@ -83,7 +86,7 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   every: quantity(duration).optional().describe('With count: the time between two messages. Default: 0s.'),
 }).transform((input, context) => {
   if (input.text !== undefined && input.size !== undefined) {
-    addIssue(context, { wrong: '"size" beside "text"', remedy: 'remove one of them' }, ['size'], true);
+    addIssue(context, { problem: '"size" beside "text"', remedy: 'remove one of them' }, ['size'], true);
   }
   const { broadcast: room, text = '', size: sizeBytes, count, every: everyUs } = input;
   return {
@@ -132,7 +135,7 @@ const argument = scalar<string | number | boolean>(
   (value) =>
     typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
       ? { value: value as string | number | boolean }
-      : { wrong: `expected text, a number, true or false, found ${quoteValue(value)}` },
+      : { problem: `expected text, a number, true or false, found ${quoteValue(value)}` },
   { type: ['string', 'number', 'boolean'] },
 );
 

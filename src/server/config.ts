@@ -42,7 +42,7 @@ const address = scalar<Address>(
     const [text, ipv6, name, port] = /^(?:\[([\da-fA-F:]+)\]|([\w.-]+)):([1-9]\d*)$/.exec(String(value)) ?? [];
     if (text !== undefined && Number(port) < 65_536)
       return { value: { host: ipv6 ?? name ?? '', port: Number(port), text } };
-    return { wrong: `expected HOST:PORT, found ${quoteValue(value)}`, remedy: 'such as 127.0.0.1:7400' };
+    return { problem: `expected HOST:PORT, found ${quoteValue(value)}`, remedy: 'such as 127.0.0.1:7400' };
   },
   { type: 'string' },
 );

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isProbe } from '../../src/contract/index.ts';
-import { asFound, type Failure, newFailure } from '../../src/failures/failure.ts';
+import { asFound, type Failure, failureOfSeed } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import type { Protocol } from '../../src/index.ts';
 import { type PreparedScenario, prepare, prepareWith } from '../../src/loader/prepare.ts';
@@ -9,7 +9,10 @@ import { relay } from '../fixtures/protocols/relay.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, resends } from '../support/failures.ts';
 import { expectMinimal } from '../support/minimality.ts';
 
-/** Scenario, mutant and seed; and how many elements the counterexample has at most. `npm run bench shrink` tries many more. */
+/**
+ * Scenario, mutant and seed; and how many elements the counterexample has at most. `npm run bench shrink` tries many
+ * more.
+ */
 const cases = [
   [forgets, undefined, '1', 4],
   [resends, undefined, '3', 2],
@@ -61,7 +64,7 @@ describe('a shrunk failure', () => {
       `{ name: x, summary: s, protocol: in-order, topology: { clients: 4, rooms: 1 },
       network: { latency: zone }, workload: { broadcasts: 400, every: 2ms } }`,
     );
-    const failure = newFailure(prepared, '2', 'tutti 0') as Failure;
+    const failure = failureOfSeed(prepared, '2', 'tutti 0') as Failure;
     const { counterexample } = shrink(prepared, failure, { runs: 60 }) as Failure;
     expect(counterexample?.isMinimal).toBe(false);
     expect(counterexample?.elements.length).toBeLessThan((counterexample?.elementsBefore ?? 0) / 2);
@@ -88,7 +91,10 @@ describe('a shrunk failure', () => {
       workload: { broadcasts: 1, every: 5ms }, limits: { virtual: 3s },
       faults: [{ at: 1ms, partition: { isolate: c1 }, for: 20ms }] }`;
     const prepared = preparedWith(busy, text);
-    const { counterexample, violation } = shrink(prepared, newFailure(prepared, '1', 'tutti 0') as Failure) as Failure;
+    const { counterexample, violation } = shrink(
+      prepared,
+      failureOfSeed(prepared, '1', 'tutti 0') as Failure,
+    ) as Failure;
     expect(violation.signature).toBe('stuck/bound');
     expect(counterexample?.elements.map(({ resultWithout }) => resultWithout)).toEqual(['held', 'held']);
   });
@@ -112,7 +118,7 @@ describe('a shrunk failure is still the one that was found', () => {
     topology: { clients: 4, gateways: 3, rooms: 1 }, workload: { broadcasts: 40, every: 5ms } }`;
   const shrunk = (protocol: Protocol) => {
     const prepared = preparedWith(protocol, text(protocol.name));
-    const found = newFailure(prepared, '1', 'tutti 0') as Failure;
+    const found = failureOfSeed(prepared, '1', 'tutti 0') as Failure;
     return { found, small: shrink(prepared, found) as Failure };
   };
   const isFifth = (messageId: string) => /^c\d-5$/.test(messageId);

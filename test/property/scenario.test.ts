@@ -38,8 +38,8 @@ describe('units', () => {
     fc.assert(
       fc.property(fc.constantFrom(...measures), fc.oneof(text, fc.anything()), (measure, told) => {
         const reading = readQuantity(measure, told);
-        if ('wrong' in reading) {
-          expect(reading.wrong).not.toBe('');
+        if ('problem' in reading) {
+          expect(reading.problem).not.toBe('');
           return;
         }
         expect(Number.isSafeInteger(reading.value)).toBe(true);

@@ -1,6 +1,6 @@
 /** Failures for tests, found by running a shipped scenario with a seed that is known to fail. */
 import { readFileSync } from 'node:fs';
-import { type Failure, newFailure } from '../../src/failures/failure.ts';
+import { type Failure, failureOfSeed } from '../../src/failures/failure.ts';
 import { type Protocol, registry } from '../../src/index.ts';
 import { type ChosenProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../../src/loader/prepare.ts';
 import { shippedFile } from './shipped.ts';
@@ -46,7 +46,7 @@ export function failing(
   tried?: PrepareOptions,
 ): { prepared: PreparedScenario; failure: Failure } {
   const prepared = preparedOf(name, tried);
-  const failure = newFailure(prepared, seed, 'tutti 0');
+  const failure = failureOfSeed(prepared, seed, 'tutti 0');
   if (failure === undefined) throw new Error(`${name} holds with seed ${seed}`);
   return { prepared, failure };
 }

@@ -157,7 +157,7 @@ function serverExample(server: string): ServerExample {
   if (example !== undefined) return example;
   throw InputError.of(
     '--with',
-    keywordIssue(server, [...serverExamples.keys()]).wrong,
+    keywordIssue(server, [...serverExamples.keys()]).problem,
     'any other server runs with exec: in the scenario',
   );
 }

@@ -4,8 +4,8 @@ import {
   type Failure,
   failureFileName,
   failureOf,
+  failureOfSeed,
   firstDifference,
-  newFailure,
 } from '../../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../../src/failures/file.ts';
 import { scheduleOfSeed } from '../../../src/index.ts';
@@ -38,7 +38,7 @@ describe('a failure', () => {
   });
 
   it('is undefined for a run that holds', () => {
-    expect(newFailure(preparedOf(twoPeople), '1', 'tutti 0')).toBeUndefined();
+    expect(failureOfSeed(preparedOf(twoPeople), '1', 'tutti 0')).toBeUndefined();
   });
 
   it('survives writing and reading, and fails in the same way again', () => {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { newFailure } from '../../../src/failures/failure.ts';
+import { failureOfSeed } from '../../../src/failures/failure.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { type Protocol, simulate } from '../../../src/index.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
 function replayed(keys: string, seed = '1') {
   const prepared = inlineScenario(keys);
-  const failure = newFailure(prepared, seed, 'tutti 0');
+  const failure = failureOfSeed(prepared, seed, 'tutti 0');
   if (failure === undefined) throw new Error(`${keys} holds`);
   return { ...replay(failure, prepared), failure };
 }

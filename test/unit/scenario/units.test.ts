@@ -41,8 +41,8 @@ describe('a duration', () => {
     [[], 'expected a duration, found a list'],
     ['1441m', '"1441m" is more than 1440m, the limit'],
     [`${'9'.repeat(400)}s`, `"${'9'.repeat(40)}…" is more than 1440m, the limit`],
-  ])('cannot be %j', (text, wrong) => {
-    expect(readQuantity(duration, text)).toMatchObject({ wrong });
+  ])('cannot be %j', (text, problem) => {
+    expect(readQuantity(duration, text)).toMatchObject({ problem });
   });
 
   it.each([
@@ -79,8 +79,8 @@ describe('a share', () => {
     ['0.00001%', '"0.00001%" is finer than 1ppm'],
     ['101%', '"101%" is more than 100%, the limit'],
     ['5‰', 'expected a share, found "5‰"'],
-  ])('cannot be %j', (text, wrong) => {
-    expect(readQuantity(share, text)).toMatchObject({ wrong });
+  ])('cannot be %j', (text, problem) => {
+    expect(readQuantity(share, text)).toMatchObject({ problem });
   });
 
   it.each([
@@ -109,8 +109,8 @@ describe('a size', () => {
     ['1kB', 'unknown unit "kB" in "1kB"'],
     ['0.5B', '"0.5B" is finer than 1B'],
     ['2MiB', '"2MiB" is more than 1MiB, the limit'],
-  ])('cannot be %j', (text, wrong) => {
-    expect(readQuantity(size, text)).toMatchObject({ wrong });
+  ])('cannot be %j', (text, problem) => {
+    expect(readQuantity(size, text)).toMatchObject({ problem });
   });
 
   it.each([
@@ -139,15 +139,15 @@ describe('a range', () => {
     ['400ms..', 'expected a duration, found ""'],
     ['..400ms', 'expected a duration, found ""'],
     ['1ms..2ms..3ms', 'expected one "..", found "1ms..2ms..3ms"'],
-  ])('cannot be %j', (text, wrong) => {
-    expect(readRange(duration, text)).toMatchObject({ wrong });
+  ])('cannot be %j', (text, problem) => {
+    expect(readRange(duration, text)).toMatchObject({ problem });
   });
 
   it('of whole numbers has no unit', () => {
     expect(readCountRange('1..20')).toEqual({ value: { min: 1, max: 20 } });
     expect(readCountRange(7)).toEqual({ value: { min: 7, max: 7 } });
-    expect(readCountRange('20..1')).toMatchObject({ wrong: 'the range "20..1" is reversed; did you mean "1..20"?' });
-    expect(readCountRange(1.5)).toMatchObject({ wrong: 'expected a whole number or a range of them, found 1.5' });
-    expect(readCountRange(-1)).toMatchObject({ wrong: 'expected a whole number or a range of them, found -1' });
+    expect(readCountRange('20..1')).toMatchObject({ problem: 'the range "20..1" is reversed; did you mean "1..20"?' });
+    expect(readCountRange(1.5)).toMatchObject({ problem: 'expected a whole number or a range of them, found 1.5' });
+    expect(readCountRange(-1)).toMatchObject({ problem: 'expected a whole number or a range of them, found -1' });
   });
 });

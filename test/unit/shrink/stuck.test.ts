@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { type Failure, newFailure } from '../../../src/failures/failure.ts';
+import { type Failure, failureOfSeed } from '../../../src/failures/failure.ts';
 import { shrink } from '../../../src/shrink/index.ts';
 
 function shrunk(scenario: Parameters<typeof prepareScenario>[0], mutant?: string, runs = 100) {
   const prepared = { ...prepareScenario(scenario, {}), mutant };
-  const found = newFailure(prepared, '1', 'tutti 0') as Failure;
+  const found = failureOfSeed(prepared, '1', 'tutti 0') as Failure;
   expect(found.violation.kind).toBe('stuck');
   const small = shrink(prepared, found, { runs }) as Failure;
   expect(small.violation.signature).toBe(found.violation.signature);
