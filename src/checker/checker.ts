@@ -1,7 +1,9 @@
 /**
  * Checks all properties during one run. Each event goes first to the history, then to every property that listens for
  * it, in their order. Violations are kept with the number and time of their event. A *clause* is one rule of a
- * property. A *finding* is what the report shows: a root cause, without its follow-up violations.
+ * property. A *finding* is what the report shows: a root cause, without its follow-up violations. A *position* is the
+ * sequence number of a message in its room. A *contract violation* is protocol code that throws, hangs or is not
+ * deterministic.
  */
 import type {
   ContractViolation,
@@ -42,8 +44,8 @@ const maxPerClause = 16;
 /** The violations of a run, in order. A run that goes on after its first violation may have very many. */
 class ViolationLog {
   readonly #violations: Violation[] = [];
-  /** By clause, what its violations are about: room, position or message, and node. */
-  readonly #subjects = new Map<string, Set<string>>();
+  /** A key names the room, the position or message, and the node of a violation. */
+  readonly #keysByClause = new Map<string, Set<string>>();
   /** By clause, all messages that violate it. */
   readonly #messages = new Map<string, Set<MessageId>>();
 
@@ -55,10 +57,10 @@ class ViolationLog {
   add(violation: Violation): void {
     const name = `${violation.property}/${violation.clause}`;
     if (violation.messageId !== undefined) getOrCreate(this.#messages, name, () => new Set()).add(violation.messageId);
-    const subjects = getOrCreate(this.#subjects, name, () => new Set());
-    const subject = subjectKey(violation);
-    if (subjects.size === maxPerClause || subjects.has(subject)) return;
-    subjects.add(subject);
+    const keys = getOrCreate(this.#keysByClause, name, () => new Set());
+    const key = repetitionKey(violation);
+    if (keys.size === maxPerClause || keys.has(key)) return;
+    keys.add(key);
     this.#violations.push(violation);
   }
 
@@ -74,12 +76,12 @@ class ViolationLog {
   }
 }
 
-function subjectKey({ room, position, messageId, nodes }: Finding): string {
+function repetitionKey({ room, position, messageId, nodes }: Finding): string {
   return `${room} ${position} ${position === undefined ? messageId : ''} ${nodes[0]}`;
 }
 
 export class PropertyChecker implements Observations, EnvironmentEvents {
-  /** Checks that are not possible because of missing observations: "persisted: …". */
+  /** Checks that are not possible because the protocol reports too little: "persisted: …". */
   readonly notChecked: readonly string[];
   hasViolation = false;
   /** The history by message id. Undefined if rooms have positions and too many clients. */
@@ -88,7 +90,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
    * Whether deliveries are checked against each client's cursor: its last position in the room. The message checker
    * then only classifies the anomalies that the cursors detect.
    */
-  readonly usesCursors: boolean;
+  readonly checksByPosition: boolean;
   readonly #hasPositions: boolean;
   readonly #options: PropertyCheckerOptions;
   readonly #violationLog = new ViolationLog();
@@ -106,16 +108,16 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   #broadcastListeners: readonly Property[] = [];
   #outcomeListeners: readonly Property[] = [];
   #deliveredListeners: readonly Property[] = [];
-  #routineDeliveredListeners: readonly Property[] = [];
+  #fastPathDeliveredListeners: readonly Property[] = [];
   #appliedListeners: readonly Property[] = [];
-  #routineAppliedListeners: readonly Property[] = [];
+  #fastPathAppliedListeners: readonly Property[] = [];
 
   constructor(options: PropertyCheckerOptions) {
     const { history } = options;
     this.#history = history;
     this.#options = options;
     this.messages = options.messages;
-    this.usesCursors = options.usesCursors ?? true;
+    this.checksByPosition = options.checksByPosition ?? true;
     this.#hasPositions = options.hasPositions ?? true;
     const notChecked: string[] = [];
     const properties = options.properties.map((factory) => {
@@ -182,18 +184,18 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   }
 
   /**
-   * Most properties ignore the most frequent events, so each of these events has a list of its own. A *routine* event
-   * is in order, in time, and not the first for its message. The built-in properties skip those.
+   * Most properties ignore the most frequent events, so each of these events has a list of its own. An event takes the
+   * *fast path* if it is in order, in time, and not the first for its message. The built-in properties skip those.
    */
   #updateListeners(): void {
     const listeners = (name: keyof Property) => this.#properties.filter((property) => property[name] !== undefined);
-    const getsRoutineEvents = (property: Property) => !(property instanceof CommonProperty);
+    const getsFastPathEvents = (property: Property) => !(property instanceof CommonProperty);
     this.#broadcastListeners = listeners('broadcast');
     this.#outcomeListeners = listeners('outcome');
     this.#deliveredListeners = listeners('delivered');
-    this.#routineDeliveredListeners = this.#deliveredListeners.filter(getsRoutineEvents);
+    this.#fastPathDeliveredListeners = this.#deliveredListeners.filter(getsFastPathEvents);
     this.#appliedListeners = listeners('applied');
-    this.#routineAppliedListeners = this.#appliedListeners.filter(getsRoutineEvents);
+    this.#fastPathAppliedListeners = this.#appliedListeners.filter(getsFastPathEvents);
   }
 
   /** In order. Only the first few of each clause. */
@@ -201,31 +203,31 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     return this.#violationLog.violations;
   }
 
-  /** Describes the first delivery or answer that is still pending after the faults are healed. */
+  /** Describes the first delivery or answer that is still pending after all faults have ended. */
   pending(): string | undefined {
     for (const property of this.#properties) {
       const due = property.pending?.();
       if (due !== undefined) return due;
     }
-    return this.usesCursors ? undefined : this.messages?.owed();
+    return this.checksByPosition ? undefined : this.messages?.owed();
   }
 
   /** The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. */
   findings(isFinished: boolean): RunFindings {
     const root = rootViolation(this.violations);
-    const isClean = this.usesCursors && root === undefined;
+    const isClean = this.checksByPosition && root === undefined;
     const verdict = (isClean ? undefined : this.#verdictById(isFinished)) ?? this.#verdictOfCursors();
     const head =
       root && this.#violationLog.withAffected(this.#missing?.finding(verdict.violations, isFinished) ?? root);
     const all = [...(head ? [head] : []), ...verdict.violations.filter(({ kind }) => kind !== head?.kind)];
     const violated = all.flatMap(({ kind, affected }) => (kind && affected ? [[kind, affected.length]] : []));
     // With cursors, clients rely on positions. After the first wrong one, further anomalies are only counted.
-    const violations = foldFindings(this.violations, this.usesCursors ? all.slice(0, 1) : all);
+    const violations = foldFindings(this.violations, this.checksByPosition ? all.slice(0, 1) : all);
     // Deliveries that are missing because of a loss are counted, but are no separate finding.
     const undelivered = all.some(({ kind }) => kind === 'lost') ? verdict.counts.violated['not-delivered'] : undefined;
     const folded =
-      undelivered === undefined || (this.usesCursors && !isFinished) ? {} : { 'not-delivered': undelivered };
-    // If retention hides old messages from reads, disk readers still show persistence.
+      undelivered === undefined || (this.checksByPosition && !isFinished) ? {} : { 'not-delivered': undelivered };
+    // If retention hides old messages from reads, the parsed disks still show persistence.
     const isReadFromDisks = verdict.persistence === 'untestable' && this.#history.durability.hasDisks;
     return {
       ...verdict,
@@ -247,7 +249,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     const end = { event: this.#options.event(), atUs: this.#history.context.nowUs() };
     const violations = findings
       .filter((finding) => finding.at !== undefined || this.#options.isBeyondBudget?.(finding) !== true)
-      .filter(({ kind }) => !this.usesCursors || (kind !== 'stuck' && (isFinished || !isMissingKind(kind))))
+      .filter(({ kind }) => !this.checksByPosition || (kind !== 'stuck' && (isFinished || !isMissingKind(kind))))
       .map(({ at, ...finding }) => ({
         ...finding,
         ...(at === undefined
@@ -283,7 +285,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
    */
   onDeadline(limit?: string): void {
     this.#deadlineText = limit === undefined ? '' : `; ${limit}`;
-    if (this.usesCursors) this.#expiredDeadlineText = this.#deadlineText;
+    if (this.checksByPosition) this.#expiredDeadlineText = this.#deadlineText;
     for (const property of this.#properties) property.onDeadline?.();
     this.#deadlineText = '';
   }
@@ -313,14 +315,14 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
 
   delivered(node: NodeId, room: RoomId, position: number, message: Message): void {
     if (this.#hasPositions) this.#history.delivered(node, room, position, message);
-    const listeners = this.#history.isRoutine ? this.#routineDeliveredListeners : this.#deliveredListeners;
+    const listeners = this.#history.isFastPath ? this.#fastPathDeliveredListeners : this.#deliveredListeners;
     for (const property of listeners) property.delivered?.(node, room, position, message);
     this.#missing?.delivered(node, room, message);
   }
 
   applied(node: NodeId, room: RoomId, position: number, message: Message): void {
     this.#history.applied(node, room, position, message);
-    const listeners = this.#history.isRoutine ? this.#routineAppliedListeners : this.#appliedListeners;
+    const listeners = this.#history.isFastPath ? this.#fastPathAppliedListeners : this.#appliedListeners;
     for (const property of listeners) property.applied?.(node, room, position, message);
   }
 
@@ -427,6 +429,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     for (const property of this.#properties) property.recovered?.(node);
   }
 
+  /** The node never restarts. */
   retired(node: NodeId): void {
     for (const property of this.#properties) property.retired?.(node);
     this.#history.retired(node);
@@ -445,6 +448,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     for (const property of this.#properties) property.requested?.(node, operation);
   }
 
+  /** All faults have ended. */
   healed(): void {
     for (const property of this.#properties) property.healed?.();
   }
@@ -469,10 +473,13 @@ export interface PropertyCheckerOptions {
   readonly properties: readonly PropertyFactory[];
   readonly messages?: RunHistory | undefined;
   /** Default: true. False needs `messages`. */
-  readonly usesCursors?: boolean;
+  readonly checksByPosition?: boolean;
   /** Whether positions of deliveries are consecutive. Default: true. */
   readonly hasPositions?: boolean;
-  /** Whether faults beyond the protocol's fault budget explain this finding of a liveness clause. Default: never. */
+  /**
+   * Whether more disk damage than the protocol claims to survive explains this finding of a liveness clause. Default:
+   * never.
+   */
   isBeyondBudget?(finding: Finding): boolean;
   /** The number of the event that is being handled, from 1. */
   event(): number;

@@ -1,7 +1,7 @@
 /**
- * Turns the violations of a run into its findings: one for each root cause, without follow-up errors. In a room with
- * positions, the cursor of each client only detects that deliveries are wrong. `missing-message.ts` then finds out what
- * happened.
+ * Turns the violations of a run into its findings: one for each root cause, without follow-up errors. If messages have
+ * *positions* (sequence numbers in their room), the *cursor* of each client (its last position) only detects that
+ * deliveries are wrong. `missing-message.ts` then finds out what happened.
  *
  * A *clause* is one rule of a property, written `property/clause`. The files in `properties/` state each rule.
  */
@@ -119,7 +119,7 @@ export function foldFindings(violations: readonly Violation[], findings: readonl
     return [{ ...head!, consequences: [...properties] }, ...rest];
   };
   if (violations[0] === dependent[0]) return [...withConsequences(findings), ...independent];
-  // A stall after an exception or with two leaders is a follow-up error.
+  // A stall after an exception or with two leaders in one epoch is a follow-up error.
   const isStalled = findings.every(({ kind }) => kind === 'stuck' || kind === 'late');
   return isStalled ? withConsequences(independent) : [...independent, ...withConsequences(findings)];
 }

@@ -35,7 +35,10 @@ export type * from './messages/events.ts';
 export { MessageChecker } from './messages/message-checker.ts';
 export { nameOfMessage, RunHistory } from './messages/run-history.ts';
 
-/** The properties that need no consecutive positions. They run beside the message checker. */
+/**
+ * The properties that need no consecutive sequence numbers (positions) of messages. They run beside the message
+ * checker.
+ */
 export function propertiesWithoutPositions({ persisted: isPersisted }: Guarantees): readonly PropertyFactory[] {
   return [...(isPersisted ? [durableConfirmations] : []), oneLeader, contract];
 }

@@ -1,7 +1,8 @@
 /**
- * A client's cursor (its last position in a room) shows that a message is missing, but not whether it is lost or late.
- * This file follows the first missing message of a run until that is known. The findings of the message checker take
- * precedence. Rooms that are too large for the message checker get their finding from the deliveries of the one client.
+ * A client's cursor (the last sequence number, or *position*, that it got in a room) shows that a message is missing,
+ * but not whether it is lost or late. This file follows the first missing message of a run until that is known. The
+ * findings of the message checker, which follows every message by its id, take precedence. Rooms that are too large for
+ * the message checker get their finding from the deliveries of the one client.
  *
  * The clause `gap` means that the client skipped a position, and `differs` that two clients got different messages at
  * one position.
@@ -54,6 +55,7 @@ export class MissingMessage {
     const { nodes, clause, related, messageId: missing } = this.#detected;
     if (node !== nodes[0] || room !== this.#detected.room || this.isDecided) return;
     const messageId = messageIdOf(message.bytes);
+    // `behind`: the client delivers a position that it had skipped.
     if (missing === undefined ? history.report?.step !== 'behind' : messageId !== missing) return;
     this.#hasArrived = true;
     // If two clients differ at a position, the other client may be the one that skipped a message.
@@ -69,7 +71,10 @@ export class MissingMessage {
     };
   }
 
-  /** A later violation of any property. After a contract violation the run proves nothing. */
+  /**
+   * A later violation of any property. After protocol code has thrown or hung (`contract`), the run proves nothing.
+   * `overwritten` and `accepted-lost` show that a message is gone from the replicas.
+   */
   violated(violation: Violation): void {
     if (violation.property === 'contract') this.#decided ??= this.#detected;
     else if (violation.clause === 'overwritten') this.#decided ??= this.#findAmong([violation], 'lost');

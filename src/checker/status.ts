@@ -1,8 +1,9 @@
 /**
- * The current state of the cluster: the gateway of each client, the leaders, which replicas are healthy, whether some
- * replicas are a quorum, and why a room makes no progress. Derived from events of the simulator and from disks. Nothing
- * here is checked. A *slot* is the epoch and index of a log entry, and the *head* is the last slot on a disk. A
- * *retired* node never restarts.
+ * The current state of the cluster: the *gateway* of each client (the server that it talks to), the leaders, which
+ * replicas are healthy, whether some replicas are a quorum, and why a room makes no progress. Derived from events of
+ * the simulator and from disks. Nothing here is checked. A *slot* is the epoch and index of a log entry, and the *head*
+ * is the last slot on a disk. A *position* is the sequence number of a message in its room. A *retired* node never
+ * restarts.
  */
 import type { DiskReader, MessageId, NodeId, NodeInfo, Outcome, RoomId, Slot } from '../contract/index.ts';
 import { holdsRooms } from '../contract/values.ts';
@@ -14,8 +15,8 @@ import type { HistoryRecorder } from './history/history.ts';
 export type Blocker = { readonly sinceUs: number } & (
   | {
       /**
-       * `down`: the processes are gone. `late`: they are paused or degraded. `cut-off`: they reach
-       * too few other voters.
+       * `down`: the processes are gone. `late`: they are paused or degraded (slow, or with a faulty disk or clock).
+       * `cut-off`: they reach too few other voters.
        */
       readonly kind: 'down' | 'late' | 'cut-off';
       readonly nodes: readonly NodeId[];
@@ -78,7 +79,7 @@ export class ClusterStatus {
 
   /**
    * Whether these replicas are a quorum of the shard: they have a majority of each set of voters at the end of each
-   * log, and include a fixed leader. If no disk shows the voters, all replicas vote.
+   * log, and include any leader that no election replaces. If no disk shows the voters, all replicas vote.
    */
   isQuorum(replicas: readonly NodeId[], shard: number): boolean {
     return this.#quorums.isQuorum(replicas, this.#voterSetsOfLogs(shard));
@@ -100,7 +101,9 @@ export class ClusterStatus {
     return [...agreed.voterSets, ...newer.flatMap(({ disk, head }) => disk.votersAt(head))];
   }
 
-  /** The shards that a room may depend on. All of them without a room, or if a command may have moved it. */
+  /**
+   * The shards that a room may depend on. All of them without a room, or if an operator's command may have moved it.
+   */
   shardsOf(room: RoomId | undefined): readonly number[] {
     const replicas =
       room === undefined || this.#history.requests.isNamedByCommand(room)
@@ -211,7 +214,7 @@ export class ClusterStatus {
     return sets.length > 0 ? sets : this.#initialVoterSets(shard);
   }
 
-  /** Spare replicas do not vote, also while all logs are still empty. All replicas if no disk shows the voters. */
+  /** The voters while all logs are still empty, which may be only some replicas. All replicas if no disk shows them. */
   #initialVoterSets(shard: number): readonly (readonly NodeId[])[] {
     const replicas = this.#replicasOf(shard);
     const disk = this.#servers.find(({ id, disk }) => replicas.includes(id) && disk !== undefined)?.disk;

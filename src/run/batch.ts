@@ -1,7 +1,7 @@
 /**
  * Evaluates a batch (the runs of one scenario with many seeds) against what the scenario expects. Random events
- * (deliveries, faults, coverage points) may show up in any of the runs, and so may an expected violation. Forbidden
- * events must show up in none.
+ * (deliveries, faults, code paths that the protocol marks) may show up in any of the runs, and so may an expected
+ * violation. Forbidden events must show up in none. The verdict `held` means that no property was violated.
  */
 import type { Expectation, Scenario } from '../scenario/index.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expectation.ts';
@@ -23,6 +23,7 @@ export interface BatchProblem {
 export interface Batch {
   readonly scenario: string;
   readonly protocol: string;
+  /** The deliberate bug that the protocol ran with, if any. */
   readonly mutant: string | null;
   /** Such as `held` or `violated by persisted`. */
   readonly expected: string;
@@ -37,7 +38,7 @@ export interface Batch {
   readonly runs: readonly RunResult[];
 }
 
-/** Runs differ by their seed, or by the sync after which a node loses power. */
+/** The runs of a batch differ by their `seed`, or by the disk `sync` after which a node loses power. */
 export type BatchUnit = 'seed' | 'sync';
 
 interface BatchOptions {
@@ -49,8 +50,8 @@ interface BatchOptions {
 type BatchExpectation = Pick<Scenario, 'expect' | 'seed'>;
 
 /**
- * An unfinished batch was interrupted, or is one shard of several. Then the missing seeds may still
- * show what these runs did not.
+ * An unfinished batch was interrupted, or is only one part of the seeds. Then the missing seeds may still show what
+ * these runs did not.
  */
 export function evaluateBatch(
   scenario: BatchExpectation,
@@ -129,7 +130,7 @@ function batchProblems(
   return problems;
 }
 
-/** Each seed must reach the expected verdict. Vacuity is decided for the whole batch. */
+/** Each seed must reach the expected verdict. Whether too little happened is decided for the whole batch. */
 function unexpectedVerdicts(expect: Expectation, runs: readonly RunResult[], unit: BatchUnit): BatchProblem[] {
   const seedsByVerdict = new Map<string, { readonly vacuous: boolean; readonly seeds: string[] }>();
   for (const run of runs) {
@@ -186,6 +187,7 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchUnit): string[] {
   for (const { seed, unmet } of runs) {
     for (const expectation of unmet) {
       const { kind, name, wanted, ofPpm } = expectation;
+      // `at-least`: a fault must happen `wanted` times, in a share of the runs (`ofPpm`, in parts per million).
       const key = kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
       const group = seedsByExpectation.get(key) ?? { expectation, seeds: [] };
       group.seeds.push(seed);

@@ -30,7 +30,7 @@ import { SafeDiskReader } from './disk-readers.ts';
 import { FaultBudgetTracker } from './fault-budget.ts';
 import { type Layout, requireUserValue, SetupError, UserCodeError } from './layout.ts';
 
-/** Every protocol must report these. */
+/** An *observation* is a kind of event that nodes report to the checker. Every protocol must report these. */
 const requiredObservations: readonly ObservationName[] = ['broadcast', 'outcome', 'delivered'];
 
 /** The observations that a protocol declares, and the required ones. */
@@ -45,8 +45,8 @@ export interface CheckerOptions {
   readonly deadlines: Deadlines;
   readonly guarantees: Guarantees;
   /**
-   * Whether the scenario states its latency limit. Atomic broadcast with consecutive positions is also checked against
-   * the default limit.
+   * Whether the scenario states its latency limit. Atomic broadcast with consecutive sequence numbers (positions) is
+   * also checked against the default limit.
    */
   readonly checksLatency: boolean;
   readonly clock: { nowUs(): number; event(): number };
@@ -58,12 +58,13 @@ export type Checker = Pick<PropertyChecker, keyof PropertyChecker>;
 export interface CheckerWithReaders {
   readonly checker: Checker;
   readonly status: ClusterStatus;
+  /** Tracks whether the run has more disk damage than the protocol claims to survive. */
   readonly budget: FaultBudgetTracker;
   /** By node id. They must get each durable change of their disk. */
   readonly diskReaders: readonly (DiskReader | undefined)[];
 }
 
-/** Buffers contract violations of user code until the checker exists. */
+/** Buffers contract violations (user code throws, hangs or is not deterministic) until the checker exists. */
 class ContractViolationBuffer {
   readonly #early: (readonly [NodeId, ContractViolation])[] = [];
   #checker: Checker | undefined;
@@ -80,8 +81,8 @@ class ContractViolationBuffer {
 }
 
 /**
- * With more clients, the checker keeps only each client's last position (its cursor), because a history by message id
- * grows with each delivery.
+ * With more clients, the checker keeps only each client's last position, because a history by message id grows with
+ * each delivery.
  */
 const maxClientsByMessage = 500;
 
@@ -116,15 +117,16 @@ export function createChecker({
   const ownProperties = (protocol.properties ?? []).map((factory) =>
     safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),
   );
+  // `sparse`: the sequence numbers of messages may have holes.
   const hasPositions = protocol.positions !== 'sparse';
-  const usesCursors = hasPositions && isAtomicBroadcast(guarantees);
-  const keepsMessages = !usesCursors || topology.clients <= maxClientsByMessage;
+  const checksByPosition = hasPositions && isAtomicBroadcast(guarantees);
+  const keepsMessages = !checksByPosition || topology.clients <= maxClientsByMessage;
   const checker = new PropertyChecker({
     history,
     hasPositions,
-    usesCursors,
+    checksByPosition,
     messages: keepsMessages ? new RunHistory({ history, guarantees, checksLatency, event: clock.event }) : undefined,
-    properties: [...(usesCursors ? commonProperties : propertiesWithoutPositions(guarantees)), ...ownProperties],
+    properties: [...(checksByPosition ? commonProperties : propertiesWithoutPositions(guarantees)), ...ownProperties],
     isBeyondBudget: (finding) => budget.excuses(finding),
     event: clock.event,
   });

@@ -1,6 +1,7 @@
 /**
  * Finds out which replicas had a message on disk when it was lost: its decisive moment. Needs the disk readers of the
- * protocol, which parse the synced files of a node.
+ * protocol, which parse the synced files of a node. In a trace, `perform` is a request of the workload to a node, and
+ * `observe` is a *report* of a node to the checker. A *position* is the sequence number of a message in its room.
  */
 import type { DiskReader, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
@@ -10,7 +11,7 @@ import type { DecisiveMoment, ReplicaCopy } from './result.ts';
 import { mentions } from './timeline/mentions.ts';
 
 /** The message that a violation is about. */
-interface MessageSubject {
+interface ViolatedMessage {
   readonly messageId: MessageId;
   readonly room: RoomId | undefined;
   readonly position: number | undefined;
@@ -26,9 +27,9 @@ interface DecisiveEvent {
 }
 
 /**
- * The decisive moment of a violation about a message. That is the last crash, power loss or wipe, before the violation,
- * of a replica that held the message or should have held it; if there is none, the violating event. Shows where the
- * message was just before, on disk and in memory.
+ * The decisive moment of a violation about a message. That is the last crash, power loss or disk wipe, before the
+ * violation, of a replica that held the message or should have held it; if there is none, the violating event. Shows
+ * where the message was just before, on disk and in memory.
  *
  * Memory is inferred from packets and reports since the last boot. Data that a process reads from its disk without a
  * report is not seen.
@@ -42,10 +43,10 @@ export function decisiveMomentOf(
   entries: readonly TraceEntry[],
   nodes: Simulator['nodes'],
 ): DecisiveMoment | null {
-  const subject = messageOfViolation(violation, entries);
-  if (subject === undefined) return null;
+  const message = messageOfViolation(violation, entries);
+  if (message === undefined) return null;
   const replicas = nodes.flatMap((node) => (node?.spec.role === 'replica' ? [node] : []));
-  const decisive = decisiveEventOf(subject, violation, entries, replicas);
+  const decisive = decisiveEventOf(message, violation, entries, replicas);
   let execution: Pick<Execution, 'simulator' | 'diskReaders'> | undefined;
   let found: readonly ReplicaCopy[] | undefined;
   const record = ({ event }: TraceEntry) => {
@@ -53,7 +54,7 @@ export function decisiveMomentOf(
     const { simulator, diskReaders } = execution;
     const lostNodes = new Set(decisive.losses.map(({ node }) => node));
     found = replicasConcerned(replicas, decisive.holders, lostNodes).flatMap(({ id }) =>
-      copyOn(subject, simulator.node(id), diskReaders[id], decisive.holders.has(id)),
+      copyOn(message, simulator.node(id), diskReaders[id], decisive.holders.has(id)),
     );
     simulator.stop();
   };
@@ -66,7 +67,7 @@ export function decisiveMomentOf(
   return {
     atUs: decisive.atUs,
     event: decisive.event,
-    messageId: subject.messageId,
+    messageId: message.messageId,
     faults: decisive.losses.map((entry) => describeEvent(entry, nameOf)),
     affectedNodes: decisive.losses.map(({ node }) => nameOf(node)),
     replicas: found,
@@ -80,7 +81,7 @@ export function decisiveMomentOf(
 function messageOfViolation(
   { room, position, messageId }: Violation,
   entries: readonly TraceEntry[],
-): MessageSubject | undefined {
+): ViolatedMessage | undefined {
   const reports = entries.filter(
     ({ what, name }) => what === 'observe' && (name === 'applied' || name === 'delivered'),
   );
@@ -94,7 +95,7 @@ function messageOfViolation(
 }
 
 function decisiveEventOf(
-  subject: MessageSubject,
+  message: ViolatedMessage,
   violation: Violation,
   entries: readonly TraceEntry[],
   replicas: readonly SimNode[],
@@ -115,7 +116,7 @@ function decisiveEventOf(
       holders.delete(node);
     } else if (what === 'boot') {
       holders.delete(node);
-    } else if (!holders.has(node) && showsMessage(entry, subject)) {
+    } else if (!holders.has(node) && showsMessage(entry, message)) {
       holders.add(node);
       affected.add(shards.get(node));
     }
@@ -128,10 +129,11 @@ function decisiveEventOf(
 }
 
 /** Whether the node of this entry has the message from now on. */
-function showsMessage({ what, name, detail }: TraceEntry, { messageId, room, position }: MessageSubject): boolean {
+function showsMessage({ what, name, detail }: TraceEntry, { messageId, room, position }: ViolatedMessage): boolean {
   if (what === 'receive' || what === 'perform') return mentions(detail, messageId);
   if (what !== 'observe') return false;
   const [where, at] = detail as readonly unknown[];
+  // `restored`: the replica has loaded the room up to this position from a snapshot.
   if (name === 'restored') return where === room && position !== undefined && Number(at) >= position;
   return name === 'applied' && mentions(detail, messageId);
 }
@@ -149,14 +151,14 @@ function replicasConcerned(
 
 /** Empty for a replica without a disk reader. */
 function copyOn(
-  { messageId, room }: MessageSubject,
+  { messageId, room }: ViolatedMessage,
   { name, state, retired, disk }: SimNode,
   reader: DiskReader | undefined,
   isKnown: boolean,
 ): readonly ReplicaCopy[] {
   const { files, inFlight } = disk.unsyncedChanges();
   if (reader === undefined || room === undefined) return [];
-  // The reader of a wiped disk still has its old answers.
+  // A retired node never restarts. Its disk may be wiped, and the reader would still give its old answers.
   const onDisk = !retired && reader.slotOf(room, messageId) !== undefined;
   return [{ node: name, onDisk, inMemory: isKnown && state !== 'down', unsynced: files, pendingOperations: inFlight }];
 }

@@ -71,10 +71,12 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `a link fault ends: ${describeLinks(entry.detail, nameOf)}`;
     case 'disk-fault':
       return describeDiskFault(entry, node);
+    // A clogged link keeps its packets, and delivers them later.
     case 'clog':
       return `links are clogged: ${describeLinks(entry.detail, nameOf)}`;
     case 'grey':
       return `links are slow and lossy: ${describeLinks(entry.detail, nameOf)}`;
+    // All faults end.
     case 'heal':
       return 'everything is healed, except retired nodes';
     case 'violation':
@@ -179,11 +181,12 @@ function describeOperation(operation: Operation): string {
   }
 }
 
+/** The arguments of a report that a node makes to the checker. */
 function describeReport({ name, detail }: TraceEntry, nameOf: NameOf): string {
   const kinds = observations[name as ObservationName].arguments.map(([, kind]) => kind);
   const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';
   const text = (detail as readonly unknown[]).flatMap((value, nth) => {
-    // A system that does not number its messages reports position 0.
+    // A position is the sequence number of a message in its room. A system without such numbers reports 0.
     if (value === undefined || (value === 0 && kinds[nth] === 'position')) return [];
     return isNode(nth) && typeof value === 'number' ? nameOf(value) : describeValue(value);
   });

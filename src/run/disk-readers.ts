@@ -17,8 +17,8 @@ import { callSite, describeThrown, type Simulator } from '../simulator/index.ts'
 import { callUserCode, diskReaderOf, type Layout, UserCodeError } from './layout.ts';
 
 /**
- * Protects a run from a user's disk reader. If the reader throws, that is a contract violation, and the disk counts as
- * empty.
+ * Protects a run from a user's disk reader. If the reader throws, that is reported as an error in protocol code (a
+ * contract violation), and the disk counts as empty.
  */
 export class SafeDiskReader implements DiskReader {
   readonly #reader: DiskReader;

@@ -2,9 +2,11 @@
  * One execution of a run, from scenario and schedule to its end. This file builds the simulator and everything around
  * it, in one direction. `run.ts` decides the verdict.
  *
- * The *schedule* is a seed, or a list of decisions to replay. The *nemesis* injects the faults, as in Jepsen. The
- * *chaos* phase has the operations and faults, and *heal* ends all faults. A *disk reader* is code of the protocol that
- * parses the synced files of a node.
+ * The *schedule* is a seed, or a list of *decisions* (values of random choices) to replay. The *nemesis* injects the
+ * faults, as in Jepsen. The *chaos* phase has the operations and faults, and *heal* ends all faults. A *disk reader* is
+ * code of the protocol that parses the synced files of a node. A *contract violation* is protocol code that throws,
+ * hangs or is not deterministic. The *layout* is the list of nodes. The fault *budget* is the disk damage that the
+ * protocol claims to survive.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -84,7 +86,10 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly skipsCauses?: boolean | undefined;
   /** A clock in milliseconds, which fills `wallMs`. Without one `wallMs` is 0. */
   readonly stopwatch?: (() => number) | undefined;
-  /** Called at the end with checkpoints of the digest, to compare this run with a later one. */
+  /**
+   * Called at the end with checkpoints of the digest (the running hash of all events), to compare this run with a later
+   * one.
+   */
   readonly onCheckpoints?: ((checkpoints: Checkpoints) => void) | undefined;
   /** Milliseconds of processor time for protocol code that sets up a run. Default: the limit for handlers. */
   readonly setupMs?: number | undefined;
@@ -173,10 +178,11 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
   });
 }
 
-/** `repeatsRead` makes this a baseline: a run without faults that repeats the final read of another run. */
+/** `repeatsRead` makes this a baseline: a run without faults that repeats another run's final read of the history. */
 function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, repeatsRead?: FinalReadPlan): Execution {
   const { scenario: given, schedule } = options;
-  // A run that is expected to fail continues after its first violation to find the others, unless it is large.
+  // A run that is expected to fail, such as one with a deliberate bug (`mutant`), continues after its first violation
+  // to find the others, unless the scenario is marked `large`.
   const expectsViolation = options.mutant !== undefined || given.expect.kind === 'violated';
   const keepGoing = options.keepGoing ?? (expectsViolation && given.large !== true);
   const clock = new RunClock();
@@ -277,6 +283,7 @@ interface RunPlan {
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   readonly nameOf: (id: NodeId) => string;
   readonly decisions: Decisions;
+  /** The rooms and clients for the test messages (probes) that follow heal. */
   readonly probing: RunPhasesOptions['probing'];
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
@@ -389,6 +396,7 @@ function createSimulator(
       codec: protocol.codec,
       positions: protocol.positions,
       observes: observationsOf(protocol),
+      // The names of the protocol's coverage points.
       sometimes: protocol.hasUnknownSometimes === true ? undefined : (protocol.sometimes ?? []),
       decisions: plan.decisions,
       encodesPackets: scenario.network.wire === 'encoded',

@@ -6,7 +6,7 @@ import type { RunResult } from './result.ts';
 type NamedFinding = Pick<Violation, 'kind' | 'property' | 'consequences'>;
 type RunFindings = Pick<RunResult, 'violations'> & Partial<Pick<RunResult, 'undecidedClause'>>;
 
-/** A stuck run counts for the property that it leaves undecided. */
+/** A stuck run counts as a finding of the property whose rule (`undecidedClause`) it could not check. */
 export function findingsOf({ violations, undecidedClause }: RunFindings): readonly NamedFinding[] {
   if (violations.length > 0 || undecidedClause == null) return violations;
   return [{ kind: 'stuck', property: undecidedClause.property }];
@@ -18,7 +18,9 @@ export function unexpectedFindings(expect: Expectation, run: RunFindings): reado
   return findingsOf(run).filter(({ kind, property }) => !names.includes(kind) && !names.includes(property));
 }
 
-/** Whether the run shows this kind of finding, or violates this property. */
+/**
+ * Whether the run shows this kind of finding, or violates this property: directly, or as a consequence of a finding.
+ */
 export function showsFinding(run: RunFindings, name: string): boolean {
   return findingsOf(run).some(({ kind, property, consequences = [] }) =>
     [kind, property, ...consequences].includes(name),

@@ -8,8 +8,8 @@
  * voter: then each committed entry has a good copy.
  *
  * Some faults exceed every budget: a lying sync, a misdirected write, a file rolled back, and bit rot in the latest
- * sync. They lose the data synced last, and look like a torn write. The loss of a fixed leader also exceeds every
- * budget.
+ * sync. They lose the data synced last, and look like a torn write. The loss of a fixed leader (one that no election
+ * replaces) also exceeds every budget.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -23,6 +23,7 @@ const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
   'lying-sync',
   'misdirected-write',
   'roll-back',
+  // Bit rot in the data of the latest sync.
   'rot-of-last-batch',
 ]);
 
@@ -31,6 +32,7 @@ type BudgetStatus = Pick<ClusterStatus, 'decidingVoterSets' | 'shardsOf'>;
 export class FaultBudgetTracker implements Property {
   readonly #badCopies: number;
   readonly #lostNodes: number | 'minority';
+  /** Files of one node that are copies of each other. One of them must stay undamaged. */
   readonly #redundantFiles: readonly string[];
   readonly #nodes: readonly BudgetNode[];
   readonly #status: BudgetStatus;
@@ -65,8 +67,8 @@ export class FaultBudgetTracker implements Property {
   }
 
   /**
-   * Whether damage beyond the budget explains that something is late or missing: damage of one of these
-   * nodes, of a gateway, or of a shard that they or the room depend on.
+   * Whether damage beyond the budget explains that something is late or missing: damage of one of these nodes, of a
+   * gateway (a server between clients and replicas), or of a shard that they or the room depend on.
    */
   excuses({ nodes, room }: Pick<Finding, 'nodes' | 'room'>): boolean {
     if (!this.isExceeded) return false;

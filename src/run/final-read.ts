@@ -1,6 +1,7 @@
 /**
- * Tests persistence: reads every room once after the faults are healed, from its oldest message. A member reads if it
- * can. Otherwise a spare client (one that has never run) boots, and the history that it receives counts as the read.
+ * Tests persistence: reads every room once after all faults have ended (*heal*), from its oldest message. A member
+ * reads if it can. Otherwise a spare client (one that has never run) boots, and the history that it receives counts as
+ * the read.
  */
 import type { Message, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
 import { nextPage, readBacks } from '../workload/index.ts';
@@ -33,7 +34,9 @@ export class FinalRead implements Property {
   /** Defined once the read has started. */
   plan: FinalReadPlan | undefined;
   readonly #context: PostHealContext;
-  /** Includes the reads of the workload: if positions are not checked, no property waits for them. */
+  /**
+   * Includes the reads of the workload: no property waits for them, unless deliveries are checked by sequence number.
+   */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
   #nextRead = firstReadNumber;
   #replay: Replay | undefined;
@@ -88,11 +91,13 @@ export class FinalRead implements Property {
     const { simulator, checker, heal } = this.#context;
     const { readers } = this.plan!;
     const { shown, handles } = simulator.node(replay.node).spec.program!;
-    const owed = readers.flatMap(({ room }) => checker.messages!.checker.committed(room).map((id) => ({ room, id })));
-    const deliveredCount = owed.filter(({ room, id }) => shown.get(room)?.has(id)).length;
+    const expected = readers.flatMap(({ room }) =>
+      checker.messages!.checker.committed(room).map((id) => ({ room, id })),
+    );
+    const deliveredCount = expected.filter(({ room, id }) => shown.get(room)?.has(id)).length;
     if (deliveredCount > replay.deliveredCount) Object.assign(replay, { deliveredCount, advancedUs: simulator.nowUs });
     const isQuiet = simulator.nowUs - replay.advancedUs >= Math.min(replayQuietUs, heal.withinUs);
-    if (deliveredCount < owed.length && !isQuiet) return true;
+    if (deliveredCount < expected.length && !isQuiet) return true;
     this.#replay = undefined;
     // The silence of a stuck system says nothing about its history.
     this.#read(readers.filter(({ room }) => !this.#isStuck || shown.has(room) || handles.has('read')));
@@ -128,7 +133,7 @@ export class FinalRead implements Property {
   }
 
   requested(node: NodeId, operation: Operation): void {
-    if (this.#context.checker.usesCursors) return;
+    if (this.#context.checker.checksByPosition) return;
     if (operation.kind === 'read') this.#pending.set(operation.read, { ...operation, node });
     if (operation.kind === 'leave') this.#forget((read) => read.node === node && read.room === operation.room);
   }

@@ -1,7 +1,9 @@
 /**
  * Calls and checks everything that a run needs from protocol code before it starts: the protocol itself, its nodes, and
  * their names in scenario and schedule. The *layout* is the list of nodes that a protocol creates for a topology. A
- * *mutant* is the protocol with a deliberate bug.
+ * *mutant* is the protocol with a deliberate bug. A *contract violation* is protocol code that breaks the rules for it,
+ * for example by reading the real clock. A *schedule* is a seed, or the recorded operations, faults and random choices
+ * of a run.
  */
 
 import {
@@ -44,7 +46,7 @@ export class SetupError extends Error {
 /** The nodes of a protocol for one topology, checked. */
 export interface Layout {
   readonly nodes: readonly SimNodeSpec[];
-  /** By node: the initial files and the disk reader, if the protocol has them. */
+  /** By node: the initial files and the parser of the node's files (its disk reader), if the protocol has them. */
   readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
   /** In order of client numbers. Without spare clients, which boot only to read the history at the end. */
@@ -111,8 +113,8 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
 }
 
 /**
- * A command must go to a node whose role has it. Commands that no role has are reported when the
- * scenario is parsed.
+ * An operator's command must go to a node whose role has it. Commands that no role has are reported when the scenario
+ * is parsed.
  *
  * @throws SetupError for the first command that does not.
  */
@@ -193,7 +195,8 @@ export class UserCodeError extends Error {
 }
 
 /**
- * Calls user code outside handlers. The value is undefined if a banned call ended the code.
+ * Calls user code outside the event handlers of nodes. The value is undefined if the code was stopped for calling
+ * something that is not deterministic.
  *
  * @throws UserCodeError when the code throws for another reason, or takes longer than `timeLimitMs`.
  */
@@ -308,8 +311,8 @@ export interface ProtocolUnderTest {
 const timeLimitMs = 10_000;
 
 /** @throws SetupError when the protocol cannot be instantiated. */
-export function instantiateProtocol(subject: ProtocolUnderTest): SystemUnderTest {
-  const { protocol, reload, mutant } = subject;
+export function instantiateProtocol(underTest: ProtocolUnderTest): SystemUnderTest {
+  const { protocol, reload, mutant } = underTest;
   if (mutant !== undefined && protocol.mutants?.[mutant] === undefined) {
     throw new Error(`${protocol.name} has no mutant "${mutant}"`);
   }
@@ -319,7 +322,7 @@ export function instantiateProtocol(subject: ProtocolUnderTest): SystemUnderTest
       ? `${protocol.name} cannot be evaluated again`
       : `${protocol.name}'s mutant "${mutant}" cannot be made`;
   try {
-    return requireUserValue(() => instantiate(subject), timeLimitMs);
+    return requireUserValue(() => instantiate(underTest), timeLimitMs);
   } catch (error) {
     throw error instanceof UserCodeError ? SetupError.of(what, error) : error;
   }
@@ -331,7 +334,7 @@ export function instantiateProtocol(subject: ProtocolUnderTest): SystemUnderTest
  */
 export function instantiatePerProcess(
   nodes: readonly SimNodeSpec[],
-  subject: ProtocolUnderTest,
+  underTest: ProtocolUnderTest,
   topology: Topology,
 ): readonly SimNodeSpec[] {
   return nodes.map(
@@ -341,7 +344,7 @@ export function instantiatePerProcess(
         : {
             ...node,
             boot: (host) => {
-              const ownNode = instantiate(subject).layout(topology)[index];
+              const ownNode = instantiate(underTest).layout(topology)[index];
               if (ownNode?.name !== node.name || ownNode.program !== undefined)
                 throw new Error(`layout returns different nodes than before: ${ownNode?.name} instead of ${node.name}`);
               return ownNode.boot(host);

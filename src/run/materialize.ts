@@ -1,6 +1,6 @@
 /**
- * Turns the run of a seed into a schedule that lists every decision, so that it can be edited. A *decision* is one
- * random choice of the run, such as the latency of a packet.
+ * Turns the run of a seed into a *schedule*: a list of its faults, operations and decisions, which can be edited and
+ * replayed. A *decision* is one random choice of the run, such as the latency of a packet.
  */
 import type { Schedule, ScheduledOperation } from '../random/index.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';

@@ -1,7 +1,7 @@
 /**
- * Gives the message checker the evidence of persistence at the end of a run: the final reads, and messages on disks.
- * Programs do not state how much history they keep. Their final read must return as much as it does in a baseline run:
- * the same operations at the same times, without faults.
+ * Gives the message checker the evidence of persistence at the end of a run: the final reads of each room's history,
+ * and messages on disks. Programs do not state how much history they keep. Their final read must return as much as it
+ * does in a baseline run: the same operations at the same times, without faults.
  */
 import type { RunHistory } from '../checker/index.ts';
 import type { MessageId, Operation, RoomId } from '../contract/index.ts';
@@ -41,7 +41,10 @@ function baselineOf(run: EndedRun, runBaseline: RunBaseline): RunHistory | undef
   return history;
 }
 
-/** The messages that the room's final read returned; undefined if it returned every committed message. */
+/**
+ * The messages that the room's final read returned; undefined if it returned every message that was confirmed or
+ * delivered.
+ */
 function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonly MessageId[] | undefined {
   const read = finalReads.get(room);
   const returned = new Set(read?.items.map(({ message }) => message));
@@ -50,8 +53,8 @@ function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonl
 }
 
 /**
- * Sends the messages that reached the system, including the test messages after heal: their number decides which ones a
- * bounded history keeps.
+ * The operations of the baseline run. It sends the messages that reached the system, including the test messages after
+ * the faults: their number decides which ones a bounded history keeps.
  */
 function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
   const { originUs = 0 } = phases;
@@ -65,6 +68,7 @@ function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
   const operations = phases.performedOperations
     .filter(({ operation }) => operation.kind !== 'read' && operation.kind !== 'disconnect' && !isDropped(operation))
     .map((timed) => ({ ...timed, atUs: timed.atUs - originUs, node: simulator.node(timed.node).name }));
+  // `defaults`: no seed, so every random choice takes its default value.
   return { base: 'defaults', overrides: [], operations, healAtUs: phases.finalReadPlan!.atUs - originUs };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Probes are messages that are broadcast after the faults are healed, to show that a room works again. Under atomic
- * broadcast, one probe per member is enough.
+ * Probes are messages that are broadcast after all faults have ended (*heal*), to show that a room works again. Under
+ * atomic broadcast, one probe per member is enough.
  */
 import type { ClusterStatus } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, Property, RoomId } from '../contract/index.ts';
@@ -16,7 +16,7 @@ import type { Symptom } from './stuck.ts';
 /** Between heal and the first probe, and between two probes of a room, so that they do not race. */
 export const probeGapUs = 20_000;
 
-/** The parts of a run that probes and the final read use. */
+/** The parts of a run that probes and the final read of the history use. */
 export interface PostHealContext {
   readonly simulator: Simulator;
   readonly checker: Checker;
@@ -34,7 +34,7 @@ export interface Probes extends Property {
   start(): void;
   /** `stalledUs`: the time since the last progress. */
   repeat(stalledUs: number): void;
-  /** Ends the probing. Returns a symptom if the run is stuck. */
+  /** Ends the probing. If the run is stuck, returns what does not work. */
   giveUp(): Symptom | undefined;
 }
 
@@ -56,12 +56,12 @@ export class SingleProbes implements Probes {
 
   start(): void {
     const { simulator, membership, requests } = this.#context;
-    const rounds = new Map<RoomId, number>();
+    const probeCounts = new Map<RoomId, number>();
     for (const { room, node, operation } of probes(membership)) {
-      const round = (rounds.get(room) ?? 0) + 1;
-      rounds.set(room, round);
+      const nth = (probeCounts.get(room) ?? 0) + 1;
+      probeCounts.set(room, nth);
       this.#pending.set(operation.message.id, room);
-      simulator.schedule(simulator.nowUs + round * probeGapUs, () => {
+      simulator.schedule(simulator.nowUs + nth * probeGapUs, () => {
         if (this.#pending.has(operation.message.id)) requests.perform(node, operation);
       });
     }
@@ -119,11 +119,14 @@ export class SingleProbes implements Probes {
   }
 }
 
-/** Describes the time limit and, for a room with positions, the state of its replicas. */
+/**
+ * Describes the time limit and, if deliveries are checked by sequence number (position), the state of the room's
+ * replicas.
+ */
 export function describeStall(context: PostHealContext, room: RoomId, awaited: readonly MessageId[] = []): string {
   const { simulator, checker, status, heal } = context;
   const within = `within ${formatDuration(heal.withinUs)} after heal`;
-  if (!checker.usesCursors) return within;
+  if (!checker.checksByPosition) return within;
   const state = describeStuckReason(room, awaited, status, (id) => simulator.node(id).name);
   const item = status.missingItemIn(room, awaited);
   const namesClient = item !== undefined && 'client' in item && item.client !== undefined;

@@ -1,6 +1,8 @@
 /**
- * Tracks the time of the last progress after the faults are healed: a new delivery, an answer, or a replica that
- * catches up. A slow system is not stuck while it makes progress. Repetitions do not count, so a livelock is stuck.
+ * Tracks the time of the last progress after all faults have ended (*heal*): a new delivery, an answer, or a replica
+ * that catches up. A slow system is not stuck while it makes progress. Repetitions do not count, so a livelock is
+ * stuck. A *position* is the sequence number of a message in its room, and a *slot* is the epoch and index of a log
+ * entry.
  */
 import type { ClusterStatus } from '../checker/index.ts';
 import type { Message, MessageId, NodeId, Property, RoomId, Slot } from '../contract/index.ts';
@@ -19,6 +21,7 @@ export class ProgressWatch implements Property {
   readonly #sizesBytes = new Map<string, number>();
   /** By shard, the end of the newest log at the latest report. Catching up to later entries is no progress. */
   #targetSlots: ReadonlyMap<number, Slot> = new Map();
+  /** Whether a node has reported something new to the checker since the last poll. */
   #hasNewReport = true;
   #latestUs = 0;
 
@@ -37,8 +40,8 @@ export class ProgressWatch implements Property {
 
   /** The time of the latest progress, rounded up to a call of this method. */
   poll(): number {
-    // Repeated test messages (probes) are copied to disks too.
-    const isNew = this.#hasNewReport || (this.#checker.usesCursors && this.#status.lastCopyUs > this.#latestUs);
+    // The copying of a room to another shard is progress, unless test messages repeat: these are copied too.
+    const isNew = this.#hasNewReport || (this.#checker.checksByPosition && this.#status.lastCopyUs > this.#latestUs);
     this.#hasNewReport = false;
     if (isNew) this.#targetSlots = this.#status.newestSlots();
     if (isNew || this.#isAnyCatchingUp()) this.#latestUs = this.#simulator.nowUs;
@@ -46,11 +49,11 @@ export class ProgressWatch implements Property {
   }
 
   /**
-   * If positions are checked (cursors), a repeated delivery is a violation, so every delivery before the first
+   * If deliveries are checked by position, a repeated delivery is a violation, so every delivery before the first
    * violation is new.
    */
   delivered(node: NodeId, _room: RoomId, _position: number, message: Message): void {
-    if (this.#checker.usesCursors && !this.#checker.hasViolation) this.#hasNewReport ||= !this.#crashed.has(node);
+    if (this.#checker.checksByPosition && !this.#checker.hasViolation) this.#hasNewReport ||= !this.#crashed.has(node);
     else this.#countOnce(`got ${node} ${this.#identify(message.id)}`);
   }
 
@@ -74,6 +77,7 @@ export class ProgressWatch implements Property {
     this.#countOnce(`answered ${request}`);
   }
 
+  /** The room has moved to another shard. */
   roomArrived(_node: NodeId, room: RoomId, moveCount: number): void {
     this.#countOnce(`arrived ${room} ${moveCount}`);
   }

@@ -15,7 +15,8 @@ export interface Activity {
 }
 
 /**
- * A quiet period ends early after this share of the run's events, so that fast heartbeats and large rooms stay cheap.
+ * A quiet period ends early after 1/25 of the run's events, within these bounds, so that fast heartbeats and large
+ * rooms stay cheap.
  */
 const [eventsDivisor, minEvents, maxEvents] = [25, 250, 20_000];
 

@@ -1,6 +1,7 @@
 /**
- * Probes (test messages after the faults are healed) for systems that may lose or never confirm a message. They repeat
- * with a backoff until each sender has got one through, and each receiver has got one from another client.
+ * Probes (test messages after all faults have ended) for systems that may lose or never confirm a message. They repeat
+ * in numbered rounds, with a backoff, until each sender has got one through, and each receiver has got one from another
+ * client.
  */
 import {
   type Message,
@@ -124,6 +125,7 @@ export class RepeatedProbes implements Probes {
     if (probe === undefined) return;
     const isOwn = probe.sender === member;
     member[isOwn ? 'hasGotOwnProbe' : 'hasGotOtherProbe'] = true;
+    // A local echo is a sender that shows its own message without the system. It proves nothing.
     const mayEchoLate = guarantees.order !== 'total' && guarantees.to !== 'one' && this.#rooms.get(room)?.length !== 1;
     const isLocalEcho = isOwn && (probe.atUs === simulator.nowUs || mayEchoLate);
     probe.sender.isProbeAccepted ||= !isLocalEcho;
@@ -168,7 +170,9 @@ export class RepeatedProbes implements Probes {
 
   #findCannotReceive(members: readonly Member[], senders: readonly Member[]): readonly Member[] {
     const { to } = this.#context.guarantees;
+    // In a queue, one consumer that gets a probe is enough.
     if (to === 'one') return members.some((each) => each.hasGotOwnProbe || each.hasGotOtherProbe) ? [] : members;
+    // `to: connected` owes messages only to subscribed clients, and senders need not subscribe.
     const sendersOnlyPublish = to === 'connected' && !senders.some(({ isReceiver }) => isReceiver);
     return members.filter((member) => {
       if (member.isSender && sendersOnlyPublish) return false;

@@ -23,7 +23,10 @@ export class Requests {
     if (this.#simulator.perform(node, operation)) this.performed.push(timed);
   }
 
-  /** The ids of these messages are `c1-b1`, `c2-b2` and so on. They have the workload's smallest size. */
+  /**
+   * Sends one message for the fault `burst`. The ids of these messages are `c1-b1`, `c2-b2` and so on. They have the
+   * workload's smallest size.
+   */
   sendInBurst(node: NodeId, room: RoomId, { sizeBytes, alphabet }: WorkloadPlan): void {
     const messageId = `${this.#simulator.node(node).name}-b${++this.#burstCount}`;
     this.perform(node, {

@@ -3,8 +3,8 @@ import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, Violation } from '../contract/index.ts';
 
 /**
- * `stuck`: the system makes no progress. `vacuous`: too little happened to prove anything. `violated` wins over
- * `stuck`, and `stuck` over `vacuous`.
+ * `held`: no property is violated. `stuck`: the system makes no progress. `vacuous`: too little happened to prove
+ * anything. `violated` wins over `stuck`, and `stuck` over `vacuous`.
  */
 export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
 
@@ -13,12 +13,12 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  *
  * - `fault`: a rule of the fault plan never happened.
  * - `random-fault`: a fault of another section never happened, such as `network.loss`.
- * - `trigger`: the event that a `hold` waits for never happened.
+ * - `trigger`: the event that ends a `hold` fault (which delays packets) never happened.
  * - `sometimes`: a coverage point of the protocol was never reached.
  * - `refused`: too many messages were refused.
  * - `at-least`: a count that each seed must reach, or a share of seeds if `ofPpm` is below 1,000,000.
  *
- * All kinds except `at-least` count over the whole batch.
+ * All kinds except `at-least` count over all seeds of the scenario together.
  */
 export interface UnmetExpectation {
   readonly kind:
@@ -104,7 +104,7 @@ export type StuckCause =
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'
-  // A room accepts no test message after the faults are healed.
+  // A room accepts no test message after all faults have ended.
   | 'probe-unaccepted'
   | 'read-unanswered'
   // The read at the end of the run does not complete.
@@ -118,7 +118,7 @@ export interface Stuck {
   readonly output: readonly { readonly node: string; readonly lines: readonly string[] }[];
 }
 
-/** The result of one run. Everything except `wallMs` is a function of code, scenario and schedule. */
+/** The result of one run. Everything except `wallMs` is a function of code, scenario and seed. */
 export interface RunResult {
   readonly scenario: string;
   readonly protocol: string;
@@ -136,7 +136,7 @@ export interface RunResult {
   readonly stuck: Stuck | null;
   /** Likely mistakes in the set-up, even if the run holds. */
   readonly warnings: readonly string[];
-  /** The clause that a stuck run leaves undecided. Counts as a violation by its property. */
+  /** The rule (clause) that a stuck run could not check. Counts as a violation of its property. */
   readonly undecidedClause: { readonly property: string; readonly clause: string } | null;
   /** Whether the scenario expects this verdict of a single seed. */
   readonly asExpected: boolean;
@@ -147,7 +147,7 @@ export interface RunResult {
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
-  /** Messages of the workload, without the test messages after heal. */
+  /** Messages of the workload, without the test messages after the faults. */
   readonly broadcasts: number;
   readonly deliveries: number;
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
@@ -172,7 +172,7 @@ export interface RunResult {
   readonly notes: readonly string[];
   /** The timeline of the first violation, or of a stuck run. */
   readonly path: readonly PathStep[];
-  /** Only for a violation about a message, in a protocol with disk readers. */
+  /** Only for a violation about a message, in a protocol that can parse its disks for the checker. */
   readonly moment: DecisiveMoment | null;
 }
 

@@ -24,10 +24,13 @@ import { StuckDiagnosis, type StuckReason, type Symptom } from './stuck.ts';
 const pollIntervalUs = 50_000;
 const quiescencePollIntervalUs = 10_000;
 
-/** The wait for a skipped message ends after this time, even if `heal.within` is longer. */
+/** The wait for a message that a client skipped ends after this time, even if `heal.within` is longer. */
 const skippedWaitUs = 30_000_000;
 
-/** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
+/**
+ * A system gets at least this many quiet periods (each long enough for every timer to fire) to become quiescent: a late
+ * timer may have work left.
+ */
 const minQuietPeriods = 4;
 
 export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
@@ -36,7 +39,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
   readonly operations: readonly TimedOperation[];
   readonly probing: Omit<PostHealOptions, 'performed' | 'isNextMessageDue'>;
   readonly chaosEndUs: number;
-  /** For a fault-free baseline run: repeats the final read of the original run, and sends no probes. */
+  /** For a second run without faults, for comparison: repeats the final read of the first run, and sends no probes. */
   readonly repeatsRead?: FinalReadPlan | undefined;
   /** Whether the protocol reports reads. */
   readonly reportsReads: boolean;
@@ -77,7 +80,7 @@ export class RunPhases {
       isNextMessageDue: (room, client) => checker.isNextMessageDue(room, client),
     };
     const context = { ...options, membership };
-    const probes = checker.usesCursors ? new SingleProbes(context) : new RepeatedProbes(context);
+    const probes = checker.checksByPosition ? new SingleProbes(context) : new RepeatedProbes(context);
     // While probes repeat, they must not extend their own time limit.
     const identify = (messageId: string) =>
       messageId !== withoutRound(messageId) && probes.isPending ? withoutRound(messageId) : messageId;
@@ -121,6 +124,7 @@ export class RunPhases {
 
   #bootNewNodes(): void {
     const { nodes, nodeControl } = this.#options.simulator;
+    // Incarnation 0 has never booted. A spare client boots only for the final read.
     for (const node of nodes) if (node?.incarnation === 0 && !node.spec.isSpare) nodeControl.restart(node.id);
   }
 
@@ -221,13 +225,13 @@ export class RunPhases {
   }
 
   /**
-   * Whether more waiting cannot change the verdict: everything works again, and each message that is still owed has
-   * been skipped. If such a message came later, it would be out of order.
+   * Whether more waiting cannot change the verdict: everything works again, and clients have got later messages than
+   * each one that is still missing. If such a message came later, it would be out of order.
    */
   #isVerdictFinal(stalledUs: number): boolean {
-    const { messages, usesCursors } = this.#options.checker;
+    const { messages, checksByPosition } = this.#options.checker;
     const isDue = stalledUs >= skippedWaitUs && stalledUs - pollIntervalUs < skippedWaitUs;
-    if (!isDue || usesCursors || messages === undefined || this.#probes.isPending || this.#finalRead.isPending)
+    if (!isDue || checksByPosition || messages === undefined || this.#probes.isPending || this.#finalRead.isPending)
       return false;
     const missingCount = (isFinished: boolean) => {
       const { violated } = messages.checker.verdict(isFinished).counts;
@@ -253,20 +257,21 @@ export class RunPhases {
   #isPending(): boolean {
     const { checker, repeatsRead } = this.#options;
     if (this.#probes.isPending || this.#finalRead.isPending) return true;
-    // A repeated probe may still commit during the final read, and is then owed.
-    const isSettled = checker.usesCursors ? this.finalReadPlan !== undefined : this.#isOverdue;
+    // A repeated probe may still be confirmed during the final read, and must then be delivered.
+    const isSettled = checker.checksByPosition ? this.finalReadPlan !== undefined : this.#isOverdue;
     return !isSettled && repeatsRead === undefined && checker.pending() !== undefined;
   }
 
   /**
    * The deadline has passed. The run is stuck if probes or reads do not get through. Otherwise, everything still
-   * pending is a violation. Neither is reported if damage beyond the fault budget explains it.
+   * pending is a violation. Neither is reported if the cause is more disk damage than the protocol claims to survive
+   * (its fault budget).
    */
   #onDeadline(): void {
     const [ofProbes, ofReads] = [this.#probes.giveUp(), this.#finalRead.giveUp()];
     const symptom = ofProbes ?? ofReads;
     this.#isOverdue = true;
-    if (symptom !== undefined && this.#options.checker.usesCursors) {
+    if (symptom !== undefined && this.#options.checker.checksByPosition) {
       this.#endStuck(symptom);
       return;
     }
@@ -326,7 +331,7 @@ export class RunPhases {
     });
   }
 
-  /** A command that is still under way may cause new pending deliveries, or exceed the budget. */
+  /** An operator's command that is still under way may cause new pending deliveries, or exceed the budget. */
   #isQuiescenceDecided(watch: QuiescenceWatch): boolean {
     const { checker, budget, heal } = this.#options;
     const activity = watch.poll();
@@ -356,17 +361,16 @@ export interface CoreOptions {
 }
 
 /**
- * In core mode, heal leaves out all replicas of a shard except a quorum, so that the shard must
- * work without them. (TigerBeetle's simulator also calls that quorum the core, but lets healthy
- * replicas outside it run on.) Clients and gateways are always in the core. So is a replica that
- * the quorum needs: a fixed leader, or the holder of a good copy if others went bad.
+ * In core mode, heal leaves out all replicas of a shard except a quorum, so that the shard must work without them.
+ * (TigerBeetle's simulator also calls that quorum the core, but lets healthy replicas outside it run on.) Clients and
+ * gateways are always in the core. So is a replica that the quorum needs: a leader that no election replaces, or one
+ * with an intact disk if others are damaged.
  *
- * Returns the excluded replicas in layout order, without those already retired; none if no quorum
- * is left.
+ * Returns the excluded replicas in layout order, without those already retired; none if no quorum is left.
  *
- * Decision IDs: `heal core of SHARD without`, `… without 2` and so on, one for each excluded node.
- * If the core needs the drawn node, the next one in layout order is taken. Default: the first
- * unhealthy replica, else the last healthy one.
+ * The keys of the random choices are `heal core of SHARD without`, `… without 2` and so on, one for each excluded node.
+ * If the core needs the drawn node, the next one in layout order is taken. Default: the first unhealthy replica, else
+ * the last healthy one.
  */
 export function excludedFromCore(options: CoreOptions): readonly NodeId[] {
   const replicas = options.simulator.nodes.filter((node) => node?.spec.role === 'replica');

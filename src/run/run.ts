@@ -1,7 +1,7 @@
 /**
- * Runs a scenario with a protocol, and explains its first violation. A *schedule* is a seed, or a list of decisions to
- * replay (base `defaults`). The *causes* of a violation are its timeline (`path`), and the state of the disks when its
- * message was lost (`moment`).
+ * Runs a scenario with a protocol, and explains its first violation. A *schedule* is a seed, or a list of *decisions*
+ * (values of random choices) to replay; without a seed, its base is `defaults`. The *causes* of a violation are its
+ * timeline (`path`), and the state of the disks when its message was lost (`moment`).
  */
 import type { Violation } from '../contract/index.ts';
 import type { RecordedDecision } from '../random/index.ts';
@@ -12,8 +12,8 @@ import { type Execution, type ExecutionOptions, execute, type RunOptions } from 
 import { type Histogram, type Percentiles, type RunResult, withKindFirst } from './result.ts';
 import { warningsOf } from './stuck.ts';
 import { DiskDamage } from './timeline/disk-damage.ts';
-import type { TimelineFinding } from './timeline/subject.ts';
 import { timelineOf } from './timeline/timeline.ts';
+import type { TimelineFinding } from './timeline/types.ts';
 import { unusedNotes } from './unused-notes.ts';
 import { decideVerdict, unmetExpectations } from './verdict.ts';
 
@@ -125,7 +125,7 @@ function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
 
-/** The limit for a handler that is already known not to end. */
+/** The time limit for an event handler that is already known to be `endless`: it never returns. */
 const shortTimeLimitMs = 1_000;
 
 /** Setup keeps its time limit, because large clusters need it. */
@@ -176,7 +176,7 @@ export function causesOf(
 function traceUntilEndless(violation: Violation, options: RunOptions) {
   const traced = traceUntil(violation, withShortHandlerLimit(options));
   if (traced.entries.at(-1)?.event !== violation.event) return traceUntil(violation, options);
-  // The contract violation in this trace names the short limit, and the user knows only the configured one.
+  // The violation in this trace names the short limit, and the user knows only the configured one.
   const detail = { clause: violation.clause, description: violation.description };
   const entries = traced.entries.map((entry) => (entry.what === 'violation' ? { ...entry, detail } : entry));
   return { ...traced, entries };

@@ -1,8 +1,8 @@
 /**
- * Checks that a run is a pure function of code, scenario and schedule. The run is executed again, with the protocol's
- * code evaluated for each process, and must have the same digest. If not, bisection finds the first event that differs.
- * A run with an endless handler is not checked: real time decides where it stops. The *digest* is a hash of all events,
- * and a *checkpoint* is its value after one event.
+ * Checks that a run is a pure function of code, scenario and seed. The run is executed again, with the protocol's code
+ * evaluated for each process, and must have the same digest. If not, bisection finds the first event that differs. A
+ * run with an event handler that never returns (`endless`) is not checked: real time decides where it stops. The
+ * *digest* is a hash of all events, and a *checkpoint* is its value after one event.
  */
 import type { Violation } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
@@ -18,7 +18,7 @@ export interface SelfCheck {
   readonly divergence: NonDeterminism | undefined;
 }
 
-/** How two executions of one schedule differ. */
+/** How two executions of one run differ. */
 export interface NonDeterminism {
   /** `shared`: processes share state, or keep it over a restart. `unrepeatable`: even identical executions differ. */
   readonly cause: 'shared' | 'unrepeatable';

@@ -1,4 +1,4 @@
-/** Waits for the programs that start `after` others: before the workload, and again after the faults are healed. */
+/** Waits for the programs that start `after` others: before the workload, and again after all faults have ended. */
 import { formatDuration } from '../scenario/index.ts';
 import type { SimNode, Simulator } from '../simulator/index.ts';
 import type { StuckDiagnosis, Symptom } from './stuck.ts';
@@ -10,13 +10,14 @@ export function waitingNodes({ nodes, nodeControl }: Simulator): readonly SimNod
   return nodes.filter((node) => node !== undefined).filter(({ id }) => nodeControl.awaitedBy(id).length > 0);
 }
 
-/** Calls `done` when all waiting nodes have started, or with a symptom after `limitUs` or a crash loop. */
+/** Calls `done` when all waiting nodes have started, or with the reason (`symptom`) after `limitUs` or a crash loop. */
 export function awaitStartup(
   simulator: Simulator,
   diagnosis: StuckDiagnosis,
   limitUs: number,
   done: (symptom?: Symptom) => void,
 ): void {
+  // The incarnation of a node counts its boots.
   const waiting = waitingNodes(simulator).map((node) => ({ node, incarnation: node.incarnation }));
   const startUs = simulator.nowUs;
   diagnosis.onProgress();

@@ -3,7 +3,7 @@ import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId }
 import { isProbe } from '../workload/index.ts';
 import { Histogram } from './result.ts';
 
-/** Counts messages, outcomes and latencies. The probe messages at the end of a run are left out. */
+/** Counts messages, outcomes and latencies. The test messages at the end of a run (probes) are left out. */
 export class Statistics implements Property {
   broadcasts = 0;
   deliveries = 0;
@@ -46,6 +46,7 @@ export class Statistics implements Property {
     this.latenciesUs.add(this.#nowUs() - this.#latestRequestedUs);
   }
 
+  /** The protocol has reached the coverage point with this name. */
   sometimes(_node: NodeId, name: string): void {
     this.sometimesCounts.set(name, (this.sometimesCounts.get(name) ?? 0) + 1);
   }
@@ -58,9 +59,9 @@ interface Absence {
 }
 
 /**
- * Measures how long clients take to reconnect and catch up. An absence starts when a client's gateway crashes or the
- * client reports `disconnected`. It ends when the client has delivered, in some room, everything that was there when it
- * reconnected. Clients that missed nothing, or crash meanwhile, are not counted.
+ * Measures how long clients take to reconnect and catch up. An absence starts when a client's gateway (the server that
+ * it connects to) crashes or the client reports `disconnected`. It ends when the client has delivered, in some room,
+ * everything that was there when it reconnected. Clients that missed nothing, or crash meanwhile, are not counted.
  */
 export class ReconnectTimes implements Property {
   readonly durationsUs = new Histogram();
@@ -69,7 +70,7 @@ export class ReconnectTimes implements Property {
   readonly #gateways = new Map<NodeId, NodeId>();
   readonly #crashed = new Set<NodeId>();
   readonly #absences = new Map<NodeId, Absence>();
-  /** By room, when each position was first applied, from index 1. */
+  /** By room and position (the sequence number of a message, from 1), when a replica first applied the message. */
   readonly #appliedUs = new Map<RoomId, number[]>();
 
   constructor(nowUs: () => number) {

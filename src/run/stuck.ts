@@ -77,7 +77,7 @@ export class StuckDiagnosis {
     if (looping !== undefined) return crashLoopOf(looping);
     const clients = this.#programs.filter(({ id }) => nodes.includes(id));
     const suspects = [...clients, ...this.#programs.filter(({ isClient }) => !isClient)];
-    // A system that has worked does not need the unknown host.
+    // If the clients have got messages (`shown`), the system works without the unknown host.
     const hasWorked = clients.every(({ status }) => status.shown.size > 0);
     const misconfigured = hasWorked ? undefined : suspects.find(({ status }) => status.unknownHosts.size > 0);
     if (misconfigured !== undefined) {
@@ -131,6 +131,7 @@ function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
 
 function programNodesOf({ nodes }: Simulator): readonly ProgramNode[] {
   return nodes.flatMap((node) => {
+    // A spare client boots only to read the history at the end.
     if (node?.spec.program === undefined || node.spec.isSpare) return [];
     return [{ id: node.id, name: node.name, isClient: node.spec.role === 'client', status: node.spec.program }];
   });

@@ -6,7 +6,7 @@ import { type LinkClass, linkClasses, perLinkKeys, type Scenario, triggerEventsO
 import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
 import { observationsOf } from './checker.ts';
 
-/** By node id. Empty if the layout broke the contract. */
+/** By node id. Empty if the protocol's code failed before it had created its nodes. */
 type Nodes = readonly ({ readonly spec: Pick<SimNodeSpec, 'role'> } | undefined)[];
 
 /** One note for the report about each such part. */
@@ -55,7 +55,7 @@ function hasLinks(link: LinkClass, nodes: Nodes): boolean {
   return ones > 1 || (ones > 0 && others.some((role) => count(role) > 0));
 }
 
-/** Faults that wait for an observation which the protocol never reports. */
+/** Faults that wait for an event (`observed`) or a coverage point (`sometimes`) that the protocol never reports. */
 function unreportedEvents({ faults }: Scenario, protocol: SystemUnderTest): readonly string[] {
   const reported: ReadonlySet<string> = observationsOf(protocol);
   const { sometimes = [] } = protocol;
@@ -71,6 +71,7 @@ function unreportedEvents({ faults }: Scenario, protocol: SystemUnderTest): read
 
 /** The property *bounded-latency* must know when a client is connected. */
 function uncheckedDeadline({ deadlines, guarantees }: Scenario, protocol: SystemUnderTest): readonly string[] {
+  // `sparse`: the sequence numbers of messages may have holes.
   const usesProperty = protocol.positions !== 'sparse' && isAtomicBroadcast(guarantees);
   const reported = observationsOf(protocol);
   if (!deadlines.isDeliveryStated || !usesProperty || (reported.has('connected') && reported.has('disconnected')))

@@ -1,6 +1,6 @@
 /**
- * The verdict of a single run, and the expectations that it did not meet. A run is `vacuous` if it has no violation,
- * but too little happened to prove anything. The *nemesis* injects the faults.
+ * The verdict of a single run, and the expectations that it did not meet. The verdict is `held` if all is well. A run
+ * is `vacuous` if it has no violation, but too little happened to prove anything. The *nemesis* injects the faults.
  */
 import type { Violation } from '../contract/index.ts';
 import { catalogue, type Nemesis, randomFaultShares } from '../faults/index.ts';
@@ -56,6 +56,7 @@ export interface RunCounts {
   readonly refused: number;
   readonly isPersistenceUntestable?: boolean;
   readonly faults: ReadonlyMap<string, number>;
+  /** How often each coverage point of the protocol was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'neverTriggered'>;
 }
@@ -119,7 +120,8 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'random-fault', name, found, isRandom });
   };
   if (scenario.heal.mode === 'core') {
-    // Core mode heals only a quorum, and retires the other replicas. If none is retired or wiped, it tested nothing.
+    // In `core` mode the faults end only for a quorum, and the other replicas stay broken (`retire`). The mode tests
+    // nothing unless a replica is retired or loses its disk (`wipe`).
     addNamed('retire', (faults.get('retire') ?? 0) + (faults.get('wipe') ?? 0), false);
   }
   for (const [name, ppm] of randomFaultShares(scenario)) {
@@ -129,8 +131,8 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
 }
 
 /**
- * How often a random fault happened, directly or through its consequences. Without a buffer every
- * queued packet is dropped instead.
+ * How often a random fault happened, directly or through its consequences. For example, a link without a buffer drops
+ * the packets that it would queue.
  */
 function occurrencesOf(randomFault: string, faults: RunCounts['faults']): number {
   return catalogue

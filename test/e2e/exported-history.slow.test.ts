@@ -58,5 +58,5 @@ function expectSameFindings(options: RunOptions): void {
   if (result.verdict === 'stuck' || !result.violations.every(isAboutDeliveries)) return;
   if (needPositions.includes(options.mutant ?? '')) return;
   // A numbered room reports its first finding, and counts the others.
-  expect(execution.checker.usesCursors ? logged.slice(0, 1) : logged).toEqual(result.violations.map(essence));
+  expect(execution.checker.checksByPosition ? logged.slice(0, 1) : logged).toEqual(result.violations.map(essence));
 }

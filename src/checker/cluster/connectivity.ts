@@ -159,9 +159,9 @@ function blocks({ from, to }: LinkOutage, a: NodeId, b: NodeId): boolean {
 const maxVoters = 9;
 
 /**
- * Finds since when a node can reach a quorum of a room's voters, whose members also reach each other, including a fixed
- * leader. Only computed for deliveries that seem late, so it may take a few microseconds. If the voters are unknown,
- * the node must reach all possible voters.
+ * Finds since when a node can reach a quorum of a room's voters, whose members also reach each other, including a
+ * *fixed leader* (one that no election replaces). Only computed for deliveries that seem late, so it may take a few
+ * microseconds. If the voters are unknown, the node must reach all possible voters.
  */
 export class Quorums {
   readonly #replicas: readonly NodeInfo[];

@@ -1,6 +1,7 @@
 /**
  * Tracks leaders, sessions and connectivity, which decide when deadlines apply. Gets each event after the properties.
- * So when a session, a link or a process ends, properties still see the state before.
+ * So when a session, a link or a process ends, properties still see the state before. A *session* is the connection of
+ * a client to a *gateway*, the server that it talks to.
  */
 import type { LinkOutage, NodeId, NodeInfo, Operation, Property, PropertyContext } from '../../contract/index.ts';
 import { Connectivity } from './connectivity.ts';

@@ -1,7 +1,7 @@
 /**
- * Decides from disks whether a message is *durable*. A message is durable once its slot (log, epoch and index), or a
- * later slot of the same log, is on the disks of a quorum. The voters are those of the configuration at that later
- * slot.
+ * Decides from disks whether a message is *durable*. A message is durable once its *slot* (the log, epoch and index of
+ * its entry), or a later slot of the same log, is on the disks of a quorum. The voters are those of the configuration
+ * at that later slot.
  *
  * Each sync updates the highest slot that a quorum agrees on. Only the ends of the logs are compared. Slots in between
  * only matter while ends diverge, and are checked only when a node uses a message that does not seem durable. A message
@@ -67,8 +67,8 @@ export class QuorumDurability {
   }
 
   /**
-   * The first `applied` of a message shows in which log the room lives. A message that is only durable proves nothing:
-   * its entry may follow the end of a room that has moved to another log.
+   * The first replica that applies a message shows in which log the room lives. A message that is only durable proves
+   * nothing: its entry may follow the end of a room that has moved to another log.
    */
   onFirstApplied(node: NodeId, room: RoomId): void {
     const head = this.#logs.get(node)?.head;

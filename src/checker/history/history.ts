@@ -3,8 +3,9 @@
  * messages), the broadcasts and their outcomes, the members, and the progress of every node. Gets each event before the
  * properties do, and keeps its analysis of the latest `applied` or `delivered` for them. Nothing is checked here.
  *
- * A replica *applies* a message at a position of the log, and a client *delivers* it to its user. An *incarnation* is
- * one process of a node, from boot to crash.
+ * A replica *applies* a message at a position of the log, and a client *delivers* it to its user. Nodes *report* such
+ * events to the checker. The *outcome* of a broadcast is accepted, refused or unknown. An *incarnation* is one process
+ * of a node, from boot to crash.
  */
 
 import { digest, messageIdOf } from '../../bytes/index.ts';
@@ -81,10 +82,13 @@ export class HistoryRecorder implements History, Property {
    * Whether the latest `applied` or `delivered` was the next one of its node, in time, and not the
    * first for its message.
    */
-  isRoutine = false;
-  /** The time of the client's previous progress in the room of the latest delivery. Not kept for routine deliveries. */
+  isFastPath = false;
+  /** The time of the client's previous progress in the room of the latest delivery. Not kept on the fast path. */
   previousAdvanceUs = 0;
-  /** Whether the latest `resumed` came after a delivery of the same incarnation. Such a report is ignored. */
+  /**
+   * Whether the latest `resumed` (a client has loaded its progress from disk) came after a delivery of the same
+   * incarnation. Such a report is ignored.
+   */
   resumedLate = false;
   readonly broadcasts = new Broadcasts();
   readonly requests = new Requests();
@@ -99,7 +103,7 @@ export class HistoryRecorder implements History, Property {
   readonly #durableClients = new Set<NodeId>();
   readonly #appliedIsReported: boolean;
   #isSettled = false;
-  /** Most observations are about the same room as the one before. */
+  /** Most reports are about the same room as the one before. */
   #latestRoom = new RoomRecord('');
 
   constructor(context: HistoryContext) {
@@ -148,8 +152,8 @@ export class HistoryRecorder implements History, Property {
     const isNext = entry?.delivered === true && entry.matches(message) && room.members.deliverNext(client, position);
     this.report = isNext ? undefined : this.#compareDelivery(client, room, position, message);
     const nowUs = this.context.nowUs();
-    this.isRoutine = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
-    if (!this.isRoutine) this.previousAdvanceUs = room.advanceTimes.get(client);
+    this.isFastPath = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
+    if (!this.isFastPath) this.previousAdvanceUs = room.advanceTimes.get(client);
     // The time only matters to later positions that already have a message.
     if (position < room.length || room.unpositioned.size > 0) room.advanceTimes.set(client, nowUs);
   }
@@ -158,8 +162,8 @@ export class HistoryRecorder implements History, Property {
     const room = this.room(name);
     const entry = room.log[position];
     this.report = undefined;
-    this.isRoutine = entry?.broadcast.applied === true && entry.matches(message) && room.applyNext(node, position);
-    if (this.isRoutine) return;
+    this.isFastPath = entry?.broadcast.applied === true && entry.matches(message) && room.applyNext(node, position);
+    if (this.isFastPath) return;
     const {
       broadcast,
       match,
@@ -198,6 +202,7 @@ export class HistoryRecorder implements History, Property {
     room.members.resume(client, disk ? storedDeliveries(client, disk, room, cursor) : { upTo: trusted, holes: [] });
   }
 
+  /** The client cannot get positions `from` to `to` any more, because of retention. */
   truncated(client: NodeId, name: RoomId, from: number, to: number): void {
     const room = this.room(name);
     if (isPosition(from) && from <= to && to < this.oldestRetained(room.length))
@@ -270,7 +275,7 @@ export class HistoryRecorder implements History, Property {
     this.#incarnations.stop(node);
   }
 
-  /** The node never boots again, so no more deliveries are owed to it. */
+  /** The node never boots again, so it need not deliver anything more. */
   retired(node: NodeId): void {
     this.#incarnations.retire(node);
     for (const room of this.#rooms.values()) room.members.requestLeave(node, Number.POSITIVE_INFINITY);
@@ -284,6 +289,7 @@ export class HistoryRecorder implements History, Property {
     return this.#incarnations.isRetired(node);
   }
 
+  /** All expected deliveries have arrived or timed out. Later reads are the final reads of the run. */
   settled(): void {
     this.#isSettled = true;
   }

@@ -1,9 +1,9 @@
 /**
- * The members of one room, and the cursor of each: its highest delivered position. A position is *due* to a member that
- * must deliver it. Rooms may have 100,000 members that deliver every message. So a client with a single membership
- * interval and deliveries in order is just a record of four integers, and its next delivery touches nothing else. All
- * other clients have a `MembershipHistory` and no record. An *incarnation* is one process of a client, from boot to
- * crash.
+ * The members of one room, and the cursor of each: its highest delivered *position* (the sequence number of a message
+ * in the room). A position is *due* to a member that must deliver it. Rooms may have 100,000 members that deliver every
+ * message. So a client with a single membership interval and deliveries in order is just a record of four integers, and
+ * its next delivery touches nothing else. All other clients have a `MembershipHistory` and no record. An *incarnation*
+ * is one process of a client, from boot to crash.
  */
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import {

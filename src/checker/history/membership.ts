@@ -1,7 +1,8 @@
 /**
  * The full history of one client in one room: membership intervals, skipped positions, and deliveries at wrong
  * positions. Most clients have a single interval and deliver in order; for them `members.ts` keeps four integers
- * instead. An *incarnation* is one process of the client, from boot to crash.
+ * instead. An *incarnation* is one process of the client, from boot to crash. A *position* is the sequence number of a
+ * message in the room.
  */
 import type { MessageId } from '../../contract/index.ts';
 
@@ -52,11 +53,11 @@ export class RangeSet {
     return start;
   }
 
-  /** The lowest position of this set that is not in `others` and not excused. */
-  firstOutside(others: RangeSet, isExempt: (position: number) => boolean): number | undefined {
+  /** The lowest position of this set that is not in `others` and not ignored. */
+  firstOutside(others: RangeSet, isIgnored: (position: number) => boolean): number | undefined {
     for (const { from, to } of this.#ranges) {
       for (let position = others.nextOutside(from); position <= to; position = others.nextOutside(position + 1)) {
-        if (!isExempt(position)) return position;
+        if (!isIgnored(position)) return position;
       }
     }
     return undefined;
@@ -76,7 +77,7 @@ export const noEnd = 0x7fff_ffff;
  */
 export type DeliveryStep = 'next' | 'ahead' | 'behind' | 'again' | 'non-member';
 
-/** How a report relates to earlier reports of the same node. */
+/** How a delivery, or a message that a replica applies, relates to the earlier ones of the same node. */
 export interface DeliveryOrder {
   readonly step: DeliveryStep;
   /** Whether the client delivered this message before: in this incarnation, or in any if the client is durable. */
@@ -260,18 +261,18 @@ export class MembershipHistory {
    * message delivered at a wrong position is not missing.
    */
   firstMissing(highest: number, messageIdAt: (position: number) => MessageId | undefined | null): number | undefined {
-    const isExempt = (position: number) => {
+    const isIgnored = (position: number) => {
       const messageId = messageIdAt(position);
       if (messageId === null) return true;
       return messageId === undefined ? this.#wrongPositions.has(position) : this.#deliveredElsewhere.has(messageId);
     };
     for (const { due, until, maxCursor, missing } of this.intervals) {
       if (!due) continue;
-      const skipped = missing.firstOutside(this.#everTruncated, isExempt);
+      const skipped = missing.firstOutside(this.#everTruncated, isIgnored);
       if (skipped !== undefined && skipped <= highest) return skipped;
       const end = Math.min(highest, until);
       let position = this.#everTruncated.nextOutside(maxCursor + 1);
-      while (position <= end && isExempt(position)) position = this.#everTruncated.nextOutside(position + 1);
+      while (position <= end && isIgnored(position)) position = this.#everTruncated.nextOutside(position + 1);
       if (position <= end) return position;
     }
     return undefined;

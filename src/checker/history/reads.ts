@@ -1,4 +1,7 @@
-/** The reads of a run, each with the state of its room when it began. */
+/**
+ * The reads of a run, each with the state of its room when it began. A *position* is the sequence number of a message
+ * in its room.
+ */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { BroadcastRecord, RoomRecord } from './room.ts';
 
@@ -10,7 +13,7 @@ export interface ReadRecord {
   readonly client: NodeId;
   /** The requested position. */
   readonly from: number;
-  /** Whether this is the final read, which comes after all faults are healed. */
+  /** Whether this is the final read, which comes after all faults have ended. */
   readonly isFinalRead: boolean;
   readonly start: ReadStart;
 }
@@ -23,7 +26,7 @@ interface ReadStart {
   readonly length: number;
   /** The highest position that was accepted, delivered or read. */
   readonly highWaterMark: number;
-  /** Accepted messages without a position. */
+  /** Messages that were accepted (confirmed to their sender), and had no position yet. */
   readonly unpositioned: readonly BroadcastRecord[];
 }
 

@@ -1,6 +1,8 @@
 /**
  * One room as the checker knows it: its log (the agreed order of its messages), the progress of its replicas, and the
- * state of each broadcast. An *incarnation* is one process of a node, from boot to crash.
+ * state of each broadcast. A *position* is an index of that log. A message is *accepted* once it is confirmed to its
+ * sender. Nodes *report* to the checker which messages they apply and deliver. An *incarnation* is one process of a
+ * node, from boot to crash.
  */
 
 import { digest, messageIdOf } from '../../bytes/index.ts';
@@ -55,7 +57,10 @@ export class RoomRecord {
   /** Other rooms exist once a node reports something in them. */
   existsFromStart = false;
   acceptedCount = 0;
-  /** When one of its messages last became durable in another log than before: the progress of a move. */
+  /**
+   * When one of its messages last became durable in another log than before: this shows that the room is still moving
+   * to another shard.
+   */
   lastCopyUs = 0;
   /** The time of each client's last progress in this room. */
   readonly advanceTimes = new ClientTimes();
@@ -146,7 +151,7 @@ export class RoomRecord {
   }
 }
 
-/** About one array per replica and gateway. */
+/** About one byte array per server. */
 const maxEqualArrays = 8;
 
 /** A message at its position in the room's log. */

@@ -20,18 +20,19 @@ export const messageClauses = {
   'delivered-to-non-member': ['all-or-nothing', 'unexpected'],
   'refused-yet-delivered': ['all-or-nothing', 'unexpected'],
   'outcome-changed': ['all-or-nothing', 'unexpected'],
-  // The same after a crash, or the message is gone from the room's history.
+  // A message reached nobody after a crash, or is gone from the room's history.
   'accepted-lost': ['persisted', 'lost'],
   // A read lacks a message that was confirmed or delivered before the read began.
   stale: ['no-stale-reads', 'not-delivered'],
   late: ['bounded-latency', 'late'],
-  // The sender never learns the outcome.
+  // The sender never learns whether its message was accepted.
   unresolved: ['liveness', 'stuck'],
 } as const satisfies Record<string, readonly [string, FindingKind]>;
 
 export interface Anomaly {
   readonly clause: keyof typeof messageClauses;
   readonly messageId: MessageId;
+  /** The second message, if there is one: for example the one that overtook the first. */
   readonly related?: MessageId | undefined;
   readonly room: RoomId;
   /** The number of the event; undefined for the end of the history. */
@@ -71,6 +72,7 @@ export class Anomalies {
     if (earlier === undefined || (anomaly.at ?? never) < (earlier.at ?? never)) known.set(anomaly.messageId, anomaly);
   }
 
+  /** Counts an anomaly that the guarantees allow. Probes (test messages at the end of a run) do not count. */
   tolerate(kind: FindingKind, message: MessageId): void {
     if (!isProbe(message)) getOrCreate(this.#tolerated, kind, () => new Set()).add(message);
   }
@@ -79,7 +81,7 @@ export class Anomalies {
     return Object.fromEntries(Array.from(this.#tolerated, ([kind, { size }]) => [kind, size]));
   }
 
-  /** In order of events. Probes (test messages at the end of a run) are named only if no other message is affected. */
+  /** In order of events. Probes are named only if no other message is affected. */
   findings(): readonly MessageFinding[] {
     const findings = [...this.#violated].flatMap(([kind, byMessage]): MessageFinding[] => {
       const own = [...byMessage.values()].filter((anomaly) => !this.#isFollowUp(kind, anomaly));

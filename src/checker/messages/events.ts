@@ -20,6 +20,7 @@ export interface MessageCopy {
 export type HistoryFact =
   /** Without `node` the message exists, but its sender and the time of sending are unknown. These events come first. */
   | ({ readonly type: 'sent'; readonly node: NodeId | undefined; readonly room: RoomId } & MessageCopy)
+  /** The sender learns that its message is accepted (confirmed) or refused, or stops waiting (`unknown`). */
   | { readonly type: 'outcome'; readonly message: MessageId; readonly outcome: Outcome }
   /** `position` is the system's own number for the message. Numbers ascend, and may have holes. */
   | ({
@@ -38,7 +39,9 @@ export type HistoryFact =
       readonly node: NodeId;
       readonly room: RoomId;
     }
-  /** A client begins a new incarnation. Unless it is durable, it may deliver old messages again. */
+  /**
+   * A client begins a new incarnation. Unless it stores its progress (`isDurable`), it may deliver old messages again.
+   */
   | { readonly type: 'restarted'; readonly node: NodeId; readonly isDurable?: boolean | undefined }
   /**
    * A fault begins or ends. `crash`: a server is down and loses its memory. `server`: any other fault of servers or
@@ -52,8 +55,8 @@ export type HistoryFact =
   /**
    * A read of a room's history, oldest first. It must return messages that were confirmed or delivered before
    * `startedAt`. `page`: those between its first and last item. `newest`: also all later ones. `final`: the read after
-   * healing, which must return all. If the same read returns only a part in a run without faults, `baseline` is that
-   * part.
+   * all faults have ended, which must return all. If the same read returns only a part in a run without faults,
+   * `baseline` is that part.
    */
   | {
       readonly type: 'read';
@@ -69,7 +72,10 @@ export type FaultScope = 'crash' | 'server' | 'client' | 'network';
 
 export type HistoryEvent = HistoryFact & Moment;
 
-/** All violations of one clause. `description`, `messageId` and `nodes` are those of the first. */
+/**
+ * All violations of one kind. `clause` (the broken rule), `description`, `messageId` and `nodes` are those of the
+ * first.
+ */
 export interface MessageFinding extends Finding {
   readonly property: string;
   readonly clause: string;

@@ -1,7 +1,8 @@
 /**
  * The faults of a history, and whether one can explain that a message is missing or late. A fault has effects after its
  * end: clients reconnect with a backoff. So it counts until a later message has been delivered along the same path.
- * Names that end in `At` are event numbers.
+ * Names that end in `At` are event numbers. The *scope* of a fault is what it hits: a server that goes down (`crash`),
+ * a `server` in any other way, one `client`, or the `network`.
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { FaultScope, Moment } from './events.ts';
@@ -74,6 +75,7 @@ function lastDeliveredSentAt(
   previousOf: (message: MessageRecord) => MessageRecord | undefined,
 ): number {
   for (let each = previousOf(message); each !== undefined; each = previousOf(each)) {
+    // A client may show its own message without the system (a local echo), which proves nothing.
     if (mayEcho && each.sender === node) continue;
     if ((deliveries.get(each) ?? never) < message.sentAt) return each.sentAt;
   }

@@ -46,6 +46,7 @@ function skippedMessages({ deliveries }: Receiver, isMissing: (message: MessageR
     const reached = [delivered];
     for (const { predecessors, previousOfSender, room } of reached) {
       let ofSender = previousOfSender;
+      // A message that its sender gave up on (`wasUnknown`) may come at any later time.
       while (ofSender?.wasUnknown && isMissing(ofSender)) ofSender = ofSender.previousOfSender;
       for (const earlier of room.isOrderViolated ? [ofSender] : [...predecessors, ofSender]) {
         if (earlier === undefined || gaps.has(earlier) || !isMissing(earlier)) continue;

@@ -1,7 +1,8 @@
 /**
- * Decides which missing messages are owed under the guarantees, and names each: *lost* if nothing shows that it still
- * exists, else *not delivered*. A message is owed once it is confirmed or delivered anywhere, and always if no fault
- * can have hit it. Names that end in `At` are event numbers.
+ * Decides which missing messages violate the guarantees, and names each: *lost* if nothing shows that it still exists,
+ * else *not delivered*. A message is *owed* (clients must get it) once it is confirmed or delivered anywhere, and
+ * always if no fault can have hit it. A *gap* is one message that one client lacks. *Probes* are test messages at the
+ * end of a run. Names that end in `At` are event numbers.
  */
 import { isLossy, isProbe, type NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -21,14 +22,15 @@ interface Gap {
   readonly message: MessageRecord;
   readonly receiver: Receiver;
   /** A later message that the receiver got. */
-  readonly overtaker?: MessageRecord | undefined;
-  /** The delivery of `overtaker`, if the order guarantee forbids the message to come after it. */
+  readonly laterMessage?: MessageRecord | undefined;
+  /** The delivery of `laterMessage`, if the order guarantee forbids the message to come after it. */
   readonly skippedAt?: number | undefined;
 }
 
 export class LossCheck {
   readonly #options: MessageCheckerOptions;
   readonly #faults: FaultLog;
+  /** By message, the clients that need not get it, for example because retention has deleted it. */
   readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
   /** Messages that still exist at the end, with the server that has them on disk. Undefined: a read returned them. */
   readonly stored = new Map<MessageRecord, NodeId | undefined>();
@@ -65,11 +67,11 @@ export class LossCheck {
       const gaps = gapsOf(room, receiver, this.#options, isCounting ? undefined : this.#mayBeOwed(room, receiver));
       gapCount += gaps.size;
       // The finding names the oldest message that one delivery skips.
-      for (const [message, overtaker] of [...gaps].sort(([a], [b]) => a.index - b.index)) {
+      for (const [message, laterMessage] of [...gaps].sort(([a], [b]) => a.index - b.index)) {
         const skippedAt =
-          this.#options.guarantees.order === 'none' ? undefined : overtaker && receiver.deliveries.get(overtaker);
+          this.#options.guarantees.order === 'none' ? undefined : laterMessage && receiver.deliveries.get(laterMessage);
         const isDue = skippedAt !== undefined || (isFinished && receiver.state === 'member');
-        if (isDue) this.#checkMissing([{ message, receiver, overtaker, skippedAt }], anomalies);
+        if (isDue) this.#checkMissing([{ message, receiver, laterMessage, skippedAt }], anomalies);
       }
     }
   }
@@ -99,7 +101,7 @@ export class LossCheck {
   /** `gaps` are the paths that one message may have taken. A fault on any of them can excuse the loss. */
   #checkMissing(gaps: readonly Gap[], anomalies: Anomalies): void {
     const gap = gaps[0]!;
-    const { message, receiver, overtaker, skippedAt } = gap;
+    const { message, receiver, laterMessage, skippedAt } = gap;
     if (message.outcome === 'refused' || this.isExempt(message, receiver.node)) return;
     const isLost = message.firstReceiver === undefined && !this.stored.has(message);
     const { knowsFaults, guarantees } = this.#options;
@@ -115,12 +117,12 @@ export class LossCheck {
       return;
     }
     const hasCrashed = knowsFaults && this.#faults.mayHaveCrashed(message.sentAt, skippedAt);
-    // Both clauses mean *lost*. `accepted-lost` blames persistence, and `validity` blames delivery.
+    // Both rules report the message as *lost*. `accepted-lost` blames persistence, and `validity` blames delivery.
     const lostClause = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
       clause: isLost ? lostClause : 'undelivered',
       messageId: message.id,
-      related: overtaker?.id,
+      related: laterMessage?.id,
       room: message.room.name,
       at: skippedAt,
       describe: () => (isLost ? this.#describeLost(gap) : this.#describeUndelivered(gap)),
@@ -168,8 +170,8 @@ export class LossCheck {
   }
 
   /**
-   * A sender must learn the outcome of a message. A delivery is enough if faults happened, or no client reports
-   * outcomes.
+   * A sender must learn the outcome of a message: accepted, refused or unknown. A delivery is enough if faults
+   * happened, or if no message of this sender was confirmed.
    */
   #checkOutcomes(room: Room, anomalies: Anomalies): void {
     const { guarantees, nameOfMessage, nameOfNode } = this.#options;

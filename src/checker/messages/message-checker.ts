@@ -86,14 +86,14 @@ export class MessageChecker {
     }
   }
 
-  /** Whether the client has neither got the message nor is exempt from it. */
-  mayOwe(node: NodeId, id: MessageId): boolean {
+  /** Whether the client lacks the message, and no `exempt` event says that it need not get it. */
+  mayBeOwedTo(node: NodeId, id: MessageId): boolean {
     const message = this.#messages.get(id);
     if (message === undefined || this.#losses.isExempt(message, node)) return false;
     return message.room.receiverOf.get(node)?.deliveries.has(message) !== true;
   }
 
-  /** Describes a delivery or an outcome that is still owed. */
+  /** Describes a delivery that is still owed, or a sender that still waits for a confirmation. */
   pending(): string | undefined {
     const owed = new Anomalies();
     for (const room of this.#rooms.values()) this.#losses.check(room, true, owed);
@@ -287,7 +287,7 @@ export class MessageChecker {
     const { guarantees, nameOfNode } = this.#options;
     const sequence = new Sequence(read.node);
     const isFinal = read.extent === 'final';
-    // A part of the history may have the retry of a message without its first copy.
+    // A read of only a part of the history may return the retry of a message without its first copy.
     const mayHaveRetries = guarantees.delivery === 'at-least-once' && (!isFinal || read.baseline !== undefined);
     for (const item of read.items) {
       const message = this.#checkIntegrity(item, read);
@@ -331,7 +331,10 @@ export class MessageChecker {
     }
   }
 
-  /** Whether the read owes or returns a message that was committed before a crash. */
+  /**
+   * Whether the read returns, or must return, a message that was committed before a crash. With a `baseline`, it must
+   * return only these messages: the same read returns no more in a run without faults.
+   */
   #coversCrash({ baseline, items }: EventOf<'read'>): boolean {
     const crashedAt = this.#faults.crashes.at(-1)?.startAt ?? -1;
     const isOlder = (id: MessageId) => (this.#messages.get(id)?.committedAt ?? never) < crashedAt;

@@ -1,7 +1,8 @@
 /**
  * Checks the order of first deliveries. Two consecutive deliveries of a receiver are an edge of a graph, and a total
- * order exists as long as this graph has no cycle. Ranks keep the graph sorted topologically, so an edge that agrees
- * with them needs no search. A *sequence* is the deliveries of one client, or the items of one read.
+ * order exists as long as this graph has no cycle. Each message has a *rank*, a number that keeps the graph sorted
+ * topologically, so an edge that agrees with them needs no search. A *sequence* is the deliveries of one client, or the
+ * items of one read.
  */
 import type { Anomalies } from './anomalies.ts';
 import type { FaultLog } from './fault-log.ts';
@@ -16,7 +17,10 @@ const rankGap = 1024;
  */
 const maxDisplaced = 1_000;
 
-/** `earlier` was delivered first, but belongs after the new message. `by` names the evidence for that. */
+/**
+ * `earlier` was delivered first, but belongs after the new message. `by` names the evidence: the order of sending, real
+ * time, the system's own sequence numbers (`positions`), or the deliveries of other `receivers`.
+ */
 interface Inversion {
   readonly by: 'sender-order' | 'real-time' | 'positions' | 'receivers';
   readonly earlier: MessageRecord;
@@ -54,6 +58,7 @@ export class OrderCheck {
     const { last, lastPosition, newest } = sequence;
     const { guarantees, happensBefore } = this.#options;
     if (last === undefined) return undefined;
+    // A message that its sender gave up on (`wasUnknown`) may come at any later time.
     const ofSender = message.wasUnknown ? undefined : sequence.newestBySender.get(message.firstOfSender);
     if (ofSender !== undefined && ofSender.sentAt > message.sentAt) return { by: 'sender-order', earlier: ofSender };
     if (happensBefore === undefined && newest !== undefined && message.committedAt < newest.sentAt) {
@@ -131,8 +136,8 @@ function addEdge(from: MessageRecord, to: MessageRecord): boolean {
 /** Raises `to` or lowers `from`, whichever moves fewer messages. Returns false if `to` precedes `from`. */
 function rerank(from: MessageRecord, to: MessageRecord): boolean {
   const searches = [shiftedRanks(from, to, 1), shiftedRanks(to, from, -1)];
-  for (let turn = 0; ; turn++) {
-    const step = searches[turn % 2]!.next();
+  for (let nth = 0; ; nth++) {
+    const step = searches[nth % 2]!.next();
     if (!step.done) continue;
     for (const [message, rank] of step.value ?? []) {
       message.rank = rank;

@@ -1,7 +1,7 @@
 /**
  * Finds the messages that a read of a room's history must return and does not. Names that end in `At` are event
  * numbers. `extent` says whether the read covers a `page`, the `newest` part, or everything (`final`). `baseline` is
- * the result of the same read in a run without faults.
+ * the result of the same read in a run without faults. A message is *committed* once it is confirmed or delivered.
  */
 import type { HistoryFact } from './events.ts';
 import { type MessageRecord, never, type Room } from './records.ts';

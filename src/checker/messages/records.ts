@@ -5,7 +5,7 @@
  */
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
-/** The time of something that has not happened. */
+/** The time or event number of something that has not happened. */
 export const never = Number.POSITIVE_INFINITY;
 
 /** The rank of a message before its first delivery. A small integer, so that V8 does not box the field. */
@@ -38,6 +38,7 @@ export class MessageRecord {
   /** The first and the previous message of the same incarnation of its sender in this room. */
   firstOfSender: MessageRecord = this;
   previousOfSender: MessageRecord | undefined;
+  /** The answer that its sender got: accepted (confirmed), refused or unknown. */
   outcome: Outcome | undefined;
   /** A request that its sender gave up may take effect at any later time, like an `info` operation in Jepsen. */
   wasUnknown = false;
@@ -71,7 +72,7 @@ export class Sequence {
   /** In order of delivery, with the event of each. */
   readonly deliveries = new Map<MessageRecord, number>();
   last: MessageRecord | undefined;
-  /** The position of `last`, if the system gave it one. */
+  /** The system's own sequence number for `last`, if it has one. */
   lastPosition: number | undefined;
   /** The delivered message that was sent last: of all, and by `firstOfSender`. */
   newest: MessageRecord | undefined;

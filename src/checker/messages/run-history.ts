@@ -1,7 +1,8 @@
 /**
- * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
- * The checker reads the events lazily, so a run whose positions show no anomaly costs only one object per event. A
- * message is *owed* to a client that must get it, unless it is *exempt*.
+ * Translates the reports of nodes and the faults of a simulated run to the events of the message checker. It checks
+ * nothing. The checker reads the events lazily, so a run that its positions already show to be correct costs only one
+ * object per event. A *position* is the sequence number of a message in its room. A message is *owed* to a client that
+ * must get it; a client that need not is *exempt*. The *final read* fetches each room's history at the end of the run.
  */
 import { digest, messageIdOf } from '../../bytes/index.ts';
 import type {
@@ -28,7 +29,10 @@ export interface RunHistoryOptions extends Pick<MessageCheckerOptions, 'guarante
   event(): number;
 }
 
-/** Faults without a duration that `EnvironmentEvents` does not report, by the names of their counters. */
+/**
+ * Faults without a duration that `EnvironmentEvents` does not report, by the names of their counters. `straggler` is a
+ * late copy of a packet, `held` a packet that a blocked link delays, and `rot` is bit rot.
+ */
 const instantFaults: ReadonlyMap<string, FaultScope> = new Map([
   ...['drop', 'corrupt', 'tail-drop', 'straggler', 'held'].map((name) => [name, 'network'] as const),
   ...['clock-step', 'clock-rate', 'failed-read', 'refused-write', 'rot', 'signal'].map(
@@ -62,6 +66,7 @@ export class RunHistory implements Property {
    * done with.
    */
   readonly #receivers = new Map<RoomId, Map<NodeId, number>>();
+  /** Messages that a client went past without getting them, each with that client. */
   readonly #skipped = new Map<MessageId, NodeId>();
   readonly #paused = new Set<NodeId>();
   readonly #disconnected = new Set<NodeId>();
@@ -127,7 +132,7 @@ export class RunHistory implements Property {
 
   /**
    * Exempts a client from messages that it need not get. Positions show them exactly: they reflect joins, retention and
-   * the stores of durable clients.
+   * the progress that clients have stored on disk.
    */
   exemptUnrequiredDeliveries(): void {
     if (!this.#history.context.observes.has('applied')) return;
@@ -151,7 +156,7 @@ export class RunHistory implements Property {
       const message = entry.broadcast.messageId;
       if (this.#skipped.get(message) === node) return;
       if (members.lacks(node, position)) firstLacking = Math.min(firstLacking, position);
-      else if (this.checker.mayOwe(node, message)) this.add({ type: 'exempt', node, message });
+      else if (this.checker.mayBeOwedTo(node, message)) this.add({ type: 'exempt', node, message });
     });
     return firstLacking - 1;
   }
@@ -218,8 +223,8 @@ export class RunHistory implements Property {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
-    const { isRoutine, deliveredEntry: entry } = this.#history;
-    const { message, digest } = isRoutine
+    const { isFastPath, deliveredEntry: entry } = this.#history;
+    const { message, digest } = isFastPath
       ? { message: entry!.broadcast.messageId, digest: entry!.digest }
       : copyOf(delivered);
     this.add({ type: 'delivered', node, room, message, digest, position: position || undefined });
@@ -280,6 +285,7 @@ export class RunHistory implements Property {
     if (this.#isClient(node)) this.add({ type: 'restarted', node, isDurable: this.#history.isDurableClient(node) });
   }
 
+  /** The node never restarts. */
   retired(node: NodeId): void {
     if (this.#isClient(node))
       for (const { name } of this.#history.rooms) this.add({ type: 'leaving', node, room: name });
@@ -293,6 +299,7 @@ export class RunHistory implements Property {
     this.#endFault(this.#paused, node);
   }
 
+  /** The node runs, but too slowly or with a faulty disk or clock. */
   degraded(node: NodeId): void {
     this.add({ type: 'fault', scope: this.#isClient(node) ? 'client' : 'server', node });
   }

@@ -50,6 +50,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
   const [message, other] = conflict[1].firstReceiver === undefined ? [conflict[1], conflict[0]] : conflict;
   const names = conflict.map(({ id }) => options.nameOfMessage(id)).join(' and ');
   return {
+    // The broken rule. `validity`: nobody got the message. `undelivered`: only some members did.
     clause: message.firstReceiver === undefined ? 'validity' : 'undelivered',
     messageId: message.id,
     related: other.id,
@@ -114,9 +115,9 @@ function constraintsOf(
       continue;
     }
     const own = bySender.get(node) ?? [];
-    const owed = own[partitionPoint(own, ({ sentAt }) => sentAt < joinedAt)];
-    if (owed === undefined || owed === first || !happensBefore(joinedAt, owed.sentAt)) continue;
-    getOrCreate(afterJoins, owed, () => []).push(first);
+    const firstSent = own[partitionPoint(own, ({ sentAt }) => sentAt < joinedAt)];
+    if (firstSent === undefined || firstSent === first || !happensBefore(joinedAt, firstSent.sentAt)) continue;
+    getOrCreate(afterJoins, firstSent, () => []).push(first);
   }
   const ofSender: (MessageRecord | undefined)[] = [];
   for (const { previousOfSender: previous } of room.messages) {

@@ -1,7 +1,8 @@
 /**
  * **all-or-nothing**: a message reaches every member at its position, or nobody. Nothing is applied or delivered before
  * it is durable. If one client delivers a message, every replica applies it and every member delivers it. Refused
- * messages are delivered nowhere. *persisted* checks that accepted messages are durable.
+ * messages are delivered nowhere. *persisted* checks that accepted (confirmed) messages are durable. A *position* is
+ * the sequence number of a message in its room. `report` is the history's analysis of the current event.
  */
 import type { Message, MessageId, NodeId, Outcome, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { RoomRecord } from '../history/room.ts';

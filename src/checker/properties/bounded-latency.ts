@@ -1,15 +1,15 @@
 /**
  * **bounded-latency**: while a client is connected, messages of its rooms reach it before a deadline; and a client that
- * wants to be connected gets connected before one. A client counts as connected only while it and its gateway run,
- * packets pass between them, and the gateway can reach a quorum of the room's shard. *all-or-nothing* checks that
- * everything arrives in the end; this property is about time. The time for a message starts again with each earlier
- * delivery in its room, so a client that catches up over a slow link is not late. *Heal* is the moment at which all
- * faults of the run end.
+ * wants to be connected gets connected before one. A client counts as connected only while it and its gateway (the
+ * server that it talks to) run, packets pass between them, and the gateway can reach a quorum of the room's shard.
+ * *all-or-nothing* checks that everything arrives in the end; this property is about time. The time for a message
+ * starts again with each earlier delivery in its room, so a client that catches up over a slow link is not late. *Heal*
+ * is the moment at which all faults of the run end. A *position* is the sequence number of a message in its room.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { Quorums } from '../cluster/connectivity.ts';
 import type { RoomRecord } from '../history/room.ts';
-import { type CheckerContext, CommonProperty, describeMessageAt, formatMs, subjectAt } from './context.ts';
+import { type CheckerContext, CommonProperty, describeMessageAt, formatMs, messageFieldsAt } from './context.ts';
 
 const clauses = {
   late: 'a connected client delivers a message in time after it was applied or accepted, or after the message before it',
@@ -89,7 +89,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     const waitedUs = this.#waitedUs(client, room, position, this.context.history.previousAdvanceUs);
     if (waitedUs <= this.#deadlineUs) return;
     const description = `${this.nameOf(client)} got ${describeMessageAt(room, position)} ${formatMs(waitedUs)} after it could have; ${this.#limit}`;
-    this.context.reportViolation('late', { description, nodes: [client], ...subjectAt(room, position) });
+    this.context.reportViolation('late', { description, nodes: [client], ...messageFieldsAt(room, position) });
   }
 
   #checkSessionEnd(client: NodeId): void {
@@ -147,7 +147,7 @@ class BoundedLatency extends CommonProperty<Clause> {
 
   #reportStillMissing(client: NodeId, room: RoomRecord, position: number, limit = ''): void {
     const description = `${this.#describeMissing(client, room, position)}${limit}`;
-    this.context.reportViolation('uncovered', { description, nodes: [client], ...subjectAt(room, position) });
+    this.context.reportViolation('uncovered', { description, nodes: [client], ...messageFieldsAt(room, position) });
   }
 
   #describeMissing(client: NodeId, room: RoomRecord, position: number): string {

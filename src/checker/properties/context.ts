@@ -10,8 +10,8 @@ export interface CheckerContext<Clause extends string> extends Omit<PropertyCont
 }
 
 /**
- * Base of the common properties. They get no routine events: a delivery or an `applied` that is in order, in time, and
- * not the first for its message tells them nothing new.
+ * Base of the common properties. They are not called for a delivered or applied message that is in order, in time, and
+ * already known from another node, because it tells them nothing new.
  */
 export abstract class CommonProperty<Clause extends string> {
   protected readonly context: CheckerContext<Clause>;
@@ -27,6 +27,7 @@ export abstract class CommonProperty<Clause extends string> {
   }
 }
 
+/** A position is the sequence number of a message in its room: `general#1`. */
 export function formatPosition(room: RoomId, position: number): string {
   return `${room}#${position}`;
 }
@@ -48,7 +49,7 @@ export function describeMessageAt({ name, log }: RoomRecord, position: number): 
 }
 
 /** The part of a finding that names a position, and its message if that is known. */
-export function subjectAt(
+export function messageFieldsAt(
   { name, log }: RoomRecord,
   position: number,
 ): Pick<Finding, 'room' | 'position' | 'messageId'> {
@@ -61,7 +62,10 @@ export function formatMs(us: number): string {
   return `${Math.floor(us / 1000)} ms`;
 }
 
-/** The checks that are not possible, because the protocol does not report what they need, or has no disk reader. */
+/**
+ * The checks that are not possible, because the protocol does not report what they need, or has no parser for its files
+ * (disk reader).
+ */
 export function impossibleChecks(
   { observes, nodes }: Pick<PropertyContext, 'observes' | 'nodes'>,
   checks: readonly (readonly [check: string, needs: ObservationName | 'disk reader'])[],

@@ -1,6 +1,7 @@
 /**
  * **contract**: protocol code follows the rules in `src/contract`, such as determinism. The simulator detects
- * violations, and this property reports them, with one clause for each kind.
+ * violations, and this property reports them, with one clause for each kind. A `Host` is the interface of a node to
+ * network, disk and timers. A *disk reader* parses the synced files of a node for the checker.
  */
 import type { ContractViolation, NodeId, Property, PropertyFactory } from '../../contract/index.ts';
 import { type CheckerContext, formatPosition } from './context.ts';
@@ -28,7 +29,7 @@ export const contract: PropertyFactory = {
       contractBroken(node: NodeId, { clause, ...violation }: ContractViolation): void {
         const { description, where } = violation;
         const location = where === undefined || description.includes(where) ? '' : ` (${where})`;
-        // Node 0 stands for the protocol's module or layout.
+        // Node 0 stands for protocol code outside any node, such as the top level of its module.
         context.reportViolation(clause, {
           ...violation,
           description: `${description}${location}`,

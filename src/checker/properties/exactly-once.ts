@@ -1,7 +1,7 @@
 /**
- * **exactly-once**: a message has one position in its room, and does not change. A client delivers it once: across
- * restarts if the client stores its progress, otherwise once after each boot. A join or leave takes effect once, and a
- * room is deleted once. *all-or-nothing* checks that a message is delivered at all.
+ * **exactly-once**: a message has one *position* (sequence number) in its room, and does not change. A client delivers
+ * it once: across restarts if the client stores its progress, otherwise once after each boot. A join or leave takes
+ * effect once, and a room is deleted once. *all-or-nothing* checks that a message is delivered at all.
  */
 import type { Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { MessageReport } from '../history/room.ts';
@@ -84,6 +84,8 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
   #checkMessage(node: NodeId, report: MessageReport, position: number, verb: 'applied' | 'got'): void {
     const { room, broadcast, digest, match, isFirst } = report;
     const { messageId, request, location } = broadcast;
+    // `match` compares the message with the room's log. `same`: the log has it there. `assigned`: it gets the position
+    // now.
     const isUnknown = (isFirst || match !== 'same') && !broadcast.wasBroadcastIn(room);
     if (match === 'same' && !isUnknown) return;
     const finding = { nodes: [node], room: room.name, position, messageId };

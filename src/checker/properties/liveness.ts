@@ -1,8 +1,8 @@
 /**
  * **liveness**: every request gets an answer. While nothing fails that a client depends on, each of its broadcasts gets
- * an outcome other than `unknown` before a deadline. After the faults are healed, every request of a running client is
- * answered, and test messages (probes) are accepted and delivered. Joins, leaves and reads are only checked if the
- * protocol reports them.
+ * an *outcome* (accepted or refused, not `unknown`) before a deadline. After all faults have ended (*heal*), every
+ * request of a running client is answered, and test messages (probes) are accepted and delivered. Joins, leaves and
+ * reads are only checked if the protocol reports them.
  *
  * A broadcast may wait in a queue. Its deadline restarts with each answer to an earlier request, and while its room is
  * copied to another shard. Answers to later requests do not count.
@@ -60,7 +60,7 @@ class Liveness extends CommonProperty<Clause> {
   readonly #unreturned = new Map<number, { readonly client: NodeId; readonly room: RoomId }>();
   /** Answers that pending broadcasts may have waited for. Invariant: both times ascend. */
   readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
-  /** True once only the final reads of the run remain. Later requests are not tracked. */
+  /** True once the run only has to read the history back. Later requests are not tracked. */
   #isSettled = false;
 
   requested(client: NodeId, operation: Operation): void {

@@ -1,7 +1,8 @@
 /**
  * **no-stale-reads**: a read returns messages of the room's log, and reaches at least to the last message that anyone
  * could know when the read began. *persisted* checks that the final reads of a run begin where requested and are
- * complete. The *head* of a read is the newest position that it reports.
+ * complete. The *head* of a read is the newest *position* (sequence number in the room) that it reports. A message is
+ * *accepted* once it is confirmed to its sender.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -13,7 +14,7 @@ import {
   describeMessageAt,
   describeMisplaced,
   impossibleChecks,
-  subjectAt,
+  messageFieldsAt,
 } from './context.ts';
 
 const clauses = {
@@ -90,7 +91,7 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
 
   #reportStale(node: NodeId, room: RoomRecord, position: number): void {
     const description = `a read of ${this.nameOf(node)} lacks ${describeMessageAt(room, position)}, which was confirmed, delivered or read before`;
-    this.context.reportViolation('stale', { description, nodes: [node], ...subjectAt(room, position) });
+    this.context.reportViolation('stale', { description, nodes: [node], ...messageFieldsAt(room, position) });
   }
 }
 

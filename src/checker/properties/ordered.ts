@@ -1,7 +1,8 @@
 /**
  * **ordered**: all nodes apply and deliver the same messages in the same order (the room's log), without gaps. This
  * order keeps the order of each sender's broadcasts, and real time. *exactly-once* checks for repeated deliveries, and
- * *all-or-nothing* for deliveries to non-members.
+ * *all-or-nothing* for deliveries to non-members. A *position* is an index of the log. A message is *accepted* once it
+ * is confirmed to its sender. `report` is the history's analysis of the current event.
  */
 import type { Finding, Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -31,9 +32,7 @@ interface LatestMessage {
 
 class Ordered extends CommonProperty<keyof typeof clauses> {
   readonly #latestBySender = new Map<RoomRecord, Map<string, LatestMessage>>();
-  /**
-   * By room, the message of the log whose broadcast began last, measured by how many messages were accepted before it.
-   */
+  /** By room, the message in the log whose broadcast began last. Time is measured in accepted messages. */
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
 
   applied(node: NodeId, room: RoomId, position: number): void {

@@ -1,7 +1,8 @@
 /**
- * **persisted**: a message is durable before it is accepted. Once applied, accepted or delivered it stays in the room's
- * log: no replica applies another message at its position, and the final reads of the run return it unchanged.
- * *no-stale-reads* checks all other reads.
+ * **persisted**: a message is durable before it is *accepted* (confirmed to its sender). Once applied, accepted or
+ * delivered it stays in the room's log: no replica applies another message at its *position* (its index in the log),
+ * and the *final reads*, which fetch the history at the end of the run, return it unchanged. *no-stale-reads* checks
+ * all other reads.
  */
 import type { Message, MessageId, NodeId, Outcome, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { ReadRecord } from '../history/reads.ts';
@@ -13,7 +14,7 @@ import {
   describeMisplaced,
   formatPosition,
   impossibleChecks,
-  subjectAt,
+  messageFieldsAt,
 } from './context.ts';
 
 const clauses = {
@@ -77,7 +78,11 @@ class Persisted extends DurableConfirmations {
     const missing = this.#firstMissing(read, from, items.length, head, oldest);
     if (missing === undefined) return;
     const description = `the final read of ${this.nameOf(node)} lacks ${describeMessageAt(read.room, missing)}`;
-    this.context.reportViolation('read-back-short', { description, nodes: [node], ...subjectAt(read.room, missing) });
+    this.context.reportViolation('read-back-short', {
+      description,
+      nodes: [node],
+      ...messageFieldsAt(read.room, missing),
+    });
   }
 
   ended(): void {
@@ -127,13 +132,16 @@ class Persisted extends DurableConfirmations {
       if (entry?.matches(item)) continue;
       if (entry === undefined && !this.appliedIsReported) continue;
       const description = `the final read of ${this.nameOf(node)} returns ${describeMisplaced(item.id, room, position)}`;
-      const finding = { description, nodes: [node], messageId: item.id, ...subjectAt(room, position) };
+      const finding = { description, nodes: [node], messageId: item.id, ...messageFieldsAt(room, position) };
       const kind = entry === undefined ? 'unexpected' : finding.messageId === item.id ? 'altered' : 'lost';
       this.context.reportViolation('read-back-differs', { ...finding, kind });
     }
   }
 
-  /** The first position that the page lacks; undefined if it is complete. */
+  /**
+   * The first position that a page of a read lacks; undefined if it is complete. `oldest` and `head` are the first and
+   * the last position that the server claims to have.
+   */
   #firstMissing(read: ReadRecord, from: number, count: number, head: number, oldest: number): number | undefined {
     const { room } = read;
     const { length } = read.start;

@@ -1,8 +1,11 @@
-/** The lines of a failure's timeline that show faults and recoveries. */
+/**
+ * The lines of a failure's timeline that show faults and recoveries. In a trace, `perform` is a request of the
+ * workload, and a `command` is the request of an operator.
+ */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { type ClockChange, eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
-import type { Line, TimelineSubject } from './subject.ts';
+import type { Line, TracedFailure } from './types.ts';
 
 /** Up to this many faults are all shown, even if they seem unrelated to the finding. */
 const fewFaults = 6;
@@ -17,14 +20,14 @@ export function isFault({ what, name, detail }: TraceEntry): boolean {
   return eventKinds[what].fault !== undefined;
 }
 
-/** `goes on` ends a freeze. `hurries` sets the drift, and a drift of 0 is the normal rate. */
+/** `goes on` ends a freeze. `hurries` sets the clock's drift, and a drift of 0 is the normal rate. */
 function isClockRestored(change: ClockChange): boolean {
   return change.what === 'goes on' || (change.what === 'hurries' && change.byPpm === 0);
 }
 
 /** If an unshrunk run has many faults, leaves out faults of single packets and of clients that are not involved. */
-export function faultLines(subject: TimelineSubject, involved: ReadonlySet<NodeId>): readonly Line[] {
-  const { entries, damage, needsAllFaults, isClient } = subject;
+export function faultLines(failure: TracedFailure, involved: ReadonlySet<NodeId>): readonly Line[] {
+  const { entries, damage, needsAllFaults, isClient } = failure;
   const faults = entries.filter(
     (entry) => (isFault(entry) && !isLostToOutage(entry)) || (entry.what === 'disk' && damage.has(entry.event)),
   );
@@ -34,24 +37,24 @@ export function faultLines(subject: TimelineSubject, involved: ReadonlySet<NodeI
   const lines: Line[] = [];
   const booted = new Set<NodeId>();
   const offline = new Set<NodeId>();
-  const [victim] = subject.finding.nodes;
+  const [affectedNode] = failure.finding.nodes;
   let mustReconnect = false;
   for (const entry of entries) {
     const { what, node } = entry;
     if (!sidesOf(entry).every((side) => side.some(matters))) continue;
-    const add = (role: Line['role']) => lines.push({ entry, role, text: describeFault(entry, subject) });
+    const add = (role: Line['role']) => lines.push({ entry, role, text: describeFault(entry, failure) });
     const kind = (entry.detail as { readonly kind?: string } | undefined)?.kind;
     if (shown.has(entry)) {
       add('fault');
       if (kind === 'disconnect') offline.add(node);
       mustReconnect ||=
-        booted.has(victim ?? 0) &&
+        booted.has(affectedNode ?? 0) &&
         (kind === 'disconnect' || eventKinds[what].endsProcess) &&
-        (node === victim || !isClient(node));
+        (node === affectedNode || !isClient(node));
     } else if (what === 'boot' && !booted.has(node)) booted.add(node);
     else if (what === 'perform' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
       add('recovery');
-    else if (mustReconnect && node === victim && isTcpAccept(entry)) {
+    else if (mustReconnect && node === affectedNode && isTcpAccept(entry)) {
       mustReconnect = false;
       add('recovery');
     }
@@ -78,7 +81,7 @@ export function sidesOf({ what, node, detail }: TraceEntry): readonly (readonly 
   return [from, to];
 }
 
-function describeFault(entry: TraceEntry, { nameOf, damage }: TimelineSubject): string {
+function describeFault(entry: TraceEntry, { nameOf, damage }: TracedFailure): string {
   const node = nameOf(entry.node);
   const operation = entry.what === 'perform' ? (entry.detail as Operation).kind : undefined;
   if (operation === 'disconnect')

@@ -1,6 +1,6 @@
 /**
- * Finds a message by its id in packets, reports and files. Masked WebSocket frames are unmasked first. A message in
- * compressed or encrypted bytes is not found.
+ * Finds a message by its id in packets, files, and reports of nodes to the checker. Masked WebSocket frames are
+ * unmasked first. A message in compressed or encrypted bytes is not found.
  */
 import type { MessageId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';

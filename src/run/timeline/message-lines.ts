@@ -1,6 +1,7 @@
 /**
  * Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads.
  * In a trace, `perform` is a request of the workload to a client, and `observe` is a *report* of a node to the checker.
+ * *Probes* are test messages after all faults have ended (`heal`).
  */
 import {
   isProbe,
@@ -15,21 +16,21 @@ import { eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
 import { isFault } from './fault-lines.ts';
 import { entriesAbout, mentions } from './mentions.ts';
-import type { Line, TimelineSubject } from './subject.ts';
+import type { Line, TracedFailure } from './types.ts';
 
 /** The message is followed through this many servers, besides those that the finding names. */
 const maxServers = 5;
 
 /** The lines are not sorted. */
-export function messageLines(messageId: MessageId, subject: TimelineSubject): readonly Line[] {
-  const { entries, finding, isClient } = subject;
+export function messageLines(messageId: MessageId, failure: TracedFailure): readonly Line[] {
+  const { entries, finding, isClient } = failure;
   const about = entriesAbout(entries, messageId);
   const servers = [...new Set(about.map(({ node }) => node).filter((node) => !isClient(node)))].slice(0, maxServers);
   const sender = about.find(({ what }) => what === 'perform')?.node;
-  const victims = victimsOf(about, subject);
-  const shown = new Set([0, sender, ...victims, ...finding.nodes, ...servers]);
+  const affectedClients = affectedClientsOf(about, failure);
+  const shown = new Set([0, sender, ...affectedClients, ...finding.nodes, ...servers]);
   const amongShown = about.filter(({ node, other }) => shown.has(node) && shown.has(other));
-  const reports = reportLines(messageId, about, subject);
+  const reports = reportLines(messageId, about, failure);
   const reported = new Set(about.flatMap(({ what, event }) => (what === 'observe' ? event : [])));
   // A client's report says more than the packet that caused it.
   const packets = amongShown.filter(
@@ -38,10 +39,10 @@ export function messageLines(messageId: MessageId, subject: TimelineSubject): re
   const writes = amongShown.filter(({ what, detail }) => what === 'disk' && detail === undefined);
   return [
     ...reports,
-    ...withoutRepetitions(packets.flatMap((entry) => packetLine(entry, messageId, victims, subject) ?? [])),
+    ...withoutRepetitions(packets.flatMap((entry) => packetLine(entry, messageId, affectedClients, failure) ?? [])),
     ...withoutRepetitions(
-      firstOfEachProcess(writes, entries).map((entry) => writeLine(entry, messageId, subject)),
-    ).flatMap((line) => withSync(line, subject)),
+      firstOfEachProcess(writes, entries).map((entry) => writeLine(entry, messageId, failure)),
+    ).flatMap((line) => withSync(line, failure)),
   ];
 }
 
@@ -49,7 +50,7 @@ export function messageLines(messageId: MessageId, subject: TimelineSubject): re
  * The clients whose packets are shown. A message that nobody got may have ended at any client, as a job of a queue
  * does.
  */
-function victimsOf(about: readonly TraceEntry[], { finding, isClient }: TimelineSubject): readonly NodeId[] {
+function affectedClientsOf(about: readonly TraceEntry[], { finding, isClient }: TracedFailure): readonly NodeId[] {
   if (finding.kind !== 'lost') return finding.nodes.slice(0, 1).filter(isClient);
   if (about.some(({ name }) => name === 'delivered')) return [];
   return about.flatMap(({ what, other }) => (what === 'send' && isClient(other) ? other : [])).slice(-1);
@@ -59,18 +60,18 @@ function victimsOf(about: readonly TraceEntry[], { finding, isClient }: Timeline
  * For a second message that only exposes the violation, such as the one that overtook a missing message: its report in
  * the violating event.
  */
-export function witnessLines(messageId: MessageId, subject: TimelineSubject): readonly Line[] {
-  const { entries, finding } = subject;
+export function relatedMessageLines(messageId: MessageId, failure: TracedFailure): readonly Line[] {
+  const { entries, finding } = failure;
   return reportLines(
     messageId,
     entries.filter(({ event, detail }) => event === finding.event && mentions(detail, messageId)),
-    subject,
+    failure,
   ).slice(0, 1);
 }
 
 /** All reports of the nodes that the finding names, and the first report of each kind. */
-function reportLines(messageId: MessageId, about: readonly TraceEntry[], subject: TimelineSubject): readonly Line[] {
-  const { finding, nameOf } = subject;
+function reportLines(messageId: MessageId, about: readonly TraceEntry[], failure: TracedFailure): readonly Line[] {
+  const { finding, nameOf } = failure;
   const names = new Set<string | undefined>();
   const lines = about.flatMap((entry) => {
     const text = describeReport(entry, messageId);
@@ -100,13 +101,13 @@ function describeReport({ what, name, detail }: TraceEntry, messageId: MessageId
 function packetLine(
   entry: TraceEntry,
   messageId: MessageId,
-  victims: readonly NodeId[],
-  { entries, finding, nameOf, isClient }: TimelineSubject,
+  affectedClients: readonly NodeId[],
+  { entries, finding, nameOf, isClient }: TracedFailure,
 ): Line | undefined {
   const { what, node, other } = entry;
-  const isVictim = (id: NodeId) => victims.includes(id);
-  if (what === 'send' && !isVictim(other)) return undefined;
-  if (what === 'receive' && isClient(node) && (!isVictim(node) || finding.kind === 'duplicated')) return undefined;
+  const isAffected = (id: NodeId) => affectedClients.includes(id);
+  if (what === 'send' && !isAffected(other)) return undefined;
+  if (what === 'receive' && isClient(node) && (!isAffected(node) || finding.kind === 'duplicated')) return undefined;
   if (what === 'receive' && isClient(node) && isOffline(entry, entries)) {
     return { entry, text: `a packet with ${messageId} arrives while ${nameOf(node)} is offline` };
   }
@@ -161,12 +162,12 @@ function firstOfEachProcess(writes: readonly TraceEntry[], entries: readonly Tra
   return writes.filter((_, nth) => bootOfEach.indexOf(bootOfEach[nth]) === nth);
 }
 
-function writeLine(entry: TraceEntry, messageId: MessageId, { nameOf }: TimelineSubject): Line {
+function writeLine(entry: TraceEntry, messageId: MessageId, { nameOf }: TracedFailure): Line {
   return { entry, text: `${nameOf(entry.node)} writes ${messageId} to ${entry.inputs?.[0]}` };
 }
 
 /** Adds the first sync and the first rename of the written file by the same process. */
-function withSync(write: Line, { entries, nameOf }: TimelineSubject): readonly Line[] {
+function withSync(write: Line, { entries, nameOf }: TracedFailure): readonly Line[] {
   const { node, event, inputs } = write.entry;
   const files = [inputs?.[0]];
   let sync: Line | undefined;
@@ -203,8 +204,10 @@ function withoutRepetitions(lines: readonly Line[]): readonly Line[] {
   });
 }
 
-/** The read that shows the violation: one in the violating event, or the final read of a lost message. */
-export function readLines(messageId: MessageId, { entries, finding, nameOf }: TimelineSubject): readonly Line[] {
+/**
+ * The read that shows the violation: one in the violating event, or for a lost message the final read of the history.
+ */
+export function readLines(messageId: MessageId, { entries, finding, nameOf }: TracedFailure): readonly Line[] {
   const healedIn = entries.find(({ what }) => what === 'heal')?.event ?? finding.event;
   const reports = (name: string) => entries.filter((entry) => entry.what === 'observe' && entry.name === name);
   const argumentsOf = ({ detail }: TraceEntry) => detail as readonly unknown[];

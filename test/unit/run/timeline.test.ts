@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../src/contract/index.ts';
 import { mentions } from '../../../src/run/timeline/mentions.ts';
-import type { TimelineFinding } from '../../../src/run/timeline/subject.ts';
 import { timelineOf } from '../../../src/run/timeline/timeline.ts';
+import type { TimelineFinding } from '../../../src/run/timeline/types.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 
 type Entry = Partial<TraceEntry>;

@@ -6,13 +6,13 @@ import type { NameOf } from '../describe.ts';
 /** A violation, or the end of a stuck run. */
 export type TimelineFinding = Omit<Violation, 'property' | 'clause' | 'description'>;
 
-export interface TimelineSubject {
+export interface TracedFailure {
   readonly finding: TimelineFinding;
   /** The trace up to the event of the finding. */
   readonly entries: readonly TraceEntry[];
   /** Damage to a disk that the trace does not show, in words, by the number of its event. */
   readonly damage: ReadonlyMap<number, string>;
-  /** Whether the schedule lists its faults, as that of a shrunk failure does. */
+  /** Whether every fault is shown. True if the run replays a list of faults, as a shrunk failure does. */
   readonly needsAllFaults: boolean;
   readonly nameOf: NameOf;
   isClient(node: NodeId): boolean;
