@@ -1,8 +1,8 @@
 import { newBytes } from './slab.ts';
 
 /**
- * An in-memory copy of one file, built from a stream of changes, such as a `DiskReader` receives. The buffer grows by
- * doubling, so an append costs only the appended bytes.
+ * An in-memory copy of one file, built from a stream of changes. The buffer grows by doubling, so an append costs only
+ * the appended bytes.
  *
  * @example
  * const image = new FileImage();

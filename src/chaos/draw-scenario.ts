@@ -2,7 +2,7 @@
  * Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. The
  * *subject* is the scenario as the user wrote it, with its protocol or programs.
  */
-import { randomFaultShares } from '../faults/index.ts';
+import { randomFaultRates } from '../faults/index.ts';
 import { allowedClasses, type FaultClass } from '../scenario/index.ts';
 import { allowedClassesOfSeed, classOfFault } from './classes.ts';
 import { Draws, type Section } from './draws.ts';
@@ -34,7 +34,7 @@ function drawForPrograms(subject: ChaosSubject, seed: string, allowed: readonly 
   const { chaos: _, ...stated } = data;
   const drawn = drawProgramRun(Draws.ofSeed(seed), { scenario, data, profile }, allowedClassesOfSeed(seed, allowed));
   // `atLeast: 0`: the run is valid even if a generated fault never happens.
-  const optional = randomFaultShares(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
+  const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
   return withDrawn(stated, { ...drawn, atLeast: Object.fromEntries(optional) });
 }
 

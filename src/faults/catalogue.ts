@@ -14,7 +14,10 @@ export interface CatalogueEntry {
   readonly setting: string;
   /** The value without that setting, as the scenario parser fills it in. */
   readonly default: string;
-  /** Patterns of its decision IDs; undefined if it follows from other faults. */
+  /**
+   * Patterns of the IDs of its random decisions; undefined if it follows from other faults. In them `happens` is
+   * whether the fault is injected, `gap` the time since the previous one, and `lasts` its duration.
+   */
   readonly decisionId: string | undefined;
   /** Whether runs count it. */
   readonly isCounted: boolean;
@@ -516,6 +519,7 @@ const nodeFaults = entriesOf('node', [
     scenario: 'replace',
   },
   {
+    // The core is the quorum of replicas that `heal: { mode: core }` heals. The other replicas are retired.
     name: 'retire',
     summary: 'A node is never restarted or healed. No guarantee applies to it any more.',
     setting:
@@ -542,7 +546,7 @@ export const counterNames: readonly string[] = catalogue.filter(({ isCounted }) 
 const allPpm = 1_000_000;
 
 /** The random faults of a scenario, with their probability per packet or disk operation in parts per million. */
-export function randomFaultShares({ network, disk }: Scenario): readonly (readonly [string, number])[] {
+export function randomFaultRates({ network, disk }: Scenario): readonly (readonly [string, number])[] {
   const links = [network['client-gateway'], network['gateway-replica'], network['replica-replica']];
   return [
     ['drop', Math.max(...links.map(({ lossPpm }) => lossPpm))],

@@ -38,7 +38,7 @@ export class Triggers {
   readonly #matchesTarget: MatchesTarget;
   /** Matching events so far, by rule. */
   readonly #matchCounts: number[];
-  /** Rules whose `between` window is open. */
+  /** Rules that inject only `between` two events, and have seen the first but not yet the second. */
   readonly #openWindows = new Set<number>();
   /** The rules that wait for an event, in order, by its topic. Without this index, matching took 6% of a run. */
   readonly #rulesByTopic = new Map<string | undefined, Set<number>>();
@@ -90,6 +90,7 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
   switch (pattern.kind) {
     case 'observed':
       return what === 'observe' && name === pattern.name && isAt(pattern.of, node);
+    // A process has reached a named coverage point.
     case 'sometimes': {
       if (what !== 'observe' || name !== 'sometimes') return false;
       return (detail as readonly unknown[])[0] === pattern.name && isAt(pattern.of, node);
@@ -128,6 +129,7 @@ export class EventNames {
   }
 
   #describe({ what, node, other, name, detail }: TraceEntry): string {
+    // `world` stands for events of no single node. A straggler is a copy of a packet that arrives much later.
     const at = node === 0 ? 'world' : this.#nameOf(node);
     switch (what) {
       case 'receive':

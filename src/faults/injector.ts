@@ -75,9 +75,10 @@ export class FaultInjector {
   }
 
   /**
-   * Injects a fault, and returns false if no node fits its target. The IDs of its decisions begin with `decisionId`.
-   * `eventNode` is the node of the event that triggered the fault, or 0. `onInjected` is called when the fault begins.
-   * A swizzle (staggered clogs) may begin later, or never if the chaos phase ends first.
+   * Injects a fault, and returns false if no node fits its target. The IDs of its random decisions begin with
+   * `decisionId`. `eventNode` is the node of the event that triggered the fault, or 0. `onInjected` is called when the
+   * fault begins. A swizzle, which blocks the links of several nodes one by one, may begin later, or never if `freeze`
+   * comes first.
    */
   inject(action: FaultAction, decisionId: string, eventNode: NodeId, onInjected: () => void): boolean {
     this.#context.targets.eventNode = eventNode;

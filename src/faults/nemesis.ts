@@ -1,5 +1,5 @@
 /**
- * The nemesis carries out the fault plan: it decides when each rule injects its fault. A rule is one entry of a
+ * The nemesis (Jepsen's name for the fault injector) decides when each rule injects its fault. A rule is one entry of a
  * scenario's `faults:`, and `rule` below is its index. Faults of different rules may overlap. Random faults of packets,
  * disks and clocks are decided elsewhere.
  */
@@ -33,7 +33,7 @@ export interface NemesisOptions {
   readonly badCopies?: BadCopyBudget;
   /** By region name, for partitions by zone. */
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
-  /** For bursts. */
+  /** For the fault `burst`, in which a client sends many messages. */
   readonly sendMessage?: SendMessage;
   /** The last time for a fault of an `every` rule. */
   readonly chaosEndUs: number;
@@ -116,7 +116,10 @@ export class Nemesis {
     return this.#injector.disconnected;
   }
 
-  /** Schedules the first fault of every rule. Call it once. The times of rules and schedules count from `originUs`. */
+  /**
+   * Schedules the first fault of every rule. Call it once. The times of rules and of `scheduledFaults` count from
+   * `originUs`.
+   */
   start(originUs = 0): void {
     this.#originUs = originUs;
     if (this.#scheduled !== undefined) {
@@ -176,8 +179,8 @@ export class Nemesis {
   }
 
   /**
-   * Injects the fault after every other event of this microsecond. The run is then the same whether
-   * faults are planned one by one (by a seed) or all at the start (by a schedule).
+   * Injects the fault after every other event of this microsecond. The run is then the same whether faults are planned
+   * one by one (from a seed) or all at the start (from `scheduledFaults`).
    */
   #runLastInMicrosecond(inject: () => void): void {
     this.#waitingForIdle.push(inject);
@@ -244,9 +247,8 @@ export class Nemesis {
 }
 
 /**
- * Stable names for the rules of a fault plan, made of verb and target: `crash-leader`,
- * `partition-s1-to-clients`. Repeated ones get a number: `crash-leader/2`. The position in the file
- * does not matter, so a new rule changes no other.
+ * Stable names for the rules, made of verb and target: `crash-leader`, `partition-s1-to-clients`. Repeated ones get a
+ * number: `crash-leader/2`. The position in the file does not matter, so a new rule changes no other.
  */
 export function ruleLabels(rules: readonly FaultRule[]): readonly string[] {
   const counts = new Map<string, number>();
@@ -283,6 +285,7 @@ function targetLabel(target: Target): string {
   switch (target.kind) {
     case 'named':
       return target.names.join('+');
+    // `it` is the node of the triggering event.
     case 'it':
       return 'it';
     case 'one':

@@ -27,7 +27,8 @@ export const packetAspects = [
 
 /**
  * The wildcard pattern that matches similar decisions: one kind of packet on one link (`send s1>s3 append * loss`), one
- * kind of disk operation on one class of files (`write s2 log #* sector * kept`), one name of `host.random`.
+ * kind of disk operation on similarly named files (`write s2 log #* sector * kept`), or all random numbers that a
+ * process draws under one name.
  */
 export function patternOf(decisionId: string): string {
   const packet = /^(send \S+ \S+) (?:.* )?#\d+ ([^#]+)$/.exec(decisionId);

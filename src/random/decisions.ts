@@ -7,8 +7,8 @@ import type { Schedule } from './schedule.ts';
 
 /**
  * The only source of randomness in a run. A decision is an integer, looked up by its id. Its value depends only on the
- * schedule (seed and overrides) and the id, never on earlier decisions. So when the shrinker removes one fault, all
- * other decisions keep their values.
+ * schedule (a seed, and overrides that fix single values) and the id, never on earlier decisions. So when the shrinker
+ * removes one fault, all other decisions keep their values.
  */
 export class Decisions {
   /** Decisions about packets: a fast path that builds no id strings. */
@@ -44,7 +44,7 @@ export class Decisions {
     this.determined = options.record === true ? [] : undefined;
     this.#nowUs = options.nowUs ?? (() => 0);
     const { recorded } = this;
-    this.#record = recorded && ((made) => recorded.push({ ...made, atUs: this.#nowUs() }));
+    this.#record = recorded && ((decision) => recorded.push({ ...decision, atUs: this.#nowUs() }));
     this.packets = new PacketDecisions({
       key: seed === undefined ? undefined : deriveKey(seed, 'packets'),
       nameOf: options.nameOf,

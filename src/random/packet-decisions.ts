@@ -60,7 +60,11 @@ export class OccurrenceCounter {
   }
 }
 
-/** An aspect is one random decision about a packet. The numbers index the names in `packetAspects`. */
+/**
+ * An aspect is one random decision about a packet. The numbers index the names in `packetAspects`. `copy…` is about its
+ * duplicate, `straggle` about a copy that arrives much later, `grey…` about a slow and lossy link, and `order` about
+ * its place among the events of one microsecond.
+ */
 export const Aspect = {
   loss: 0,
   latency: 1,
@@ -94,7 +98,10 @@ export class PacketDecisions {
   readonly #nameOf: NodeNameLookup;
   readonly #overrides: Overrides;
   readonly #record: DecisionRecorder | undefined;
-  /** Whether `resolve` needs its slow path: without a seed, with overrides, or when recording. */
+  /**
+   * Whether `resolve` needs its slow path: without a seed, with overrides (values fixed for a replay), or when
+   * recording.
+   */
   readonly #needsLookup: boolean;
   #word = 0;
   #from = 0;

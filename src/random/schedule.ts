@@ -41,7 +41,7 @@ export interface Schedule {
   readonly overrides: readonly Override[];
   /** Replaces the operations of the workload. */
   readonly operations?: readonly ScheduledOperation[];
-  /** Replaces the times of the fault plan. */
+  /** Replaces the times at which the scenario's fault rules inject their faults. */
   readonly faults?: readonly ScheduledFault[];
   /** Ends the chaos phase (the time in which faults are injected) at this time, and cancels later faults. */
   readonly healAtUs?: number;

@@ -3,7 +3,7 @@
  * is `vacuous` if it has no violation, but too little happened to prove anything. The *nemesis* injects the faults.
  */
 import type { Violation } from '../contract/index.ts';
-import { catalogue, type Nemesis, randomFaultShares } from '../faults/index.ts';
+import { catalogue, type Nemesis, randomFaultRates } from '../faults/index.ts';
 import type { Expectation, Scenario } from '../scenario/index.ts';
 import { findingsOf, unexpectedFindings } from './expectation.ts';
 import type { RunResult, UnmetExpectation, Verdict } from './result.ts';
@@ -124,7 +124,7 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
     // nothing unless a replica is retired or loses its disk (`wipe`).
     addNamed('retire', (faults.get('retire') ?? 0) + (faults.get('wipe') ?? 0), false);
   }
-  for (const [name, ppm] of randomFaultShares(scenario)) {
+  for (const [name, ppm] of randomFaultRates(scenario)) {
     if (ppm > 0) addNamed(name, occurrencesOf(name, faults), true);
   }
   return configured;

@@ -1,8 +1,7 @@
 /**
  * Takes events from the queue and handles them at their nodes: a packet arrives, a timer fires, a disk operation
  * completes. Each event is logged before its handler runs, so an injected fault may crash the node in between. A queued
- * event is two integers: `word` encodes its kind and node, and `slot` is its index in the table of packets, timers or
- * disk completions.
+ * event is two integers: `kindAndNode`, and `slot`, its index in the table of packets, timers or disk completions.
  */
 import type { AnyPacket, NodeId } from '../contract/index.ts';
 import type { DiskCompletions, DiskOutcome } from './disk/context.ts';
@@ -47,8 +46,8 @@ export class EventDispatcher {
     this.#timers = options.timers;
     this.#completions = options.completions;
     this.#untilUs = options.untilUs;
-    this.serviceQueues = new ServiceQueues(options.queue, options.log, (node, word, slot) =>
-      this.#handle(node, word, slot),
+    this.serviceQueues = new ServiceQueues(options.queue, options.log, (node, kindAndNode, slot) =>
+      this.#handle(node, kindAndNode, slot),
     );
   }
 
@@ -60,24 +59,28 @@ export class EventDispatcher {
     const queue = this.#queue;
     if (!queue.pop()) return 'idle';
     if (queue.nowUs > this.#untilUs) return 'virtual-time';
-    const { a: word, b: slot } = queue;
-    const kind = kindOf(word);
+    const { a: kindAndNode, b: slot } = queue;
+    const kind = kindOf(kindAndNode);
     if (kind === QueuedEvent.callback) {
       queue.runCallback(slot);
       return undefined;
     }
-    const node = this.#nodes[nodeOf(word)] as SimNode;
-    if (queue.drawsOrder && kind === QueuedEvent.timer && node.timers?.isDeferred(this.#timers.get(slot)) === true) {
+    const node = this.#nodes[nodeOf(kindAndNode)] as SimNode;
+    if (
+      queue.hasRandomOrder &&
+      kind === QueuedEvent.timer &&
+      node.timers?.isDeferred(this.#timers.get(slot)) === true
+    ) {
       return undefined;
     }
-    if (!node.hasQueue) this.#handle(node, word, slot);
-    else if (kind === QueuedEvent.disk) this.#completeForQueue(node, word, slot);
-    else this.serviceQueues.enqueue(node, word, slot);
+    if (!node.hasQueue) this.#handle(node, kindAndNode, slot);
+    else if (kind === QueuedEvent.disk) this.#completeAndQueueCallback(node, kindAndNode, slot);
+    else this.serviceQueues.enqueue(node, kindAndNode, slot);
     return undefined;
   }
 
-  #handle(node: SimNode, word: number, slot: number): void {
-    const kind = kindOf(word);
+  #handle(node: SimNode, kindAndNode: number, slot: number): void {
+    const kind = kindOf(kindAndNode);
     if (kind === QueuedEvent.packet) this.#deliverPacket(node, slot);
     else if (kind === QueuedEvent.timer) this.#fireTimer(node, this.#timers.get(slot));
     else this.#deliverDiskOutcome(node, slot);
@@ -147,11 +150,11 @@ export class EventDispatcher {
   }
 
   /** The disk does not wait for a paused or slow process: the operation completes now, and only the callback waits. */
-  #completeForQueue(node: SimNode, word: number, slot: number): void {
+  #completeAndQueueCallback(node: SimNode, kindAndNode: number, slot: number): void {
     const completion = this.#completions.get(slot);
     const outcome = this.#completeDiskOperation(node, slot);
     if (outcome === undefined) return;
-    this.serviceQueues.enqueue(node, word, this.#completions.add({ ...completion, complete: () => outcome }));
+    this.serviceQueues.enqueue(node, kindAndNode, this.#completions.add({ ...completion, complete: () => outcome }));
   }
 
   /** Undefined when the disk stalls, or when the process that issued the operation is gone. */
@@ -168,6 +171,7 @@ export class EventDispatcher {
 
   #reportTampering(from: NodeId, packet: AnyPacket): void {
     const description = `somebody changed the bytes of a packet ${packet.kind} from ${this.#nodes[from]?.name} after it was sent`;
+    // `impure` names the broken rule: a packet must not change after it was sent.
     this.#log.recordContractViolation(from, { clause: 'impure', description });
   }
 }

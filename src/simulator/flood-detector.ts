@@ -1,6 +1,7 @@
 /**
  * Detects a flood: packets and timers that keep causing more of them, so that very many events happen in little virtual
- * time while processes report little. Without this check, such a run would continue to its event limit.
+ * time while processes report little progress, such as deliveries. Without this check, such a run would continue to its
+ * event limit.
  */
 import type { EventLog } from './engine/event-log.ts';
 import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
@@ -11,7 +12,7 @@ import type { Timers } from './nodes/timers.ts';
 const windowUs = 100_000;
 /**
  * The budget of events per window: a base amount, plus some per pair of nodes (all may connect at once), plus some per
- * observation that a process reports. A run that exceeds the budget is flooded.
+ * report of a process. A run that exceeds the budget is flooded.
  */
 const [floodEvents, eventsPerPair, eventsPerReport] = [50_000, 10, 100];
 const eventsBetweenChecks = 10_000;
@@ -44,20 +45,20 @@ export class FloodDetector {
   describePending(): readonly string[] {
     const { queue } = this.#parts;
     const counts = new Map<string, number>();
-    queue.forEach((_timeUs, word, slot) => {
-      const name = this.#describe(word, slot);
+    queue.forEach((_timeUs, kindAndNode, slot) => {
+      const name = this.#describe(kindAndNode, slot);
       if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
     });
     const byCount = [...counts].sort(([, one], [, other]) => other - one);
     return byCount.slice(0, maxListed).map(([name, count]) => `${count} × ${name}`);
   }
 
-  /** `word` encodes the kind and the node of a queued event, and `slot` is its index in the table for that kind. */
-  #describe(word: number, slot: number): string | undefined {
+  /** `slot` is the event's index in the table for its kind. */
+  #describe(kindAndNode: number, slot: number): string | undefined {
     const { inFlight, nodes, timers } = this.#parts;
-    const kind = kindOf(word);
+    const kind = kindOf(kindAndNode);
     if (kind === QueuedEvent.callback) return undefined;
-    const { name } = nodeWithId(nodes, nodeOf(word));
+    const { name } = nodeWithId(nodes, nodeOf(kindAndNode));
     if (kind === QueuedEvent.disk) return `a disk operation of ${name}`;
     if (kind === QueuedEvent.timer) return `timer ${timers.get(slot).name} of ${name}`;
     return `${inFlight.packet(slot).kind} from ${nodeWithId(nodes, inFlight.from(slot)).name} to ${name}`;

@@ -121,7 +121,7 @@ export class Simulator {
     return this.#log.digest;
   }
 
-  /** The host of the process whose handler runs; undefined between events. */
+  /** The API object of the process whose handler runs; undefined between events. */
   get runningHost(): unknown {
     return this.#runner.runningHost;
   }
@@ -234,6 +234,7 @@ export class Simulator {
     }
   }
 
+  /** A flood: packets and timers keep causing more of them, while virtual time barely passes. */
   #endIfFlooded(): void {
     const description = this.#floods.findFlood();
     if (description === undefined) return;
@@ -255,11 +256,13 @@ export interface SimulatorOptions {
   /** Initial disks, in the order of the layout. */
   readonly initialFiles?: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly codec?: Codec<AnyPacket> | undefined;
-  /** The observations that the protocol declares, including the required ones; default: all. */
+  /**
+   * The kinds of reports (such as `delivered`) that the protocol declares, including the required ones; default: all.
+   */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
   /** The names of the coverage points that the protocol may report with `sometimes`; default: any. */
   readonly sometimes?: readonly string[] | undefined;
-  /** Whether the positions of a room's messages are 1, 2, 3 and so on, or may have gaps (`sparse`). */
+  /** Whether the sequence numbers of a room's messages are 1, 2, 3 and so on, or may have gaps (`sparse`). */
   readonly positions?: 'consecutive' | 'sparse' | undefined;
   /** Whether packets travel as encoded bytes. Needs `codec`. */
   readonly encodesPackets?: boolean | undefined;
@@ -274,7 +277,7 @@ export interface SimulatorOptions {
   readonly tracer?: Tracer | undefined;
   /** Called between batches of events. Must not change the run. */
   readonly betweenBatches?: (() => void) | undefined;
-  /** The checkpoints that the digest keeps. */
+  /** The events after which the running hash of the run is saved, to find where two runs diverge. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Keeps a hash of each process's inputs, from which `stateHasher` computes the state of the run. */
   readonly keepsHistories?: boolean | undefined;

@@ -9,8 +9,9 @@ import type { Timers } from './nodes/timers.ts';
 /**
  * A hash of the state of a run: the time, the history of each process (its inputs since it booted), each disk with its
  * pending operations, and every pending event with its time. Two runs of one scenario in the same state stay equal as
- * long as their decisions are equal. Computed from scratch at each call, so that only exhaustive search pays for it.
- * Left out: link faults, slowed processes, changed clocks, and the order of a rescheduled timer within its microsecond.
+ * long as their random decisions are equal. Computed from scratch at each call, so that only exhaustive search pays for
+ * it. Left out: link faults, slowed processes, changed clocks, and the order of a rescheduled timer within its
+ * microsecond.
  */
 export class StateHasher {
   readonly #run: RunParts;
@@ -36,8 +37,8 @@ export class StateHasher {
       state.add(node.disk.digest);
     }
     const pending: PendingEvent[] = [];
-    queue.forEach((timeUs, word, slot) => {
-      const one = this.#pendingEvent(timeUs, word, slot);
+    queue.forEach((timeUs, kindAndNode, slot) => {
+      const one = this.#pendingEvent(timeUs, kindAndNode, slot);
       if (one !== undefined) pending.push(one);
     });
     // A stable sort: events of the same time keep their order.
@@ -49,28 +50,28 @@ export class StateHasher {
     return (state.a >>> 0) * 2 ** 21 + (state.b >>> 11);
   }
 
-  /**
-   * `word` encodes the event's kind and node, and `slot` is its index in the table for that kind. Undefined for an
-   * event that will have no effect.
-   */
-  #pendingEvent(timeUs: number, word: number, slot: number): PendingEvent | undefined {
+  /** `slot` is the event's index in the table for its kind. Undefined for an event that will have no effect. */
+  #pendingEvent(timeUs: number, kindAndNode: number, slot: number): PendingEvent | undefined {
     const { inFlight, timers, completions, nodes } = this.#run;
-    switch (kindOf(word)) {
+    switch (kindOf(kindAndNode)) {
       case QueuedEvent.packet:
-        return { timeUs, contentHash: hashAppend(hashAppend(word, inFlight.from(slot)), inFlight.contentHash(slot)) };
+        return {
+          timeUs,
+          contentHash: hashAppend(hashAppend(kindAndNode, inFlight.from(slot)), inFlight.contentHash(slot)),
+        };
       case QueuedEvent.timer: {
         const { isArmed, queuedUs, fireAtUs, name } = timers.get(slot);
         if (!isArmed || queuedUs !== timeUs) return undefined;
-        return { timeUs: fireAtUs, contentHash: hashAppend(word, hashString(name)) };
+        return { timeUs: fireAtUs, contentHash: hashAppend(kindAndNode, hashString(name)) };
       }
       case QueuedEvent.disk: {
         const { incarnation, requestHash } = completions.get(slot);
-        const node = nodes[nodeOf(word)];
+        const node = nodes[nodeOf(kindAndNode)];
         if (node?.state === 'down' || node?.incarnation !== incarnation) return undefined;
-        return { timeUs, contentHash: hashAppend(word, requestHash) };
+        return { timeUs, contentHash: hashAppend(kindAndNode, requestHash) };
       }
       default:
-        return { timeUs, contentHash: word };
+        return { timeUs, contentHash: kindAndNode };
     }
   }
 }

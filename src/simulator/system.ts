@@ -1,11 +1,11 @@
-/** The subject of a run: a protocol, or the programs of a scenario. The type is internal; users write a `Protocol`. */
+/** The system under test: a protocol, or the programs of a scenario. The type is internal; users write a `Protocol`. */
 import type { AnyPacket, NodeId, NodeSpec, Protocol, Topology } from '../contract/index.ts';
 import type { Machine, MachineHost } from './nodes/machine.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
 
 /** Every `Protocol` is a system under test. `programSystem` makes the other kind. */
 export interface SystemUnderTest extends Omit<Protocol, 'layout'> {
-  /** Each run calls this once, so the nodes may hold state of the run. */
+  /** Lists the nodes. Each run calls this once, so the nodes may hold state of the run. */
   layout(topology: Topology): readonly SimNodeSpec[];
   /** The names of its coverage points (`observe.sometimes`) are not known before the run. */
   readonly hasUnknownSometimes?: boolean;

@@ -2,7 +2,7 @@
  * Generates a random scenario for a protocol. First it draws the focus (the features to boost) and a cluster. A
  * profiling run measures that cluster, and workload and faults are scaled to fit.
  */
-import { randomFaultShares } from '../../faults/index.ts';
+import { randomFaultRates } from '../../faults/index.ts';
 import { layOut, SetupError, topologyOf } from '../../run/index.ts';
 import { checkNodeNames, nodesByRegionOf } from '../../run/layout.ts';
 import { Draws, duration, type Section } from '../draws.ts';
@@ -36,7 +36,7 @@ export function drawProtocolRun(subject: ChaosSubject, seed: string): Section {
   const within = duration(deadlineUs);
   const longestUs = 2 * durationUs + 10 * deadlineUs;
   // These get `atLeast: 0`: the run is valid even if they never happen.
-  const optional = [...randomFaultShares(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
+  const optional = [...randomFaultRates(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsOnlyQuorum =
     draws.part('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && canSpareReplicas(profile);
   return withDrawn(data, {

@@ -1,4 +1,7 @@
-/** Helpers for all kinds of faults: resolves targets to nodes, draws durations, and schedules the end of a fault. */
+/**
+ * Helpers for all kinds of faults: resolves targets (such as `leader`) to nodes, draws durations, and schedules the end
+ * of a fault. Each random choice is a decision with an ID, by which a replay can fix its value.
+ */
 
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { type Decisions, uniformBelow } from '../../random/index.ts';
@@ -42,7 +45,7 @@ export class FaultContext {
     this.targets = new TargetResolver(simulator, cluster);
   }
 
-  /** Ends the chaos phase: no scheduled callback runs from now on. */
+  /** Ends fault injection: no scheduled callback runs from now on. */
   freeze(): void {
     this.#isFrozen = true;
   }
@@ -136,7 +139,7 @@ export interface SimulatorControl {
   /** The number of events so far. */
   readonly events: number;
   readonly decisions: Decisions;
-  /** The host whose handler is running; undefined between handlers. */
+  /** The API object of the process whose handler is running; undefined between handlers. */
   readonly runningHost: unknown;
   readonly counters: Counters;
   /** By id. */
@@ -198,10 +201,10 @@ class TargetResolver {
   /**
    * The nodes that the target means now and that are eligible; empty if there are none.
    *
-   * A node is drawn from all nodes that the target could mean, in any state. If the drawn node is
-   * not eligible, the next one in layout order is taken. So a decision keeps its value when another
-   * fault is removed. If no leader is known, `leader` draws a replica of the shard. If no gateway
-   * is known, `gateway-of` draws a gateway, or a replica if there are none.
+   * A node is drawn from all nodes that the target could mean, in any state. If the drawn node is not eligible, the
+   * next one by node id is taken. So a decision keeps its value when another fault is removed. If no leader is known,
+   * `leader` draws a replica of the shard. If no gateway is known, `gateway-of` draws a gateway, or a replica if there
+   * are none.
    *
    * Decision IDs: `decisionId` for one node (default 0: the leader, or the first node), `… 2` for
    * the second node of a minority or majority, `… shard`, and `… client` for the client of
@@ -212,7 +215,7 @@ class TargetResolver {
   resolve(target: Target, decisionId: string, isEligible: IsEligible): readonly NodeId[] {
     switch (target.kind) {
       case 'it': {
-        const eventNode = this.#fromStateOrSchedule(`${decisionId} it`, this.eventNode);
+        const eventNode = this.#fromStateOrReplay(`${decisionId} it`, this.eventNode);
         return idsOf(this.#nodes.filter((node) => node.id === eventNode && isEligible(node)));
       }
       case 'named':
@@ -294,12 +297,10 @@ class TargetResolver {
       const nodeDecisionId = chosen.length === 0 ? decisionId : `${decisionId} ${chosen.length + 1}`;
       const first = pool.find((node) => node.id === preferred?.id && isFree(node));
       // The node that the cluster state selects is a separate decision, so that the draw depends only on its ID.
-      const scheduled =
-        preferred === undefined
-          ? 0
-          : this.#fromStateOrSchedule(`${nodeDecisionId} ${preferred.reason}`, first?.id ?? 0);
+      const replayed =
+        preferred === undefined ? 0 : this.#fromStateOrReplay(`${nodeDecisionId} ${preferred.reason}`, first?.id ?? 0);
       const draw = (word: number) => (pool[uniformBelow(word, pool.length)] as FaultTarget).id;
-      const drawn = scheduled || this.#simulator.decisions.decideNode(nodeDecisionId, draw);
+      const drawn = replayed || this.#simulator.decisions.decideNode(nodeDecisionId, draw);
       const index = pool.findIndex((node) => node.id === drawn);
       const candidates = index < 0 ? pool : [...pool.slice(index), ...pool.slice(0, index)];
       chosen.push((candidates.find(isFree) as FaultTarget).id);
@@ -307,10 +308,10 @@ class TargetResolver {
     return chosen;
   }
 
-  /** The node that the state selects, unless the schedule names another. */
-  #fromStateOrSchedule(decisionId: string, id: NodeId): NodeId {
-    const scheduled = this.#simulator.decisions.decideNode(decisionId, () => 0);
-    if (scheduled !== 0) return scheduled;
+  /** The node that the state selects, unless a replay fixes another. */
+  #fromStateOrReplay(decisionId: string, id: NodeId): NodeId {
+    const replayed = this.#simulator.decisions.decideNode(decisionId, () => 0);
+    if (replayed !== 0) return replayed;
     if (id !== 0) this.#simulator.decisions.recordDetermined(decisionId, id);
     return id;
   }

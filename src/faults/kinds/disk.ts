@@ -1,6 +1,7 @@
 /**
- * Faults of disks: stalls, full disks, bit rot, and rolled-back files. With `spares: budget`, bit rot stays within the
- * damage that the protocol claims to tolerate, and never hits the data of the latest sync.
+ * Faults of disks: stalls, full disks, bit rot, and rolled-back files. The option `spares` says which data bit rot
+ * avoids: `nothing`, `last-batch` (the data of the latest sync), or `budget` (also any damage beyond what the protocol
+ * claims to tolerate).
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -120,7 +121,8 @@ export class DiskInjector {
   }
 
   /**
-   * The decision is a fraction in units of 2^-32, because the bound depends on other faults, and a decision must not.
+   * Records the random choice as a fraction, in units of 2^-32. The bound depends on other faults, and the recorded
+   * value must stay the same when shrinking removes one.
    */
   #drawBelow(bound: number, decisionId: string): number {
     return uniformBelow(

@@ -44,8 +44,8 @@ export class LinkInjector {
   }
 
   /**
-   * The IDs of its random decisions end with those of `PartitionShapes`, `lasts` (the duration), and those listed at
-   * the methods below.
+   * The IDs of its random decisions end with `lasts` (the duration), or with a suffix that the methods below list as
+   * "Decision IDs".
    */
   #inject(action: Exclude<LinkAction, SwizzleAction>, decisionId: string): boolean {
     const isInjected = this.#begin(action, decisionId);
@@ -83,6 +83,7 @@ export class LinkInjector {
   #clogNode(id: NodeId, thirdUs: number, decisionId: string, onClogged: () => void): void {
     const { simulator } = this.#context;
     const { name } = this.#context.node(id);
+    // A spare is a client that boots only for the final read, so no fault hits it.
     const others = simulator.nodes.flatMap((node) =>
       node === undefined || node.id === id || node.spec.isSpare ? [] : [node.id],
     );
@@ -231,8 +232,8 @@ class PartitionShapes {
    * The links of a partition; empty if a side has no nodes. Sides and ring positions are drawn per node, so they stay
    * the same when another node or fault is removed.
    *
-   * Decision IDs: `target`, `other` for the second side, `side NODE` for a bridge or split, `place NODE` for a ring,
-   * `zone` for any zone.
+   * Decision IDs: `target`, `other` for the second side, `side NODE` for a bridge or split, `place NODE` for the
+   * position in a ring, `zone` for any zone.
    */
   of(cut: CutShape, decisionId: string): readonly OneWayLinks[] {
     switch (cut.kind) {

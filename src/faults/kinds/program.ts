@@ -1,4 +1,4 @@
-/** Faults that apply only to programs: signals, and rolling deploys. */
+/** Faults that apply only to programs (unmodified services and clients): signals, and rolling deploys. */
 import type { NodeId } from '../../contract/index.ts';
 import type { DeployAction, SignalAction, Target } from '../../scenario/types.ts';
 import { drawInRange, type FaultContext, type FaultTarget, type Injectors, isRunning, parameterId } from './context.ts';
@@ -37,7 +37,9 @@ export class ProgramInjector {
     return targetIds.length > 0;
   }
 
-  /** Decision IDs: `target`, `grace` and `lasts`. The name of a program means all its copies. */
+  /**
+   * The IDs of its random decisions end with `target`, `grace` and `lasts`. The name of a program means all its copies.
+   */
   #deploy(action: DeployAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const target: Target =

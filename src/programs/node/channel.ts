@@ -6,7 +6,7 @@ import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ClockReadings, GuestState, MachineEvent, SystemCalls } from '../machine/guest.ts';
 import type { ModuleCalls } from './modules/calls.ts';
 
-// Captured early: the determinism guard bans these in simulated code, and programs get a virtual `wait`.
+// Captured early: the simulator later bans these in protocol code, and programs get a virtual `wait`.
 const { load, notify, store, wait } = Atomics;
 const receive = receiveMessageOnPort;
 
@@ -20,7 +20,7 @@ export interface ThreadCalls extends SystemCalls {
 
 /** One event for the process to handle, and the time at which it happens. */
 export type Step = readonly [event: MachineEvent, clocks: ClockReadings];
-export type Call = [subject: keyof ThreadCalls, name: string, ...parameters: unknown[]];
+export type Call = [group: keyof ThreadCalls, name: string, ...parameters: unknown[]];
 
 /** The thread gets a reply to the last message of its turn: the result of a call, or the next step. */
 export type ThreadMessage = Call | GuestState;

@@ -1,4 +1,7 @@
-/** Runs a Node program on a simulated machine. Each process gets a new worker thread, which is never reused. */
+/**
+ * Runs a Node program as the guest of a simulated machine. Each process gets a new worker thread, which is never
+ * reused. That thread and the simulator's thread take turns: only one of them runs at a time.
+ */
 import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessImage, SystemCalls } from '../machine/guest.ts';
 import { type Call, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
@@ -65,9 +68,9 @@ export class NodeGuest implements Guest {
     }
   }
 
-  #execute([subject, name, ...parameters]: Call): unknown {
+  #execute([group, name, ...parameters]: Call): unknown {
     if (++this.#callCount % callsPerCheck === 0) this.#check(0);
-    const calls = this.#calls[subject];
+    const calls = this.#calls[group];
     return Reflect.apply(Reflect.get(calls, name), calls, parameters);
   }
 

@@ -29,7 +29,7 @@ const firstReportMs = 100;
 
 /** The tries for one stack sample. A report taken between two microtasks has no stack. */
 const maxReports = 10;
-const maxLastReports = 100;
+const maxReportsAtLimit = 100;
 
 /** The part of a diagnostic report that has the stacks of worker threads. */
 interface Report {
@@ -68,7 +68,7 @@ export class Watchdog {
     this.#usedMs = usedMs;
     if (usedMs > Math.min(this.#nextReportMs, this.#limitMs)) {
       this.#nextReportMs *= 2;
-      this.#sampleStack(usedMs > this.#limitMs ? maxLastReports : maxReports);
+      this.#sampleStack(usedMs > this.#limitMs ? maxReportsAtLimit : maxReports);
     }
     if (usedMs > this.#limitMs) this.#end(`does not become idle within ${this.#limitMs / 1_000} s of processor time`);
     if (process.memoryUsage.rss() - this.#startBytes > growthBytes) this.#end('takes more and more memory');

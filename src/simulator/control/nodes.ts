@@ -41,7 +41,7 @@ export class NodeControl {
     this.#runner = hostParts.runner;
   }
 
-  /** Boots a node that is down and not retired. A program first waits for the programs in its `after`. */
+  /** Boots a node that is down and not retired (permanently removed). A program first waits for its dependencies. */
   restart(id: NodeId): void {
     const node = this.#node(id);
     if (node.state !== 'down' || node.retired) return;
@@ -135,7 +135,7 @@ export class NodeControl {
     this.#runner.run(node, 'signal', name, () => node.machine?.kernel.signal(name, restartUs));
   }
 
-  /** SIGTERM, then SIGKILL when the grace period or the chaos phase ends, then a restart. */
+  /** SIGTERM, then SIGKILL when the grace period ends or all faults are healed, then a restart. */
   terminate(id: NodeId, graceUs: number, restartUs: number): void {
     const node = this.#node(id);
     if (node.state === 'down' || node.isTerminating) return;

@@ -26,7 +26,7 @@ export class RestartBackoff {
     return Math.max(restartUs, Math.min(restartUs * (1 << doublings), maxBackoffUs));
   }
 
-  /** Failures during the chaos phase must not delay the recovery. */
+  /** Called when all faults end: the failures that they caused must not delay the recovery. */
   reset(): void {
     this.#failures.clear();
   }

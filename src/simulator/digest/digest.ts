@@ -34,7 +34,7 @@ const MAX_CHECKPOINTS = 4096;
 
 /**
  * A hash that identifies a run. It covers the time, kind, nodes, content and details of each event. A random packet
- * loss and a loss forced by an override hash the same. Checkpoints show where two runs diverge without storing either
+ * loss and a loss that a replay forces hash the same. Checkpoints show where two runs diverge without storing either
  * run. Not cryptographic.
  */
 export class RunDigest {

@@ -82,7 +82,7 @@ export function finishRecordHash(sum: number, properties: number): number {
   return mix32(sum ^ (RECORD + properties));
 }
 
-/** Digest tags for details of an event. They differ from the numbers of event kinds and of `observations`. */
+/** Tags for the details of an event in the hash of a run. Event kinds and reports of processes use other numbers. */
 export const DigestTag = { disk: 47, violation: 48 } as const;
 
 /** Hashes the message id and the bytes. Bytes from a packet were already hashed when it was sent. */

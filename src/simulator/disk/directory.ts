@@ -49,7 +49,7 @@ export class DiskDirectory {
     return this.#durable;
   }
 
-  /** The ids of the decisions about unsynced names at a power loss. */
+  /** The ids of the random decisions about unsynced names at a power loss. */
   get powerLossDecisions(): readonly string[] {
     return this.#changes.map(({ operationId }) => `${operationId} name kept`);
   }
@@ -152,8 +152,8 @@ function applyNameChange({ removes, adds }: NameChange, names: Map<string, DiskF
 const maxCached = 1024;
 
 /**
- * Validates file names and finds their class: the name with its numbers masked. Decision ids contain the class, so they
- * stay the same when a log rotates more or less often.
+ * Validates file names and finds their class: the name with its numbers masked. The ids of random decisions contain the
+ * class, so they stay the same when a log rotates more or less often.
  */
 export class FileNames {
   readonly #classes = new Map<string, string>();

@@ -1,9 +1,7 @@
 /**
- * A node's disk: files by name behind a write-back cache. An operation takes effect in the cache when it
- * completes, and a sync makes it durable. A crash keeps the cache. A power loss keeps or loses each
- * unsynced change, sector by sector and name by name; the default is to keep all, so that a reduced
- * counterexample lists the losses that matter. Random faults of single operations are in
- * `operations.ts`.
+ * A node's disk: files by name behind a write-back cache. An operation takes effect in the cache when it completes, and
+ * a sync makes it durable. A crash keeps the cache. A power loss keeps or loses each unsynced change, sector by sector
+ * and name by name; the default is to keep all, so that a shrunk failure lists only the losses that matter.
  */
 
 import type { Disk } from '../../contract/index.ts';
@@ -33,7 +31,10 @@ export interface DiskModel {
   readonly faults?: DiskFaults;
 }
 
-/** The bytes that bit rot may corrupt. The last batch is the data of the last sync in the file's class (`log-#`). */
+/**
+ * The bytes that bit rot may corrupt. The last batch is the data of the last sync in the file's class: all files whose
+ * names differ only in their numbers (`log-#`).
+ */
 export interface RotTarget {
   readonly file: string;
   readonly excludesLastBatch: boolean;
@@ -47,7 +48,7 @@ export interface UnsyncedChanges {
   readonly inFlight: number;
 }
 
-/** The decisions that a power loss would make now. */
+/** The random decisions that a power loss would make now. */
 export interface PowerLossDecisions {
   /** The ids of the decisions `… kept`: whether an unsynced sector, truncation or name survives. */
   readonly kept: readonly string[];
@@ -115,7 +116,7 @@ export class SimDisk {
   /** The cache is gone: each unsynced change is kept or lost. */
   losePower(): void {
     if (this.#created === undefined) return;
-    const { operations, directory, feed } = this.#created;
+    const { operations, directory, changeFeed } = this.#created;
     operations.crash();
     const { faultInjector } = this.#created;
     const loss: PowerLoss = {
@@ -128,9 +129,9 @@ export class SimDisk {
     // A file with a new name is reported as a whole, after all its sectors are decided.
     for (const [name, file] of directory.durable()) {
       const changes = file.losePower(loss);
-      if (!names.added.has(name)) feed.changed(file, changes);
+      if (!names.added.has(name)) changeFeed.changed(file, changes);
     }
-    feed.renamed(names);
+    changeFeed.renamed(names);
   }
 
   /** Removes all data, and all operations in flight. The `DurableChangeListener` is not notified. */
@@ -291,11 +292,11 @@ export class SimDisk {
   }
 
   #format(name: string, bytes: Uint8Array): void {
-    const { names, directory, feed, sectorBytes } = this.#parts();
+    const { names, directory, changeFeed, sectorBytes } = this.#parts();
     names.classOf(name);
     const file = new DiskFile(sectorBytes, bytes);
     directory.format(name, file);
-    feed.changed(file, [file.reportedContent()]);
+    changeFeed.changed(file, [file.reportedContent()]);
   }
 
   get #files(): StoredFiles | undefined {
@@ -311,7 +312,7 @@ export class SimDisk {
       directory: new DiskDirectory(),
       operations: new DiskOperations(this.#node, latency, this.#context, faultInjector),
       names: new FileNames(),
-      feed: new DurableChangeFeed(this.#node, this.#context),
+      changeFeed: new DurableChangeFeed(this.#node, this.#context),
       faultInjector,
       lastBatches: new Map(),
       isFull: false,

@@ -129,7 +129,7 @@ export class DiskFile {
     return [...this.#dirty.all(), -1, ...sizes].reduce(hashAppend, digest);
   }
 
-  /** The ids of the decisions about unsynced changes at a power loss. */
+  /** The ids of the random decisions about unsynced changes at a power loss. */
   get powerLossDecisions(): readonly string[] {
     const sectors = this.#dirty.all().map((sector) => `${sectorIdOf(sector, this.#dirty.get(sector)!)} kept`);
     return [...this.#truncations.map(({ operationId }) => `${operationId} kept`), ...sectors];
@@ -284,15 +284,15 @@ export class DiskFile {
     sectors: readonly number[],
     writes: readonly (CachedWrite | undefined)[],
   ): readonly SectorRange[] {
-    const landed = new Map<number, Uint8Array>();
+    const bytesByTarget = new Map<number, Uint8Array>();
     for (const [nth, sector] of sectors.entries()) {
       const from = sector * this.#sectorBytes;
       const sectorRange = sectorRanges.find((each) => each.from <= from && from < each.from + each.bytes.length)!;
       const bytes = sectorRange.bytes.subarray(from - sectorRange.from, from - sectorRange.from + this.#sectorBytes);
       const write = writes[nth];
-      landed.set(write === undefined ? sector : sector - write.firstSector + write.targetSector, bytes);
+      bytesByTarget.set(write === undefined ? sector : sector - write.firstSector + write.targetSector, bytes);
     }
-    const inOrder = [...landed].sort(([a], [b]) => a - b);
+    const inOrder = [...bytesByTarget].sort(([a], [b]) => a - b);
     return inOrder.map(([sector, bytes]) => ({ from: sector * this.#sectorBytes, bytes }));
   }
 

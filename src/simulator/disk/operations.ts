@@ -19,9 +19,9 @@ export interface DiskOwner {
   readonly name: string;
 }
 
-/** The operations of one kind on one class of files, over all incarnations. */
+/** The operations of one kind on files that differ only in their numbers, across restarts. */
 interface OperationSeries {
-  /** `write s2 log-#`. */
+  /** Kind, node and masked file name: `write s2 log-#`. */
   readonly name: string;
   readonly kindHash: number;
   count: number;
@@ -38,9 +38,9 @@ export interface DiskResult<Value> {
 
 export interface DiskOperation<Value> {
   readonly kind: OperationKind;
-  /** The file's class (`log-#`, see `FileNames`); part of the operation's decision ids. */
-  readonly subject: string;
-  /** Its arguments without the callback, for the digest. */
+  /** The file's name with its numbers masked (`log-#`). Part of the ids of the operation's random decisions. */
+  readonly fileClass: string;
+  /** Its arguments without the callback, for the hash of the run. */
   readonly inputs: readonly unknown[];
   /** Called at most once. */
   effect(operationId: string): DiskResult<Value>;
@@ -96,7 +96,7 @@ export class DiskOperations {
   /** Begins an operation. Its effect and then `done` follow, unless a crash comes first. */
   issue<Value>(incarnation: number, operation: DiskOperation<Value>, done: DiskCallback<Value>): void {
     const { kind } = operation;
-    const series = this.#seriesOf(kind, operation.subject);
+    const series = this.#seriesOf(kind, operation.fileClass);
     series.count++;
     // `write s2 log-# #17`: the 17th write to a file of that class on s2.
     const operationId = `${series.name} #${series.count}`;
@@ -120,8 +120,8 @@ export class DiskOperations {
   }
 
   /** The id for a change that takes effect at once. */
-  nextId(kind: OperationKind, subject: string): string {
-    const series = this.#seriesOf(kind, subject);
+  nextId(kind: OperationKind, fileClass: string): string {
+    const series = this.#seriesOf(kind, fileClass);
     return `${series.name} #${++series.count}`;
   }
 
@@ -169,6 +169,7 @@ export class DiskOperations {
     this.#inFlight.clear();
     for (const { operationId, operation } of inFlight) {
       if (readOnlyKinds.has(operation.kind)) continue;
+      // `landed`: whether the operation took effect before the crash.
       if (this.#context.decisions.decide(`${operationId} landed`, 1, (word) => uniformBelow(word, 2)) === 1)
         operation.effect(operationId);
     }
@@ -184,18 +185,18 @@ export class DiskOperations {
     if (mode === 0) return operation.effect(operationId);
     if (operation.fail !== undefined) operation.fail(mode);
     else if (mode === 2) operation.effect(operationId);
-    const message = `the device failed at ${operation.kind} ${operation.subject}`;
+    const message = `the device failed at ${operation.kind} ${operation.fileClass}`;
     return { error: { code: 'io', message }, value: operation.emptyValue };
   }
 
-  #seriesOf(kind: OperationKind, subject: string): OperationSeries {
-    const kinds = getOrCreate(this.#series, subject, () => new Map<OperationKind, OperationSeries>());
+  #seriesOf(kind: OperationKind, fileClass: string): OperationSeries {
+    const kinds = getOrCreate(this.#series, fileClass, () => new Map<OperationKind, OperationSeries>());
     let series = kinds.get(kind);
     if (series === undefined) {
       const latency = this.#latency;
       const scale = (us: number) => Math.trunc((us * latencyHalves[kind]) / 2);
       series = {
-        name: `${kind} ${this.#node.name} ${subject}`,
+        name: `${kind} ${this.#node.name} ${fileClass}`,
         kindHash: hashString(kind),
         count: 0,
         defaultUs: scale(latency.medianUs),

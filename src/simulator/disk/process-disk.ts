@@ -16,9 +16,9 @@ export interface DiskParts {
   readonly directory: DiskDirectory;
   readonly operations: DiskOperations;
   readonly names: FileNames;
-  readonly feed: DurableChangeFeed;
+  readonly changeFeed: DurableChangeFeed;
   readonly faultInjector: DiskFaultInjector;
-  /** By file class (`log-#`): the sectors that the last sync made durable. */
+  /** By file class (the name with its numbers masked, `log-#`): the sectors that the last sync made durable. */
   readonly lastBatches: Map<string, LastBatch>;
   /** While full, no file grows, and none is created. */
   isFull: boolean;
@@ -29,7 +29,7 @@ export function lastSafeBatch(last: LastBatch | undefined): LastBatch | undefine
   return last?.file.durableName === undefined ? last?.previous : last;
 }
 
-/** The sectors that one sync made durable. */
+/** A batch: the sectors that one sync made durable. */
 export interface LastBatch {
   /** The fallback while the name of `file` is not durable: the latest batch in a file with a durable name. */
   readonly previous?: LastBatch | undefined;
@@ -55,7 +55,7 @@ export class ProcessDisk implements Disk {
     this.#check('list');
     const { directory } = this.#parts();
     this.#issue(
-      { kind: 'list', subject: 'directory', inputs: [], emptyValue: [], effect: () => succeeded(directory.list()) },
+      { kind: 'list', fileClass: 'directory', inputs: [], emptyValue: [], effect: () => succeeded(directory.list()) },
       done,
     );
   };
@@ -63,18 +63,18 @@ export class ProcessDisk implements Disk {
   readonly size = (file: string, done: DiskCallback<number>): void => {
     this.#check('size');
     const { names, directory } = this.#parts();
-    const subject = names.classOf(file);
+    const fileClass = names.classOf(file);
     const effect = () => {
       const found = directory.find(file);
       return found === undefined ? fileMissing(file, 0) : succeeded(found.size);
     };
-    this.#issue({ kind: 'size', subject, inputs: [file], emptyValue: 0, effect }, done);
+    this.#issue({ kind: 'size', fileClass, inputs: [file], emptyValue: 0, effect }, done);
   };
 
   readonly read = (file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void => {
     this.#check('read');
     const { names, directory } = this.#parts();
-    const subject = names.classOf(file);
+    const fileClass = names.classOf(file);
     checkCount('offset', offset);
     checkCount('length', length);
     const effect = () => {
@@ -85,14 +85,14 @@ export class ProcessDisk implements Disk {
       }
       return succeeded(found.read(offset, length));
     };
-    this.#issue({ kind: 'read', subject, inputs: [file, offset, length], emptyValue: noBytes, effect }, done);
+    this.#issue({ kind: 'read', fileClass, inputs: [file, offset, length], emptyValue: noBytes, effect }, done);
   };
 
   readonly write = (file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void => {
     this.#check('write');
     const parts = this.#parts();
     const { names, directory, sectorBytes, faultInjector } = parts;
-    const subject = names.classOf(file);
+    const fileClass = names.classOf(file);
     checkCount('offset', offset);
     if (!(bytes instanceof Uint8Array)) throw new TypeError(`the data written to ${file} is not a Uint8Array`);
     checkSize(file, offset + bytes.length);
@@ -108,14 +108,14 @@ export class ProcessDisk implements Disk {
       found.write(offset, copy, operationId, faultInjector.misdirectedSector(operationId, own, found.sectorCount));
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'write', subject, inputs: [file, offset, copy], emptyValue: undefined, effect }, done);
+    this.#issue({ kind: 'write', fileClass, inputs: [file, offset, copy], emptyValue: undefined, effect }, done);
   };
 
   readonly truncate = (file: string, size: number, done: DiskCallback): void => {
     this.#check('truncate');
     const parts = this.#parts();
     const { names, directory } = parts;
-    const subject = names.classOf(file);
+    const fileClass = names.classOf(file);
     checkCount('size', size);
     checkSize(file, size);
     const effect = (operationId: string) => {
@@ -125,22 +125,22 @@ export class ProcessDisk implements Disk {
       found.truncate(size, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'truncate', subject, inputs: [file, size], emptyValue: undefined, effect }, done);
+    this.#issue({ kind: 'truncate', fileClass, inputs: [file, size], emptyValue: undefined, effect }, done);
   };
 
   readonly sync = (file: string, done: DiskCallback): void => {
     this.#check('sync');
-    const { names, directory, feed, faultInjector, lastBatches } = this.#parts();
-    const subject = names.classOf(file);
+    const { names, directory, changeFeed, faultInjector, lastBatches } = this.#parts();
+    const fileClass = names.classOf(file);
     const found = directory.find(file);
     const snapshot = found?.snapshot();
     const effect = (operationId: string) => {
       if (found === undefined || snapshot === undefined) return fileMissing(file, undefined);
       if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
-      feed.changed(found, found.makeDurable(snapshot));
+      changeFeed.changed(found, found.makeDurable(snapshot));
       if (snapshot.sectors.length > 0) {
-        const previous = found.durableName === undefined ? lastSafeBatch(lastBatches.get(subject)) : undefined;
-        lastBatches.set(subject, {
+        const previous = found.durableName === undefined ? lastSafeBatch(lastBatches.get(fileClass)) : undefined;
+        lastBatches.set(fileClass, {
           file: found,
           sectors: snapshot.sectors,
           previous: previous && { file: previous.file, sectors: previous.sectors },
@@ -152,45 +152,48 @@ export class ProcessDisk implements Disk {
     const fail = (mode: 1 | 2) => {
       if (snapshot !== undefined) found?.failSync(snapshot, mode === 2);
     };
-    this.#issue({ kind: 'sync', subject, inputs: [file], emptyValue: undefined, effect, fail }, done);
+    this.#issue({ kind: 'sync', fileClass, inputs: [file], emptyValue: undefined, effect, fail }, done);
   };
 
   readonly rename = (from: string, to: string, done: DiskCallback): void => {
     this.#check('rename');
     const { names, directory } = this.#parts();
-    const subject = `${names.classOf(from)}>${names.classOf(to)}`;
+    const fileClass = `${names.classOf(from)}>${names.classOf(to)}`;
     const effect = (operationId: string) => {
       if (directory.find(from) === undefined) return fileMissing(from, undefined);
       directory.rename(from, to, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'rename', subject, inputs: [from, to], emptyValue: undefined, effect }, done);
+    this.#issue({ kind: 'rename', fileClass, inputs: [from, to], emptyValue: undefined, effect }, done);
   };
 
   readonly remove = (file: string, done: DiskCallback): void => {
     this.#check('remove');
     const { names, directory } = this.#parts();
-    const subject = names.classOf(file);
+    const fileClass = names.classOf(file);
     const effect = (operationId: string) => {
       if (directory.find(file) === undefined) return fileMissing(file, undefined);
       directory.remove(file, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'remove', subject, inputs: [file], emptyValue: undefined, effect }, done);
+    this.#issue({ kind: 'remove', fileClass, inputs: [file], emptyValue: undefined, effect }, done);
   };
 
   readonly syncDirectory = (done: DiskCallback): void => {
     this.#check('syncDirectory');
-    const { directory, feed, faultInjector } = this.#parts();
+    const { directory, changeFeed, faultInjector } = this.#parts();
     const snapshot = directory.snapshot();
     const effect = (operationId: string) => {
       if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
-      feed.renamed(directory.makeDurable(snapshot));
+      changeFeed.renamed(directory.makeDurable(snapshot));
       return succeeded(undefined);
     };
     // The file system's journal keeps unsynced names: the next sync may still make them durable.
     const fail = () => {};
-    this.#issue({ kind: 'syncDirectory', subject: 'directory', inputs: [], emptyValue: undefined, effect, fail }, done);
+    this.#issue(
+      { kind: 'syncDirectory', fileClass: 'directory', inputs: [], emptyValue: undefined, effect, fail },
+      done,
+    );
   };
 
   #refuseGrowth(file: string): DiskResult<undefined> {

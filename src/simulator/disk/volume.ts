@@ -23,7 +23,7 @@ export interface StoredFile {
 export interface StoredFiles {
   cached(): ReadonlyMap<string, StoredFile>;
   durable(): ReadonlyMap<string, StoredFile>;
-  /** The ids of the decisions about unsynced names at a power loss. */
+  /** The ids of the random decisions about unsynced names at a power loss. */
   readonly powerLossDecisions: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
  * The event log. Every part of the simulator reports its events here. The log numbers them and passes them on to the
- * digest, the tracer, the counters and the observer.
+ * digest (a running hash of the run), the tracer, the counters and the observer.
  */
 import type { ContractViolation, EnvironmentEvents, NodeId, Observations } from '../../contract/index.ts';
 import { hashText } from '../../random/index.ts';
@@ -10,8 +10,8 @@ import type { EventQueue } from './event-queue.ts';
 import { type EventKind, eventKinds, type TraceEntry, type Tracer } from './events.ts';
 
 /**
- * Receives the observations of processes (reports such as `delivered`) and the events of the environment. In a run,
- * this is the checker.
+ * Receives the observations of processes (reports such as `delivered`) and environment events such as crashes. In a
+ * run, this is the checker.
  */
 export interface RunObserver extends Observations, EnvironmentEvents {
   /** Whether a violation was found that ends the run. */
@@ -66,7 +66,7 @@ export class EventLog {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, what, other, detail, name });
   }
 
-  /** Reports that protocol code has violated the contract of its host. */
+  /** Reports that protocol code has broken one of the rules for it, for example by calling `Date.now`. */
   recordContractViolation(node: NodeId, violation: ContractViolation): void {
     this.trace('violation', node, 0, this.event, violation);
     this.digest.addDetail(DigestTag.violation, node, 0, hashText(violation.clause));

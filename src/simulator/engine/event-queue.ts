@@ -228,12 +228,12 @@ export function encodeEvent(kind: number, node: NodeId): number {
   return (node << 2) | kind;
 }
 
-export function kindOf(word: number): number {
-  return word & 3;
+export function kindOf(kindAndNode: number): number {
+  return kindAndNode & 3;
 }
 
-export function nodeOf(word: number): NodeId {
-  return word >> 2;
+export function nodeOf(kindAndNode: number): NodeId {
+  return kindAndNode >> 2;
 }
 
 /** A slab: stores values under small integer slots, and reuses a slot once its value is taken. */
@@ -268,23 +268,23 @@ export function drawDeferrals(word: number): number {
 }
 
 /**
- * The timing wheel with the events of nodes and the callbacks of the environment.
+ * The timing wheel with the events of nodes and the callbacks of the simulator, such as the start of a fault.
  *
  * Events of the same microsecond are handled in insertion order, unless the run randomizes that order. Then each
  * packet, timer and disk completion may be deferred: it moves behind the other events of its microsecond, up to three
- * times. This can produce any order, from independent decisions about single events. Callbacks, and events that wait
- * for a paused or slow node, are not deferred.
+ * times. This can produce any order, from independent random decisions about single events. Callbacks, and events that
+ * wait for a paused or slow node, are not deferred.
  */
 export class EventQueue extends TimingWheel {
   /** Whether the order within a microsecond is random. */
-  readonly drawsOrder: boolean;
+  readonly hasRandomOrder: boolean;
   readonly #decisions: Decisions;
   readonly #callbacks = new SlotMap<() => void>();
 
-  constructor(decisions: Decisions, drawsOrder: boolean) {
+  constructor(decisions: Decisions, hasRandomOrder: boolean) {
     super();
     this.#decisions = decisions;
-    this.drawsOrder = drawsOrder;
+    this.hasRandomOrder = hasRandomOrder;
   }
 
   /** Calls `callback` at `timeUs`, which is not in the past. */
@@ -296,14 +296,14 @@ export class EventQueue extends TimingWheel {
     this.#callbacks.take(slot)();
   }
 
-  /** Adds an event; `word` comes from `encodeEvent`. */
-  enqueue(timeUs: number, word: number, slot: number, deferrals: number): void {
-    if (deferrals <= 0) this.push(timeUs, word, slot);
-    else this.schedule(timeUs, () => this.enqueue(timeUs, word, slot, deferrals - 1));
+  /** Adds an event; `kindAndNode` comes from `encodeEvent`. */
+  enqueue(timeUs: number, kindAndNode: number, slot: number, deferrals: number): void {
+    if (deferrals <= 0) this.push(timeUs, kindAndNode, slot);
+    else this.schedule(timeUs, () => this.enqueue(timeUs, kindAndNode, slot, deferrals - 1));
   }
 
   /** How often the event with this id is deferred. */
   decideDeferrals(eventId: string): number {
-    return this.drawsOrder ? this.#decisions.decide(`${eventId} order`, 0, drawDeferrals) : 0;
+    return this.hasRandomOrder ? this.#decisions.decide(`${eventId} order`, 0, drawDeferrals) : 0;
   }
 }

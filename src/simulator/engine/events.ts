@@ -5,17 +5,19 @@
 import type { NodeId } from '../../contract/index.ts';
 
 interface Traits {
-  /** The target of the fault. A few kinds are faults only in some cases: see `run/timeline/fault-lines.ts`. */
+  /**
+   * The target of the fault. Not every event of such a kind is a fault: `crash` also records that a program has exited.
+   */
   readonly fault?: 'node' | 'link' | 'packet';
   /** The process ends, and its memory is lost. */
   readonly endsProcess?: true;
-  /** The event changes the checker's state, so the state hash includes it. */
+  /** The event changes the checker's state, so exhaustive search includes it when it compares states. */
   readonly changesChecker?: true;
 }
 
 export interface EventKind<Name extends string = string> {
   readonly name: Name;
-  /** Identifies the kind in digests, so it must never change; -1 for a step within an event. */
+  /** Identifies the kind in the hash of a run, so it must never change; -1 for a step within an event. */
   readonly number: number;
   readonly fault: Traits['fault'];
   readonly endsProcess: boolean;
@@ -81,7 +83,7 @@ export const eventKinds = byName({
   straggler: duringEvent('straggler', { fault: 'packet' }),
   /** A process reports to the checker, for example a delivery. */
   observe: duringEvent('observe'),
-  /** Protocol code violates the contract of its host. */
+  /** Protocol code breaks one of the rules for it, for example by calling `Date.now`. */
   violation: duringEvent('violation'),
 });
 
@@ -93,7 +95,7 @@ export function eventKindOf(number: number): EventKind {
 export interface TraceEntry {
   /** The number of the event, from 1. */
   readonly event: number;
-  /** The number of the event in which the packet was sent or the timer was set; 0 for events of the environment. */
+  /** The number of the event in which the packet was sent or the timer was set; 0 for events that no process caused. */
   readonly cause: number;
   readonly atUs: number;
   /** 0 for events of no single node. */

@@ -33,9 +33,9 @@ const presets: ReadonlyMap<string, Quantiles> = new Map([
 
 export const latencyPresetNames: readonly string[] = [...presets.keys()];
 
-export function latencyDistribution(plan: string | Quantiles): LatencyDistribution {
-  const quantiles = typeof plan === 'string' ? presets.get(plan) : plan;
-  if (quantiles === undefined) throw new Error(`a latency is one of ${latencyPresetNames.join(', ')}, not ${plan}`);
+export function latencyDistribution(latency: string | Quantiles): LatencyDistribution {
+  const quantiles = typeof latency === 'string' ? presets.get(latency) : latency;
+  if (quantiles === undefined) throw new Error(`a latency is one of ${latencyPresetNames.join(', ')}, not ${latency}`);
   const table = tables.get(quantiles) ?? new LatencyTable(quantiles);
   tables.set(quantiles, table);
   return table;

@@ -88,12 +88,12 @@ export interface Fate {
   copyArrivalUs: number;
   stragglerArrivalUs: number;
   lossReason: LossReason | undefined;
-  /** The link fault that holds the packet and its copies until it ends. */
+  /** A clog is a link fault that holds the packet and its copies until the fault ends. */
   clog: Clog | undefined;
   /** A word that selects the bits to flip; 0 for none. */
   flips: number;
   copyFlips: number;
-  /** How often the packet moves behind other events of its microsecond; see `EventQueue`. */
+  /** How often the packet moves behind other events of its microsecond. */
   deferrals: number;
   copyDeferrals: number;
 }
@@ -109,7 +109,7 @@ export class Network {
   readonly #linkQueues = new LinkQueues();
   readonly #fullBuffers: FullBuffers;
   readonly #queue: EventQueue;
-  readonly #drawsOrder: boolean;
+  readonly #hasRandomOrder: boolean;
   #hasNoRandomFaults = false;
   #sizeBytes = 0;
   /** Overwritten by each call of `decide`. */
@@ -141,7 +141,7 @@ export class Network {
     this.#packets = options.packets;
     this.#counters = log.counters;
     this.#fullBuffers = new FullBuffers(queue, log, this.#linkQueues);
-    this.#drawsOrder = queue.drawsOrder;
+    this.#hasRandomOrder = queue.hasRandomOrder;
     this.hasBandwidthLimit = this.#links.hasBandwidthLimit;
   }
 
@@ -191,14 +191,14 @@ export class Network {
         this.#counters.count('duplicate');
         fate.isDefault = false;
         fate.copyArrivalUs = waitsUs + this.#drawLatencyUs(link, Aspect.copyLatency, Aspect.copyReorder);
-        if (this.#drawsOrder) fate.copyDeferrals = this.#drawDeferrals(Aspect.copyOrder);
+        if (this.#hasRandomOrder) fate.copyDeferrals = this.#drawDeferrals(Aspect.copyOrder);
         if (corruptPpm > 0) fate.copyFlips = this.#drawFlips(Aspect.copyCorrupt, corruptPpm);
       }
       if (stragglePpm > 0) fate.stragglerArrivalUs = this.#drawStragglerUs(stragglePpm);
       if (corruptPpm > 0) fate.flips = this.#drawFlips(Aspect.corrupt, corruptPpm);
     }
     fate.arrivalUs = waitsUs + this.#drawLatencyUs(link, Aspect.latency, Aspect.reorder);
-    if (this.#drawsOrder) fate.deferrals = this.#drawDeferrals(Aspect.order);
+    if (this.#hasRandomOrder) fate.deferrals = this.#drawDeferrals(Aspect.order);
     return fate;
   }
 
@@ -220,7 +220,7 @@ export class Network {
     return leavesUs;
   }
 
-  /** The delay by a grey link; -1 if the grey link loses the packet. Also records a clog in `#fate`. */
+  /** The delay by a grey link; -1 if that link loses the packet. Also notes in `#fate` if the packet is held. */
   #linkFaultDelayUs(from: NodeId, to: NodeId): number {
     const grey = this.linkFaults.greyOn(from, to);
     const delayUs = grey === undefined ? 0 : this.#greyDelayUs(grey);

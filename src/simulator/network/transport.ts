@@ -1,6 +1,6 @@
 /**
- * Carries packets from one node to another: freezes each packet, asks the network for its fate, and stores it
- * until it arrives. The path of one packet:
+ * Carries packets from one node to another: freezes each packet, asks the network whether and when it arrives (its
+ * fate), and stores it until it arrives. The path of one packet:
  *
  * | File | Step |
  * |---|---|
@@ -102,7 +102,7 @@ export class InFlightPackets {
   }
 }
 
-/** `sealStrictly` checks the first packets of each kind, and one in 64 of the rest. */
+/** The slow, strict check for plain data covers the first packets of each kind, and one in 64 of the rest. */
 const strictPerKind = 4;
 const sampleMask = 63;
 
@@ -197,7 +197,10 @@ export class Transport {
     return false;
   }
 
-  /** `wirePacket` is the packet as it travels: encoded, or as it is. */
+  /**
+   * `wirePacket` is the packet as it travels: encoded, or as it is. A straggler is a copy that arrives much later. A
+   * deferral moves a packet behind the other events of its microsecond. `flips` selects the bits to corrupt.
+   */
   #sendWithFaults(
     from: NodeId,
     to: NodeId,
@@ -294,7 +297,7 @@ export class EncodedPacket implements AnyPacket {
 
 /**
  * Passes every packet through the protocol's codec, as between real machines, so that the network can flip bits. A
- * codec bug is reported as a contract violation of the node that encodes or decodes.
+ * codec bug is reported as a violation by the node that encodes or decodes.
  */
 class Wire {
   readonly #codec: Codec<AnyPacket>;

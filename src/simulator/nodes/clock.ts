@@ -85,25 +85,25 @@ class LinearClock {
   /** The deviation of its rate from virtual time. */
   ratePpm: number;
   /** Its time at `#sinceUs`, when the rate last changed. */
-  #shownUs: number;
+  #readingUs: number;
   #sinceUs = 0;
 
-  constructor(shownUs: number, ratePpm: number) {
-    this.#shownUs = shownUs;
+  constructor(readingUs: number, ratePpm: number) {
+    this.#readingUs = readingUs;
     this.ratePpm = ratePpm;
   }
 
   read(nowUs: number): number {
     const elapsedUs = nowUs - this.#sinceUs;
-    return this.#shownUs + elapsedUs + Math.floor((elapsedUs * this.ratePpm) / 1_000_000);
+    return this.#readingUs + elapsedUs + Math.floor((elapsedUs * this.ratePpm) / 1_000_000);
   }
 
   step(byUs: number): void {
-    this.#shownUs += byUs;
+    this.#readingUs += byUs;
   }
 
   setRate(nowUs: number, ratePpm: number): void {
-    this.#shownUs = this.read(nowUs);
+    this.#readingUs = this.read(nowUs);
     this.#sinceUs = nowUs;
     this.ratePpm = ratePpm;
   }

@@ -1,8 +1,8 @@
 /**
- * Runs the handlers of processes, one at a time. While a handler runs, the sandbox guard is on and only that process
- * may call its host (its API for packets, timers and disk). Afterwards every contract violation (a broken rule for
- * protocol code, such as calling `Date.now`) is reported, even if the process caught the exception, and a process that
- * threw is ended. The kernel of a program runs without the guard.
+ * Runs the handlers of processes, one at a time. While a handler runs, the guard bans nondeterministic functions, and
+ * only that process may call its host (its API for packets, timers and disk). Afterwards every contract violation (a
+ * broken rule for protocol code, such as calling `Date.now`) is reported, even if the process caught the exception, and
+ * a process that threw is ended. The simulated kernel under a program runs without the guard.
  */
 import type { AnyPacket, ContractViolation, Host, NodeId, Operation } from '../../contract/index.ts';
 import { SealError } from '../digest/seal.ts';
@@ -67,7 +67,7 @@ export class HandlerRunner {
     this.run(node, 'operation', operation.kind, () => node.process?.perform?.(operation));
   }
 
-  /** Records a contract violation of the running process, and throws into its handler. */
+  /** Records that the running process has broken the rule `clause`, and throws into its handler. */
   reject(clause: ContractViolation['clause'], description: string): never {
     const misuse = new HostMisuse(description);
     this.recordContractViolation(clause, description, misuse);
@@ -119,6 +119,7 @@ export class HandlerRunner {
     machine?.runQueue.clear();
     if (machine === undefined) this.#detach(node);
     else this.run(node, 'kill', '', () => machine.kernel.killProcess());
+    // The checker counts each reason why a node may not serve. The end of the process ends these reasons.
     const degradations =
       slowdowns.filter((slowdown) => isSlowed(node, slowdown)).length +
       Number(node.hasDiskFailure) +

@@ -17,17 +17,18 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   powerOff(): void;
 }
 
+/** The API that the simulator gives to a kernel: packets, timers, disk, and the calls below. */
 export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<Packet> {
   /** The raw device under `disk`, for the kernel to mount its file system on. */
   readonly device: Pick<SimDisk, 'mount'>;
   /**
-   * A random decision that depends on the name, and on how often the name was used in this incarnation. `draw` turns a
-   * random 32-bit word into its value; the default is 0.
+   * A random value that depends on the seed, the name, and how often the name was used since the process started.
+   * `draw` turns a random 32-bit word into the value. A run without a seed gets 0.
    */
   decide(name: string, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
-  /** Virtual time. It is only for reports, so the digest ignores it. */
+  /** Virtual time. It is only for reports, so the hash of the run ignores it. */
   nowUs(): number;
   /** Adds a supervisor message to the output, after the node's name. */
   note(text: string): void;

@@ -14,7 +14,10 @@ export class SimNode {
   /** Whether events may have to wait in `inbox` or `work`. */
   hasQueue = false;
   state: 'up' | 'paused' | 'down' = 'down';
-  /** Defined while up or paused, like `host` and `timers`. For a program, all three exist until the power fails. */
+  /**
+   * Defined while up or paused, like `timers` and `host` (its API for packets, timers and disk). For a program, all
+   * three exist until the power fails.
+   */
   process: Process<AnyPacket> | undefined;
   host: Host<AnyPacket> | undefined;
   timers: ProcessTimers | undefined;
@@ -29,7 +32,7 @@ export class SimNode {
   isTerminating = false;
   /** How often it has booted. */
   incarnation = 0;
-  /** Whether the node is permanently removed: it never boots again, and `heal` skips it. */
+  /** Whether the node is permanently removed: it never boots again, not even when all faults are healed. */
   retired = false;
   /** Packets that its application has not read yet. */
   inbox: ServiceQueue | undefined;

@@ -1,7 +1,8 @@
 /**
  * Validates each observation (a report of a process, such as `delivered`) before the checker gets it: the node has the
- * right role, the protocol declares the observation, and the arguments are well-formed. An invalid one violates the
- * contract. Position NaN, for example, would make every comparison false, and a property would pass.
+ * right role, the protocol declares the observation, and the arguments are well-formed. An invalid one is reported as a
+ * bug of the protocol. A position is the sequence number of a message in its room. Position NaN, for example, would
+ * make every comparison false, and a check would pass.
  */
 import {
   type ArgumentKind,

@@ -1,4 +1,8 @@
-/** The simulator's implementation of `Host`: clocks, randomness, packets, timers, disk and reports of one process. */
+/**
+ * The host of a process: its API for clocks, randomness, packets, timers, disk and observations. An observation is a
+ * report to the checker, such as `delivered`. Each one is validated, added to the digest (a running hash of the run),
+ * and passed on.
+ */
 import {
   type AnyPacket,
   type Disk,
@@ -36,8 +40,8 @@ export interface HostParts {
 }
 
 /**
- * The `Host` of one process. It is its own `Observer`, so that a delivery costs no extra object. Every call is rejected
- * unless a handler of this process is running.
+ * The `Host` of one process. It also takes the observations itself, so that a delivery costs no extra object. Every
+ * call is rejected unless a handler of this process is running.
  *
  * Protocols may destructure its methods. The hot ones (those of `Host`, `delivered` and `applied`) are arrow functions,
  * which cost no time but 650 bytes per process: 5% of a client of the built-in `rooms` protocol. The others are
@@ -240,6 +244,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.becameLeader(this.id, shard, epoch);
   }
 
+  /** Reports that a coverage point was reached: rare code that some runs should execute. */
   sometimes(name: string): void {
     if (!this.#accepts('sometimes', name)) return;
     this.#addToDigest('sometimes', 0, hashString(name));

@@ -1,4 +1,6 @@
-/** The status of a program over all its incarnations. The run and its reports read it; properties do not. */
+/**
+ * The status of a program across all its restarts. The run and its reports read it; the checks of guarantees do not.
+ */
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 
 export interface ProgramStatus {

@@ -1,7 +1,7 @@
 /**
  * The tasks that the kernel has queued for a program's process. They wait while the process is paused or slow. The
- * node's queues `work` (for all tasks) and `inbox` (for network reads) stay empty here, and only say when the process
- * is ready. A delayed task gets its own event.
+ * node's queues `work` and `inbox` hold no tasks: they only say when the process is ready for any task (`work`) and for
+ * a network read (`inbox`). A delayed task gets its own event.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';

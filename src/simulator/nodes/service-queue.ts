@@ -9,7 +9,7 @@ export class ServiceQueue {
   readyUs = 0;
   /** The time of the scheduled wake-up callback; -1 if there is none. */
   wakeUs = -1;
-  /** Two integers per event, from `#next` on: `word` (its kind and node) and `slot` (the index of its details). */
+  /** Two integers per event, from `#next` on: `kindAndNode`, and `slot` (the index of its details). */
   #waiting: number[] = [];
   #next = 0;
 
@@ -26,20 +26,20 @@ export class ServiceQueue {
     return !this.isStopped && this.readyUs <= nowUs;
   }
 
-  add(word: number, slot: number): void {
-    this.#waiting.push(word, slot);
+  add(kindAndNode: number, slot: number): void {
+    this.#waiting.push(kindAndNode, slot);
   }
 
-  takeFirst(serve: (word: number, slot: number) => void): void {
+  takeFirst(serve: (kindAndNode: number, slot: number) => void): void {
     const at = this.#next;
     this.#next += 2;
-    const word = this.#waiting[at] as number;
+    const kindAndNode = this.#waiting[at] as number;
     const slot = this.#waiting[at + 1] as number;
     if (this.isEmpty) {
       this.#waiting = [];
       this.#next = 0;
     }
-    serve(word, slot);
+    serve(kindAndNode, slot);
   }
 
   /** Moves all events back to the event queue, where they are due now. */

@@ -1,15 +1,15 @@
 /**
  * Events for a paused or slow node wait in two queues. `inbox` holds packets that the process has not read yet, and
  * feeds `work`, which holds all events that the process has to handle. When the fault ends, the events are served at
- * once, in order. The queues end with the process. Programs use `RunQueue` instead. An event is two integers: `word`
- * (its kind and node) and `slot` (the index of its details).
+ * once, in order. The queues end with the process. Only protocol nodes queue events here: the kernel of a program has
+ * its own run queue. An event's `slot` is the index of its details in the table for its kind.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
 import type { SimNode } from './node.ts';
 import { ServiceQueue } from './service-queue.ts';
 
-type HandleEvent = (node: SimNode, word: number, slot: number) => void;
+type HandleEvent = (node: SimNode, kindAndNode: number, slot: number) => void;
 
 export class ServiceQueues {
   readonly #queue: EventQueue;
@@ -24,11 +24,13 @@ export class ServiceQueues {
   }
 
   /** Serves an event of a node with a queue, or lets the event wait. */
-  enqueue(node: SimNode, word: number, slot: number): void {
-    const inbox = kindOf(word) === QueuedEvent.packet ? node.inbox : undefined;
-    if (inbox === undefined) this.#enqueueWork(node, word, slot);
+  enqueue(node: SimNode, kindAndNode: number, slot: number): void {
+    const inbox = kindOf(kindAndNode) === QueuedEvent.packet ? node.inbox : undefined;
+    if (inbox === undefined) this.#enqueueWork(node, kindAndNode, slot);
     else
-      this.#serveOrWait(inbox, word, slot, (nextWord, nextSlot) => this.#serveInbox(node, inbox, nextWord, nextSlot));
+      this.#serveOrWait(inbox, kindAndNode, slot, (nextKindAndNode, nextSlot) =>
+        this.#serveInbox(node, inbox, nextKindAndNode, nextSlot),
+      );
   }
 
   /** Accounts for an operation of the workload, which takes as long as an event. */
@@ -60,7 +62,8 @@ export class ServiceQueues {
     for (const queue of [node.inbox, node.work]) {
       if (queue === undefined || queue.isStopped) continue;
       if (queue.costUs === 0) queue.requeueAll(this.#queue);
-      else if (!queue.isEmpty) this.#scheduleNext(queue, (word, slot) => this.#serve(node, queue, word, slot));
+      else if (!queue.isEmpty)
+        this.#scheduleNext(queue, (kindAndNode, slot) => this.#serve(node, queue, kindAndNode, slot));
     }
     if (node.inbox?.isPassThrough === true) node.inbox = undefined;
     if (node.work?.isPassThrough === true) node.work = undefined;
@@ -68,40 +71,48 @@ export class ServiceQueues {
     node.machine?.runQueue.wake();
   }
 
-  #serve(node: SimNode, queue: ServiceQueue, word: number, slot: number): void {
-    if (queue === node.inbox) this.#serveInbox(node, queue, word, slot);
-    else this.#serveWork(node, queue, word, slot);
+  #serve(node: SimNode, queue: ServiceQueue, kindAndNode: number, slot: number): void {
+    if (queue === node.inbox) this.#serveInbox(node, queue, kindAndNode, slot);
+    else this.#serveWork(node, queue, kindAndNode, slot);
   }
 
-  #serveInbox(node: SimNode, inbox: ServiceQueue, word: number, slot: number): void {
+  #serveInbox(node: SimNode, inbox: ServiceQueue, kindAndNode: number, slot: number): void {
     inbox.charge(this.#queue.nowUs);
-    this.#enqueueWork(node, word, slot);
+    this.#enqueueWork(node, kindAndNode, slot);
   }
 
-  #enqueueWork(node: SimNode, word: number, slot: number): void {
+  #enqueueWork(node: SimNode, kindAndNode: number, slot: number): void {
     const { work } = node;
-    if (work === undefined) this.#handle(node, word, slot);
-    else this.#serveOrWait(work, word, slot, (nextWord, nextSlot) => this.#serveWork(node, work, nextWord, nextSlot));
+    if (work === undefined) this.#handle(node, kindAndNode, slot);
+    else
+      this.#serveOrWait(work, kindAndNode, slot, (nextKindAndNode, nextSlot) =>
+        this.#serveWork(node, work, nextKindAndNode, nextSlot),
+      );
   }
 
   /** Only an event that is handled takes time; a stale timer does not. */
-  #serveWork(node: SimNode, work: ServiceQueue, word: number, slot: number): void {
+  #serveWork(node: SimNode, work: ServiceQueue, kindAndNode: number, slot: number): void {
     const { event } = this.#log;
-    this.#handle(node, word, slot);
+    this.#handle(node, kindAndNode, slot);
     if (this.#log.event !== event) work.charge(this.#queue.nowUs);
   }
 
-  #serveOrWait(queue: ServiceQueue, word: number, slot: number, serve: (word: number, slot: number) => void): void {
+  #serveOrWait(
+    queue: ServiceQueue,
+    kindAndNode: number,
+    slot: number,
+    serve: (kindAndNode: number, slot: number) => void,
+  ): void {
     if (queue.isEmpty && queue.isReady(this.#queue.nowUs)) {
-      serve(word, slot);
+      serve(kindAndNode, slot);
       return;
     }
-    queue.add(word, slot);
+    queue.add(kindAndNode, slot);
     if (!queue.isStopped) this.#scheduleNext(queue, serve);
   }
 
   /** Serves the first waiting event as soon as the queue is ready. */
-  #scheduleNext(queue: ServiceQueue, serve: (word: number, slot: number) => void): void {
+  #scheduleNext(queue: ServiceQueue, serve: (kindAndNode: number, slot: number) => void): void {
     const { nowUs } = this.#queue;
     const atUs = Math.max(queue.readyUs, nowUs);
     if (queue.wakeUs === atUs) return;

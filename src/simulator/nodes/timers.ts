@@ -94,7 +94,7 @@ export class Timers {
 
   /**
    * Whether a popped timer is due but deferred within its microsecond. If so, it is queued again. `eventId` gives the
-   * decision id, and is called once per expiry.
+   * id of the random decision about that, and is called once per expiry.
    */
   isDeferred(timer: Timer, eventId: () => string): boolean {
     const { nowUs } = this.#queue;
@@ -159,7 +159,7 @@ export class ProcessTimers {
   readonly #node: TimerOwner;
   readonly #timers: Timers;
   readonly #byName = new Map<string, Timer>();
-  /** How often each timer has expired; used in decision ids if the event order is random. */
+  /** How often each timer has expired; part of the ids of random decisions about the event order. */
   #dueCounts?: Map<string, number>;
 
   constructor(node: TimerOwner, timers: Timers) {

@@ -1,8 +1,8 @@
 /**
  * The guard stops protocol code from calling sources of nondeterminism: the time of day, randomness, timers, promises,
  * files, sockets, the locale. Each banned function is replaced once by a trap, which checks a flag and records a
- * contract violation. Calls by Node itself, module loaders and test runners pass. Left out: calls through a reference
- * that was taken before the traps were installed.
+ * contract violation (a broken rule for protocol code). Calls by Node itself, module loaders and test runners pass.
+ * Left out: calls through a reference that was taken before the traps were installed.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import type { ContractViolation } from '../../contract/index.ts';
@@ -28,8 +28,8 @@ export class BannedCall extends Error {
 }
 
 /**
- * Thrown into protocol code that misuses its host. The contract violation is recorded first, so catching does not hide
- * it.
+ * Thrown into protocol code that misuses its host (its API for packets, timers and disk). The contract violation is
+ * recorded first, so catching does not hide it.
  */
 export class HostMisuse extends Error {
   override readonly name = 'HostMisuse';
@@ -167,7 +167,7 @@ function rejectCall(phrase: string, ban: Ban, trap: Callable): void {
   if (error) throw error;
 }
 
-/** Records a contract violation, with the location in user code where the error was created. */
+/** Records a violation of the rule `clause`, with the location in user code where the error was created. */
 export function recordContractViolation(
   clause: ContractViolation['clause'],
   description: string,
@@ -225,8 +225,8 @@ function isDatedFile([, , options]: readonly unknown[]): boolean {
 /**
  * Banned calls of one object. Bans cover every source of nondeterminism, and all I/O that bypasses the host. Left out:
  * constants of the process and the machine (`process.env`, `process.platform`), which most packages read when they
- * load; the text of stack traces; and the transcendental functions of `Math`, which differ between engines. The
- * self-check runs a seed twice to find other differences.
+ * load; the text of stack traces; and the transcendental functions of `Math`, which differ between engines. tutti finds
+ * other differences by running a seed twice.
  */
 interface Ban {
   /**

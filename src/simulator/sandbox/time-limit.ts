@@ -27,7 +27,7 @@ let isLimitShared = false;
 /** Ends `watchPromises` for the running batch. */
 let stopWatchingPromises: (() => void) | undefined;
 
-/** Saved before the guard, which traps nondeterministic functions, replaces it. */
+/** Saved before the guard replaces it. The guard bans nondeterministic functions in protocol code. */
 const nowMs = performance.now.bind(performance);
 const processor = processorClock();
 
@@ -205,9 +205,9 @@ function hasCode(error: unknown, code: string): boolean {
 }
 
 /**
- * Reports promises that protocol code creates by `async`, `await` or `new Promise`, which no trap can catch. V8 calls
- * the hook at creation, so the report names the right handler. Rejections are handled, because they would end the Node
- * process later. Call the result to stop watching. Costs about ten microseconds.
+ * Reports promises that protocol code creates by `async`, `await` or `new Promise`, which no replaced function can
+ * detect. V8 calls the hook at creation, so the report names the right handler. Rejections are handled, because they
+ * would end the Node process later. Call the result to stop watching. Costs about ten microseconds.
  */
 function watchPromises(): () => void {
   const stop = promiseHooks.onInit(onPromise);
@@ -217,10 +217,10 @@ function watchPromises(): () => void {
 function onPromise(promise: unknown): void {
   if (!guard.isGuarding) return;
   runUnguarded(() => {
-    const beginning = new Error('a promise begins');
-    captureCaller(beginning, onPromise);
-    if (!isCalledByUser(beginning)) return;
-    recordContractViolation('asynchronous', 'begins a promise; handlers are synchronous', beginning);
+    const creationSite = new Error('a promise begins');
+    captureCaller(creationSite, onPromise);
+    if (!isCalledByUser(creationSite)) return;
+    recordContractViolation('asynchronous', 'begins a promise; handlers are synchronous', creationSite);
     (promise as PromiseLike<unknown>).then(undefined, () => undefined);
   });
 }

@@ -1,4 +1,7 @@
-/** Sandboxes protocol code that runs outside any handler: a module's top level, or `Protocol.layout`. */
+/**
+ * Sandboxes protocol code that runs outside any handler: a module's top level, or the function that lists the
+ * protocol's nodes.
+ */
 import type { ContractViolation } from '../../contract/index.ts';
 import { watchBuiltins } from './builtins.ts';
 import { guard, installGuard, runGuarded } from './guard.ts';

@@ -74,7 +74,7 @@ export class DiskDispatcher {
     const operation: DiskOperation<Value | Failure> = {
       kind: work.kind,
       // The operation's id is built from this: `log-#`, or `old>new` for a rename.
-      subject: names.map(fileClassOf).join('>'),
+      fileClass: names.map(fileClassOf).join('>'),
       inputs: [...names, ...work.details],
       emptyValue: { errno: 'EIO' },
       effect: (operationId) =>

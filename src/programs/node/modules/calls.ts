@@ -18,7 +18,7 @@ export interface CompileError {
 export interface CachedCode {
   /** A checksum of the source. V8 itself compares only the length. */
   readonly checksum: number;
-  /** The process had handled this many events. V8 compiles a function at its first call, so more is better. */
+  /** Events handled before the save. V8 compiles a function at its first call, so a later save covers more code. */
   readonly events: number;
   /** In shared memory. */
   readonly bytes: Uint8Array;
@@ -30,7 +30,7 @@ export interface BundleCode {
   readonly bytes: Uint8Array;
 }
 
-/** Paths are as the guest sees them. */
+/** Paths are as the simulated process sees them. */
 export interface ModuleCalls {
   /** Without `format`, the result is CommonJS unless the source awaits at its top level. */
   compile(file: string, source: string, format: ModuleFormat | undefined): CompiledSource | CompileError;

@@ -19,9 +19,9 @@ const { processImmediate, processTimers } = getTimerCallbacks(runNextTicks);
 const { triggerUncaughtException } = binding('errors');
 const { memoryUsage } = process;
 
-const turnsPerCheck = 64;
+const turnsPerMemoryCheck = 64;
 
-/** A busy turn costs 1 µs, and 1 µs more after each run of this many. So long polling takes little real time. */
+/** A busy turn costs 1 µs, and 1 µs more per this many in a row. So a long busy wait takes little real time. */
 const turnsPerSlowdown = 10_000;
 
 /** A busy loop is legal and may still end, so these bounds only cause a warning. */
@@ -157,7 +157,7 @@ function isAlive(): boolean {
   return referenced.size + pending.length + closing.length + timers.timeoutInfo[0] > 0 || hasImmediates();
 }
 
-/** A loop that reads the clock lets virtual time pass, so the watchdog never sees it. */
+/** A loop that reads the clock lets virtual time pass, so the CPU time limit of one event never ends it. */
 export function countClockRead(): void {
   if (++clockReadCount !== maxClockReads) return;
   const [location = 'an unknown line'] = /(?<=[( ]|file:\/\/)\/.*:\d+/.exec(String(new Error().stack)) ?? [];
@@ -212,7 +212,7 @@ function checkBuffers(): void {
 }
 
 function turn(): void {
-  if (++turnCount % turnsPerCheck === 0) checkBuffers();
+  if (++turnCount % turnsPerMemoryCheck === 0) checkBuffers();
   poll();
   runImmediates();
   // libuv keeps closing handles on a stack.

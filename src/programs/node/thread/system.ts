@@ -79,6 +79,7 @@ export function replace(owner: object, properties: Readonly<Record<PropertyKey, 
   }
 }
 
+/** This thread and the simulator's thread take turns: only one of them runs at a time. */
 const channel = new Channel(workerData, 'thread');
 channel.threadId = linuxThreadId();
 
@@ -96,7 +97,10 @@ function linuxThreadId(): number {
   }
 }
 
-/** Set before any `install` function runs, but after modules load: threads start ahead of their process. */
+/**
+ * The main file, arguments, environment and seed of the process. Set before any `install` function runs, but after
+ * modules load: threads start ahead of their process.
+ */
 export let image: ProcessImage;
 
 /** Blocks until this thread gets a process. Returns its first event, with the clock readings. */
@@ -107,11 +111,11 @@ export function receiveImage(): Step {
 }
 
 /** Bounds the queue of a program that prints without end. */
-const maxPosted = 1_000;
-let postedCount = 0;
+const maxQueuedCalls = 1_000;
+let queuedCallCount = 0;
 
 function exchange(message: ThreadMessage): unknown {
-  postedCount = 0;
+  queuedCallCount = 0;
   channel.send(message);
   channel.passTurn();
   channel.awaitTurn();
@@ -119,15 +123,15 @@ function exchange(message: ThreadMessage): unknown {
 }
 
 function enqueue(message: ThreadMessage): void {
-  if (++postedCount > maxPosted) exchange(message);
+  if (++queuedCallCount > maxQueuedCalls) exchange(message);
   else channel.send(message);
 }
 
 function stubs(send: (message: ThreadMessage) => unknown): unknown {
-  const stubsOf = (subject: keyof ThreadCalls) =>
+  const stubsOf = (group: keyof ThreadCalls) =>
     new Proxy({} as Record<string, unknown>, {
       get: (known, name: string) =>
-        (known[name] ??= (...parameters: unknown[]) => send([subject, name, ...parameters.map(copyOfView)])),
+        (known[name] ??= (...parameters: unknown[]) => send([group, name, ...parameters.map(copyOfView)])),
     });
   return {
     sockets: stubsOf('sockets'),
@@ -148,7 +152,7 @@ export const system = stubs(exchange) as ThreadCalls;
 
 /** The same calls without a result or a round trip. They copy their arguments at once, and keep their order. */
 export const systemNoReply = stubs(enqueue) as {
-  readonly [Subject in keyof ThreadCalls]: WithoutResults<ThreadCalls[Subject]>;
+  readonly [Group in keyof ThreadCalls]: WithoutResults<ThreadCalls[Group]>;
 };
 
 const waitListeners: (() => void)[] = [];

@@ -18,7 +18,7 @@ let wallOffsetUs = 0;
 
 export const inbox: MachineEvent[] = [];
 
-/** Unlike the clocks of the program, these two cost no time. */
+/** Reading these two clocks takes no virtual time, unlike a clock read by the program. */
 export const monotonicUs = (): number => nowUs;
 export const wallUs = (): number => nowUs + wallOffsetUs;
 

@@ -10,7 +10,7 @@ import { decodePath, type FsCoroutine, orThrow, type Path } from './work.ts';
 
 type CopyOptions = [
   overwrites: boolean,
-  follows: boolean,
+  followsLinks: boolean,
   failsIfExists: boolean,
   keepsLinkText: boolean,
   keepsTimes: boolean,
@@ -20,9 +20,9 @@ function fail(code: string, message: string): never {
   throw withCode(new Error(message), code);
 }
 
-function* checkPaths(from: string, to: string, follows: boolean, isRecursive: boolean): FsCoroutine {
-  const source = orThrow(statusOf(from, follows), follows ? 'stat' : 'lstat', from);
-  const existing = statusOf(to, follows);
+function* checkPaths(from: string, to: string, followsLinks: boolean, isRecursive: boolean): FsCoroutine {
+  const source = orThrow(statusOf(from, followsLinks), followsLinks ? 'stat' : 'lstat', from);
+  const existing = statusOf(to, followsLinks);
   const isDirectory = source.kind === 'directory';
   if (!isFailure(existing)) {
     if (existing.ino === source.ino) fail('ERR_FS_CP_EINVAL', `src and dest cannot be the same ${to}`);
@@ -52,12 +52,12 @@ function* copyLink(from: string, to: string, keepsLinkText: boolean): FsCoroutin
 }
 
 export function* copyDirectory(fromDirectory: Path, toDirectory: Path, ...options: CopyOptions): FsCoroutine {
-  const [overwrites, follows, failsIfExists, keepsLinkText, keepsTimes] = options;
+  const [overwrites, followsLinks, failsIfExists, keepsLinkText, keepsTimes] = options;
   yield* mkdir(toDirectory, 0o777, true);
   for (const { name } of scan(fromDirectory)) {
     const from = `${decodePath(fromDirectory)}/${name}`;
     const to = `${decodePath(toDirectory)}/${name}`;
-    const kind = kindOf(from, follows);
+    const kind = kindOf(from, followsLinks);
     if (kind === 'directory') yield* copyDirectory(from, to, ...options);
     else if (kind === 'symlink') yield* copyLink(from, to, keepsLinkText);
     else if (overwrites || kindOf(to, false) === undefined) yield* replaceFile(from, to, 0, keepsTimes);
@@ -66,8 +66,8 @@ export function* copyDirectory(fromDirectory: Path, toDirectory: Path, ...option
 }
 
 export const copyOperations = {
-  cpSyncCheckPaths: (from: Path, to: Path, follows: boolean, isRecursive: boolean) =>
-    checkPaths(decodePath(from), decodePath(to), follows, isRecursive),
+  cpSyncCheckPaths: (from: Path, to: Path, followsLinks: boolean, isRecursive: boolean) =>
+    checkPaths(decodePath(from), decodePath(to), followsLinks, isRecursive),
   cpSyncOverrideFile: replaceFile,
   cpSyncCopyDir: copyDirectory,
 };

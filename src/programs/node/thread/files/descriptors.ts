@@ -20,6 +20,7 @@ interface LocalFile {
   bytes?: Uint8Array | undefined;
 }
 
+/** By descriptor: the id of the open file in the simulated machine's kernel. */
 const machineFiles = new Map<number, number>();
 const sourceFiles = new Map<number, LocalFile>();
 /** The devices that belong to the process, by their names in /dev. */
@@ -27,7 +28,10 @@ const devices = new Map(['stdin', 'stdout', 'stderr'].entries());
 
 const tables = [machineFiles, sourceFiles, devices];
 
-/** Makes a system call that may change paths. First reopens each `LocalFile` on the machine, to see the change. */
+/**
+ * Makes a system call that may change paths. First reopens each `LocalFile` on the machine, so that its descriptor sees
+ * the change.
+ */
 export function* mutatingCall<Value>(call: () => Answer<Value>): FsCoroutine<Value | Failure> {
   for (const fd of sourceFiles.keys()) machineFile(fd);
   return yield* whileChanging(awaitDisk(call()));

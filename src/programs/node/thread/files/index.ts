@@ -11,7 +11,7 @@ import { installNativeReaders } from './native-readers.ts';
 import { installWorkingDirectory } from './paths.ts';
 import { copyFile, readFile, transfers, writeFile } from './transfers.ts';
 import { installWatchers } from './watchers.ts';
-import { asBindingFunction, installAnswers, type Operation, withoutDisk } from './work.ts';
+import { asBindingFunction, installDiskCompletions, type Operation, withoutDisk } from './work.ts';
 
 type Operations = Readonly<Record<string, Operation>>;
 
@@ -55,7 +55,7 @@ export function installFiles(): void {
   }
   installNativeReaders();
   rebindJobs();
-  installAnswers();
+  installDiskCompletions();
   installWatchers();
   installWorkingDirectory();
 }

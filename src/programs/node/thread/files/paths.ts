@@ -37,14 +37,14 @@ export function absolute(path: Path): string {
   return text === '' || text.startsWith('/') ? text : `${workingDirectory}/${text}`;
 }
 
-export function statusOf(path: Path, follows: boolean): FileStatus | Failure {
-  const found = findIfUnchanged(absolute(path), follows);
-  if (found === undefined) return system.files.stat({ path: absolute(path), follows });
+export function statusOf(path: Path, followsLinks: boolean): FileStatus | Failure {
+  const found = findIfUnchanged(absolute(path), followsLinks);
+  if (found === undefined) return system.files.stat({ path: absolute(path), follows: followsLinks });
   return isFailure(found) ? found : found.status;
 }
 
-export function kindOf(path: Path, follows: boolean): FileStatus['kind'] | undefined {
-  const status = statusOf(path, follows);
+export function kindOf(path: Path, followsLinks: boolean): FileStatus['kind'] | undefined {
+  const status = statusOf(path, followsLinks);
   return isFailure(status) ? undefined : status.kind;
 }
 

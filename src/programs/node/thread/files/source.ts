@@ -45,11 +45,11 @@ export function sourceTree(): SourceTree {
 }
 
 /** Looks up an absolute path. Undefined if the path may have changed, so that the caller must make a system call. */
-export function findIfUnchanged(path: string, follows: boolean): SourceNode | Failure | undefined {
-  const found = changesInFlight > 0 ? undefined : findWithKnownChanges(path, follows);
+export function findIfUnchanged(path: string, followsLinks: boolean): SourceNode | Failure | undefined {
+  const found = changesInFlight > 0 ? undefined : findWithKnownChanges(path, followsLinks);
   if (found === undefined || !isStale) return found;
   refresh();
-  return findWithKnownChanges(path, follows);
+  return findWithKnownChanges(path, followsLinks);
 }
 
 function refresh(): void {
@@ -66,18 +66,18 @@ export function listChangedPaths(): readonly string[] {
   return [...changedPaths];
 }
 
-function findWithKnownChanges(path: string, follows: boolean): SourceNode | Failure | undefined {
+function findWithKnownChanges(path: string, followsLinks: boolean): SourceNode | Failure | undefined {
   let isChanged = false;
   const child = (directory: SourceNode, name: string) => {
     isChanged = changedPaths.size > 0 && changedPaths.has(childPath(directory.path, name));
     return isChanged ? undefined : sourceTree().child(directory, name);
   };
-  const found = find({ root: sourceTree().root, child }, path, follows);
+  const found = find({ root: sourceTree().root, child }, path, followsLinks);
   return isChanged || (!isFailure(found) && changedPaths.has(`${found.path}/`)) ? undefined : found;
 }
 
 /** Call this after a system call that may have changed a path. */
-export function invalidateSource(): void {
+export function invalidateChangedPaths(): void {
   isStale = true;
 }
 
@@ -85,6 +85,6 @@ export function* whileChanging<Value>(work: FsCoroutine<Value>): FsCoroutine<Val
   changesInFlight++;
   const result = yield* work;
   changesInFlight--;
-  invalidateSource();
+  invalidateChangedPaths();
   return result;
 }

@@ -18,7 +18,7 @@ type FileAnswer = Extract<FileEvent, { readonly type: 'file-answer' }>;
 
 const waiting = new Map<number, (result: unknown) => void>();
 
-export function installAnswers(): void {
+export function installDiskCompletions(): void {
   subscribe('file-answer', ({ pending, result }) => {
     const resume = waiting.get(pending);
     waiting.delete(pending);

@@ -39,15 +39,15 @@ const remedies: Readonly<Record<string, string>> = {
   worker_threads: 'do the work in the main thread, or in another program of the scenario',
 };
 
-function adviceFor(subject: string): string {
-  const remedy = remedies[subject] ?? 'turn this feature off in tests';
-  // Linux programs have no UDP either.
-  return subject === 'dgram' ? remedy : `${remedy}; ${execAdvice()}`;
+function adviceFor(moduleName: string): string {
+  const remedy = remedies[moduleName] ?? 'turn this feature off in tests';
+  // The advice to use `exec:` would not help: simulated Linux processes have no UDP either.
+  return moduleName === 'dgram' ? remedy : `${remedy}; ${execAdvice()}`;
 }
 
-/** `isExempt` lets a call through. */
-function refusing(real: Internal, subject: string, name: string, isExempt = () => false): unknown {
-  const check = () => isExempt() || refuse(`${subject}.${name}`, adviceFor(subject));
+/** Wraps a function or class so that it refuses every call, unless `isAllowedNow` returns true. */
+function refusing(real: Internal, moduleName: string, name: string, isAllowedNow = () => false): unknown {
+  const check = () => isAllowedNow() || refuse(`${moduleName}.${name}`, adviceFor(moduleName));
   return new Proxy(real, {
     apply: (_real, receiver, args) => check() && Reflect.apply(real, receiver, args),
     construct: (_real, args, newTarget) => check() && Reflect.construct(real, args, newTarget),
@@ -58,9 +58,9 @@ function functionsOf(owner: object): string[] {
   return Object.getOwnPropertyNames(owner).filter((name) => typeof Reflect.get(owner, name) === 'function');
 }
 
-function refuseCalls(owner: Internal, subject: string, names: readonly string[]): void {
+function refuseCalls(owner: Internal, moduleName: string, names: readonly string[]): void {
   for (const name of names) {
-    if (owner[name] !== undefined) replace(owner, { [name]: refusing(owner[name], subject, name) });
+    if (owner[name] !== undefined) replace(owner, { [name]: refusing(owner[name], moduleName, name) });
   }
 }
 
@@ -72,7 +72,7 @@ const modulesOfBindings: Readonly<Record<string, string>> = {
   worker: 'worker_threads',
 };
 
-/** Wraps a binding so that its calls are refused, unless allowed. Calls pass while the using module loads. */
+/** Wraps a binding so that its calls are refused, unless allowed. Calls pass while the importing module loads. */
 function checkedBinding(name: string, real: Internal, isLoading?: () => boolean): Internal {
   if (allowedBindings.has(name)) return real;
   const checked = Object.create(real);
@@ -100,10 +100,10 @@ export function restrictModules(): void {
   const asMainThread = (id: string) => (id === 'internal/worker' ? { ownsProcessState: true } : internal(id));
   resetBuiltin('trace_events', { require: asMainThread, binding });
   for (const id of BuiltinModule.map.keys()) {
-    const subject = id.startsWith('_') ? id.split('_')[1] : id.split('/')[0];
-    if (subject === 'internal' || allowedModules.has(subject)) continue;
-    const isRefused = (name: string) => !allowedFunctions[subject]?.has(name);
-    whenLoaded(id, (exports) => refuseCalls(exports, subject, functionsOf(exports).filter(isRefused)));
+    const moduleName = id.startsWith('_') ? id.split('_')[1] : id.split('/')[0];
+    if (moduleName === 'internal' || allowedModules.has(moduleName)) continue;
+    const isRefused = (name: string) => !allowedFunctions[moduleName]?.has(name);
+    whenLoaded(id, (exports) => refuseCalls(exports, moduleName, functionsOf(exports).filter(isRefused)));
   }
   refuseCalls(process, 'process', ['execve', '_linkedBinding', '_debugProcess']);
   // Channels and locks are shared by all threads, and so by all machines.

@@ -79,8 +79,8 @@ function isolateContexts(): void {
 /** Properties of the sandbox hide the context's globals. Node keeps a replaced global there too, not enumerable. */
 function isolateContext(global: Internal, sandbox: object): void {
   const own = Object.getOwnPropertyDescriptors(sandbox);
-  const isUncovered = (name: string) => Reflect.deleteProperty(sandbox, name) && !(name in sandbox);
-  if (Object.isExtensible(sandbox) && changedGlobals.every(isUncovered)) {
+  const unshadow = (name: string) => Reflect.deleteProperty(sandbox, name) && !(name in sandbox);
+  if (Object.isExtensible(sandbox) && changedGlobals.every(unshadow)) {
     replaceDate(global);
     isolateGlobals(global);
   } else

@@ -28,12 +28,12 @@ function adapt(owner: Internal, name: string, change: (...args: Internal[]) => u
 
 export function fixLocale(global: Global): void {
   const localized = (locales: unknown, options: unknown) => [withDefault(locales), options];
-  const dated = (locales: unknown, options: unknown) => [withDefault(locales), inUtc(options)];
+  const localizedInUtc = (locales: unknown, options: unknown) => [withDefault(locales), inUtc(options)];
   for (const name of Object.getOwnPropertyNames(global.Intl)) {
     if (Reflect.get(global.Intl, name).supportedLocalesOf === undefined) continue;
-    adapt(global.Intl, name, name === 'DateTimeFormat' ? dated : localized);
+    adapt(global.Intl, name, name === 'DateTimeFormat' ? localizedInUtc : localized);
   }
-  for (const part of ['', 'Date', 'Time']) adapt(global.Date.prototype, `toLocale${part}String`, dated);
+  for (const part of ['', 'Date', 'Time']) adapt(global.Date.prototype, `toLocale${part}String`, localizedInUtc);
   for (const { prototype } of [global.Number, global.BigInt]) adapt(prototype, 'toLocaleString', localized);
   for (const name of ['toLocaleLowerCase', 'toLocaleUpperCase']) adapt(global.String.prototype, name, localized);
   adapt(global.String.prototype, 'localeCompare', (other, locales, options) => [other, withDefault(locales), options]);

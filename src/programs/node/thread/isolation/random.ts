@@ -61,9 +61,9 @@ function fillRange(target: Internal, offset: number, size: number): void {
 function checkSeeding({ randomFillSync }: Internal): void {
   const seeded = nextForBytes;
   nextForBytes = () => 1;
-  const probe: Uint8Array = randomFillSync(new Uint8Array(16));
+  const sample: Uint8Array = randomFillSync(new Uint8Array(16));
   nextForBytes = seeded;
-  if (probe.every((byte) => byte === 1)) return;
+  if (sample.every((byte) => byte === 1)) return;
   systemNoReply.process.warn(
     `gets real random bytes, because tutti cannot seed them on Node ${process.version}; use an older Node`,
   );

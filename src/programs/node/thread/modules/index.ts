@@ -55,7 +55,7 @@ function resetLoaders(options: Readonly<Record<string, unknown>>): void {
   }
 }
 
-function followsTypeScript(specifier: string, importer: string | undefined): importer is string {
+function usesTypeScriptResolution(specifier: string, importer: string | undefined): importer is string {
   return importer?.[0] === '/' && importsLikeTypeScript(importer) && !BuiltinModule.isBuiltin(specifier);
 }
 
@@ -68,7 +68,7 @@ function extendRequire({ Module }: Internal): void {
   const resolve = Module._resolveFilename;
   Module._resolveFilename = (specifier: string, parent?: NodeJS.Module, isMain?: boolean, options?: Internal) => {
     const importer = options?.paths === undefined ? parent?.filename : undefined;
-    const source = followsTypeScript(specifier, importer) ? resolveTypeScript(specifier, importer) : undefined;
+    const source = usesTypeScriptResolution(specifier, importer) ? resolveTypeScript(specifier, importer) : undefined;
     const find = () => resolve.call(Module, source ?? specifier, parent, isMain, options);
     return providedModules.get(specifier)?.path ?? memoizeImport('require', specifier, importer, find);
   };
@@ -84,7 +84,7 @@ function extendImport(resolver: Internal): void {
     const path = providedModules.get(specifier)?.path;
     if (path !== undefined) return { url: `file://${path}`, format: 'commonjs' };
     const importer = context.parentURL && pathOf(String(context.parentURL));
-    if (!followsTypeScript(specifier, importer)) {
+    if (!usesTypeScriptResolution(specifier, importer)) {
       return memoizeImport('import', specifier, importer, () => defaultResolve(specifier, context));
     }
     try {

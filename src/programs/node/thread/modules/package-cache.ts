@@ -10,7 +10,7 @@ const { readFileSync } = internal<typeof import('node:fs')>('fs');
 
 let cache: ReadonlyMap<string, unknown> | undefined;
 
-/** Whether the path lies in a package, and this machine has changed no package. */
+/** Whether the path lies in a package, and this simulated machine has changed no package. */
 function isInstalled(path: string): boolean {
   if (!path.includes('/node_modules/')) return false;
   return listChangedPaths().every((changed) => !changed.includes('/node_modules') && !path.startsWith(`${changed}/`));

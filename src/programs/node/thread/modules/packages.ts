@@ -19,7 +19,7 @@ const configs = new Map<string, PackageConfig | undefined>();
 export const pathOf = (location: string): string => (location.startsWith('file:') ? fileURLToPath(location) : location);
 
 /** 0 for a file, 1 for a directory, negative if there is neither. */
-function kindAt(path: string): number {
+function moduleStat(path: string): number {
   const found = findIfUnchanged(path, true) ?? system.files.stat({ path, follows: true });
   return isFailure(found) ? -2 : Number(found.kind === 'directory');
 }
@@ -30,7 +30,7 @@ export function realPathOf(path: string): string {
   return found === undefined || isFailure(found) ? realpathSync(path) : found.path;
 }
 
-export const isFile = (path: string): boolean => kindAt(path) === 0;
+export const isFile = (path: string): boolean => moduleStat(path) === 0;
 
 function readManifest(path: string): string | undefined {
   return memoize(path, 'manifest', () =>
@@ -92,7 +92,7 @@ function legacyMainResolve(location: string, main: string | undefined, base: str
 
 export const fsBinding = {
   // Some versions pass a receiver first.
-  internalModuleStat: (...args: string[]) => kindAt(args.at(-1)!),
+  internalModuleStat: (...args: string[]) => moduleStat(args.at(-1)!),
   internalModuleReadJSON: (path: string) => [readManifest(path), true],
   legacyMainResolve,
   getFormatOfExtensionlessFile: () => 0,

@@ -9,7 +9,7 @@ const { Writable } = internal<typeof streams>('stream');
 
 type Done = (error?: Error | null) => void;
 
-/** The result of the module: a stream, often with more methods. */
+/** The stream that the module creates, often with more methods. */
 interface Destination extends streams.Writable {
   flush?(done: Done): void;
   flushSync?(): void;

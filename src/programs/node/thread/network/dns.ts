@@ -94,10 +94,10 @@ class ChannelWrap {
     this.#pending.clear();
   }
 
-  #ask(query: Query, call: 'resolve' | 'reverse', subject: string, answer: (found: string) => Answer): number {
+  #ask(query: Query, call: 'resolve' | 'reverse', nameOrAddress: string, answer: (found: string) => Answer): number {
     this.#pending.add(query);
     queueWork('dns', () => {
-      const found = system.sockets[call](subject);
+      const found = system.sockets[call](nameOrAddress);
       if (!this.#pending.delete(query)) query.oncomplete('ECANCELLED');
       else if (isFailure(found)) query.oncomplete('ENOTFOUND');
       else query.oncomplete(...answer(found));

@@ -11,7 +11,7 @@ import { isWritePending, readResult, StreamHandle, writeRequest } from './stream
  * One turn (iteration) of the real event loop sends the frames, and the next one frees the streams that they have
  * closed.
  */
-const turnsToSettle = 2;
+const turnsToFlush = 2;
 
 export function installHttp2(): void {
   const { Http2Session, Http2Stream } = binding('http2');
@@ -29,7 +29,7 @@ export function installHttp2(): void {
       return settings.call(this, withVirtualDuration(callback));
     },
   });
-  for (const { prototype } of [Http2Session, Http2Stream, binding('js_stream').JSStream]) settleAfterCalls(prototype);
+  for (const { prototype } of [Http2Session, Http2Stream, binding('js_stream').JSStream]) flushAfterCalls(prototype);
 }
 
 function withVirtualDuration(callback: Internal): unknown {
@@ -38,11 +38,11 @@ function withVirtualDuration(callback: Internal): unknown {
     callback(isAcknowledged, (monotonicUs() - startUs) / 1_000, payload);
 }
 
-function settleAfterCalls(prototype: Internal): void {
+function flushAfterCalls(prototype: Internal): void {
   for (const [name, { value, writable }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
     if (typeof value !== 'function' || !writable || name === 'constructor') continue;
     prototype[name] = function (...args: unknown[]) {
-      requestRealTurns(turnsToSettle);
+      requestRealTurns(turnsToFlush);
       return value.apply(this, args);
     };
   }

@@ -1,7 +1,7 @@
 /** The `Pipe` of Node's binding `pipe_wrap`: a Unix socket, after libuv's src/unix/pipe.c. */
 
 import { posix } from 'node:path';
-import { invalidateSource } from '../files/source.ts';
+import { invalidateChangedPaths } from '../files/source.ts';
 import { binding, internal, system } from '../system.ts';
 import { SocketHandle } from './socket-handle.ts';
 import { type Request, statusOf, uvError } from './stream-handle.ts';
@@ -18,7 +18,7 @@ export class Pipe extends SocketHandle {
   bind(name: string): number {
     const path = pathOf(name);
     const failure = system.sockets.bind(this.ensureSocket('unix'), { path });
-    invalidateSource();
+    invalidateChangedPaths();
     if (failure === undefined && path.startsWith('/')) this.#file = path;
     // libuv changes this error to match Windows.
     return failure?.errno === 'ENOENT' ? uvError('EACCES') : statusOf(failure);
