@@ -1,13 +1,17 @@
 /**
- * Assigns classes of faults, such as `network` or `crashes`, to each seed. Seeds come in rounds. Each round has a run
- * without faults, then each class alone from mild to harsh, then mixes and more runs of the classes that find most
- * bugs.
+ * Assigns classes of faults, such as `network` or `crashes`, to each seed. Seeds come in *rounds*: blocks of
+ * consecutive seeds that repeat one plan. Each round has a run without faults, then each class alone from mild to
+ * harsh, then mixes and more runs of the classes that find most bugs.
  */
 import { hashText } from '../random/index.ts';
 import { type FaultClass, faultClasses } from '../scenario/index.ts';
 import { Draws } from './draws.ts';
 
-/** The faults of each class, by their names in `faults/catalogue.ts`, which describes them. */
+/**
+ * The faults of each class, by their names in scenario files and reports. A `straggler` is a late copy of a packet.
+ * `clog`, `hold` and `swizzle` keep packets and deliver them later. A `grey` link is slow and lossy. In a `storm` many
+ * clients reconnect at once. `rot` flips bits on a disk.
+ */
 const faultsOfClass: Readonly<Record<FaultClass, readonly string[]>> = {
   network: [
     'drop',

@@ -1,36 +1,36 @@
 /**
- * Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. The
- * *subject* is the scenario as the user wrote it, with its protocol or programs.
+ * Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. A
+ * *drawn* value is a generated one.
  */
 import { randomFaultRates } from '../faults/index.ts';
 import { allowedClasses, type FaultClass } from '../scenario/index.ts';
 import { allowedClassesOfSeed, classOfFault } from './classes.ts';
 import { Draws, type Section } from './draws.ts';
+import { type ChaosInput, withDrawn } from './input.ts';
 import { measurePrograms, type ProgramProfile } from './programs/profile.ts';
 import { drawProgramRun } from './programs/scenario.ts';
 import { drawProtocolRun } from './protocols/scenario.ts';
-import { type ChaosSubject, withDrawn } from './subject.ts';
 
 /**
- * The data of a scenario file without `chaos`. It depends only on the subject and the seed.
+ * The data of a scenario file without `chaos`. It depends only on the input and the seed.
  *
  * @throws SetupError if the stated scenario does not fit its protocol or programs.
  */
-export function drawScenario(subject: ChaosSubject, seed: string): Section {
-  const { chaos = 'everything', programs } = subject.scenario;
+export function drawScenario(input: ChaosInput, seed: string): Section {
+  const { chaos = 'everything', programs } = input.scenario;
   const allowed = allowedClasses(chaos);
-  if (programs !== undefined) return drawForPrograms(subject, seed, allowed);
-  const drawn = drawProtocolRun(subject, seed);
-  return chaos === 'everything' ? drawn : withoutOtherClasses(drawn, subject.data, allowed);
+  if (programs !== undefined) return drawForPrograms(input, seed, allowed);
+  const drawn = drawProtocolRun(input, seed);
+  return chaos === 'everything' ? drawn : withoutOtherClasses(drawn, input.data, allowed);
 }
 
 /** By scenario, the measured timing of its programs. Cached, because measuring costs as much as a seed. */
-const profiles = new WeakMap<Section, ProgramProfile>();
+const measuredTimings = new WeakMap<Section, ProgramProfile>();
 
-function drawForPrograms(subject: ChaosSubject, seed: string, allowed: readonly FaultClass[]): Section {
-  const { scenario, data } = subject;
-  const profile = profiles.get(data) ?? measurePrograms(subject);
-  profiles.set(data, profile);
+function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly FaultClass[]): Section {
+  const { scenario, data } = input;
+  const profile = measuredTimings.get(data) ?? measurePrograms(input);
+  measuredTimings.set(data, profile);
   const { chaos: _, ...stated } = data;
   const drawn = drawProgramRun(Draws.ofSeed(seed), { scenario, data, profile }, allowedClassesOfSeed(seed, allowed));
   // `atLeast: 0`: the run is valid even if a generated fault never happens.

@@ -181,8 +181,7 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
 /** `repeatsRead` makes this a baseline: a run without faults that repeats another run's final read of the history. */
 function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, repeatsRead?: FinalReadPlan): Execution {
   const { scenario: given, schedule } = options;
-  // A run that is expected to fail, such as one with a deliberate bug (`mutant`), continues after its first violation
-  // to find the others, unless the scenario is marked `large`.
+  // A run that should fail, as with a deliberate bug (`mutant`), goes on to find all violations, unless it is large.
   const expectsViolation = options.mutant !== undefined || given.expect.kind === 'violated';
   const keepGoing = options.keepGoing ?? (expectsViolation && given.large !== true);
   const clock = new RunClock();

@@ -4,7 +4,7 @@
  * the read.
  */
 import type { Message, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
-import { nextPage, readBacks } from '../workload/index.ts';
+import { finalReads, nextPage } from '../workload/index.ts';
 import { describeStall, type PostHealContext } from './probes.ts';
 import type { Symptom } from './stuck.ts';
 
@@ -55,7 +55,7 @@ export class FinalRead implements Property {
     const { simulator, checker, membership, guarantees, requests } = this.#context;
     const canRead = (node: NodeId) =>
       !stuckNodes.includes(node) && (simulator.node(node).spec.program?.handles.has('read') ?? true);
-    const members = readBacks({
+    const members = finalReads({
       ...membership,
       isNextMessageDue: (room, node) => canRead(node) && membership.isNextMessageDue(room, node),
       firstRead: firstReadNumber,

@@ -1,7 +1,8 @@
 /**
  * The first passes of the shrinker remove whole classes of decisions, rules of the fault plan, and spans of time. A run
- * of programs takes up to seconds, so the passes that gain most from one run come first. An element is one fault,
- * operation or random decision of the failing run. "Heal" is the time at which faults end.
+ * of programs takes up to seconds, so the passes that gain most from one run come first. An *element* is one fault,
+ * operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all. *Heal*
+ * is the time at which faults end.
  */
 import { patternOf, type Schedule } from '../random/index.ts';
 import { type Element, withoutElements } from './elements.ts';
@@ -24,7 +25,10 @@ function isRandomDecision({ kind }: Element): boolean {
   return kind === 'random';
 }
 
-/** Removes the random decisions and the random faults of packets; or only the former; or those after heal. */
+/**
+ * Removes the random decisions and the random faults of packets. Failing that, it removes only the decisions, or only
+ * those after heal.
+ */
 function dropDecisions(shrinker: Shrinker): void {
   if (dropAll(shrinker, (element) => isRandomDecision(element) || element.link !== undefined)) return;
   if (dropAll(shrinker, isRandomDecision)) return;
@@ -88,7 +92,7 @@ function dropRules(shrinker: Shrinker): void {
 }
 
 /**
- * A stuck run often needs no operation at all, because probe messages are sent after heal. Other runs need the first or
+ * A stuck run often needs no operation at all, because test messages are sent after heal. Other runs need the first or
  * the last few.
  */
 function dropOperations(shrinker: Shrinker): void {

@@ -1,7 +1,9 @@
 /**
  * The elements of a schedule (all that happens to one run) that shrinking can remove: faults with their decisions,
  * operations of clients, and random decisions about packets, disks, clocks and random numbers. The random intensity of
- * faults is not an element, because it has no effect without the faults.
+ * faults is not an element, because it has no effect without the faults. A *decision* is the value of one random
+ * choice, with an id such as `send s1>s3 append #1 loss`. The schedule's `overrides` list the decisions that differ
+ * from their defaults.
  */
 import type { Schedule } from '../random/index.ts';
 
@@ -41,11 +43,13 @@ export function elementOf(decisionId: string): Element | undefined {
     }
     case 'clock':
       return { kind: 'fault', class: 'clock', link: undefined, name: decisionId };
+    // Random numbers of protocols and of the kernel, and the clients that send test messages or read at the end.
     case 'random':
     case 'kernel':
     case 'probe':
     case 'read-back':
       return { kind: 'random', class: first, link: undefined, name: decisionId };
+    // Which replicas stay broken when the faults end, and the timing of timers.
     case 'heal':
     case 'timer':
       return { kind: 'random', class: first, link: undefined, name: decisionId };

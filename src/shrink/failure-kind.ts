@@ -7,7 +7,7 @@ import { isProbe } from '../contract/index.ts';
 import type { FailureViolation } from '../failures/failure.ts';
 import type { Execution, RunResult } from '../run/index.ts';
 
-/** Equal for failures of one kind. */
+/** Equal for failures of one kind. `signature` is the violated `property/clause`. */
 export function kindOfFailure({ signature, kind, nodes, related, where, error = '' }: FailureViolation): string {
   const role = nodes[0]?.replace(/\d+/g, '');
   // A client that skips a message has another bug than a client that gets nothing more.

@@ -8,6 +8,7 @@ export interface ShrinkTask {
   readonly text: string;
   /** The value of `--protocol`. */
   readonly protocol: string | undefined;
+  /** The most runs that shrinking may take. */
   readonly runs: number | undefined;
   /** One 32-bit word. A value other than 0 ends shrinking. */
   readonly stopFlag: SharedArrayBuffer;

@@ -1,9 +1,10 @@
 /**
- * Shrinks a failure to the few elements (faults, operations, random decisions) that it needs. First every random
- * decision becomes explicit in the schedule, the list of all that happens to a run. Then classes of elements (such as
- * all lost packets), spans of time, halves and single elements are removed until each remaining one is needed, and the
- * rest is simplified. If the result stays long, other seeds and smaller scenarios are tried. Shrinking is
- * deterministic, with a bounded number of runs.
+ * Shrinks a failure to the few elements (faults, operations, and *decisions*: the values of random choices) that it
+ * needs. First every decision becomes explicit in the schedule, the list of all that happens to a run. Then classes of
+ * elements (such as all lost packets), spans of time, halves and single elements are removed until each remaining one
+ * is needed, and the rest is simplified. If the result stays long, other seeds and smaller scenarios are tried.
+ * Shrinking is deterministic, with a bounded number of runs. A *candidate* is a scenario with a schedule, and a *trial*
+ * is a run of a candidate. *Heal* is the time at which faults end.
  */
 import {
   type CounterexampleElement,
@@ -76,7 +77,7 @@ export function shrink(given: PreparedScenario, failure: Failure, options: Shrin
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
     const trials = new Trials(failure, { runs, isStopped, runsBefore, healWithinUs });
     const shrunk = shrinkWith(trials, attempt.prepared, failure, options);
-    // Its last run had the scenario's own limits.
+    // The last run of the attempt had the scenario's own limits. It must violate the same rule (`signature`).
     if (shrunk?.violation.signature === failure.violation.signature) return shrunk;
     runsBefore = trials.runs;
   }
@@ -85,7 +86,7 @@ export function shrink(given: PreparedScenario, failure: Failure, options: Shrin
 
 interface ShortLimits {
   readonly prepared: PreparedScenario;
-  /** How long the system may take to recover once faults have ended ("heal"). */
+  /** How long the system may take to recover once faults have ended. */
   readonly healWithinUs?: number;
 }
 
@@ -139,7 +140,7 @@ function shrinkWith(
     trials.allow(newSeedRuns, attemptShare);
     const reproducible = shrinkWithNewSeeds(start, trials, onImprovement);
     // If the failure needs many faults and operations with any seed, another scenario may show it with fewer.
-    if (reproducible !== undefined && plannedElements(reproducible) <= 2 * shortLength) consider(reproducible);
+    if (reproducible !== undefined && countFaultsAndOperations(reproducible) <= 2 * shortLength) consider(reproducible);
     else if (reproducible !== undefined)
       unfinished = shorterOf(unfinished, {
         shrinker: new Shrinker(reproducible, trials, onImprovement),
@@ -194,8 +195,7 @@ function lengthOf({ shrinker }: Reduction): number {
   return shrinker.elements.length;
 }
 
-/** Number of faults and operations. */
-function plannedElements({ schedule }: FailingCandidate): number {
+function countFaultsAndOperations({ schedule }: FailingCandidate): number {
   return elementsOf(schedule).filter(({ kind }) => kind !== 'random').length;
 }
 
@@ -282,10 +282,10 @@ function toFailure(
   // The order of keys in failure files.
   const { checkpoints, ...fields } = shrunk;
   const counterexample = { elements, elementsBefore, runs: trials.runs, isMinimal };
-  return { ...fields, counterexample, found: foundOf(failure), ...(checkpoints && { checkpoints }) };
+  return { ...fields, counterexample, found: failureAsFound(failure), ...(checkpoints && { checkpoints }) };
 }
 
-function foundOf({ found, scenario, schedule, violation, cluster, events, digest }: Failure): FailureAsFound {
+function failureAsFound({ found, scenario, schedule, violation, cluster, events, digest }: Failure): FailureAsFound {
   if (found !== undefined) return found;
   return {
     scenario,

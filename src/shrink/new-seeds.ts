@@ -1,7 +1,8 @@
 /**
  * Looks for the same failure with other seeds, and in the same scenario with fewer operations. A run that fails early
- * has fewer elements (faults, operations and random decisions), and they depend less on each other, so it shrinks
- * better.
+ * has fewer elements (faults, operations and the values of random choices), and they depend less on each other, so it
+ * shrinks better. A *candidate* is a scenario with a *schedule*, the list of its elements. A *trial* is a run of a
+ * candidate.
  */
 
 import type { PreparedScenario } from '../loader/prepare.ts';
@@ -104,9 +105,9 @@ export function shrinkWithNewSeeds(
     break;
   }
   if (shrinker === undefined) return undefined;
-  const plannedCount = ({ elements }: Shrinker) => elements.filter(({ kind }) => kind !== 'random').length;
-  for (let before = Number.POSITIVE_INFINITY; plannedCount(shrinker) < before && !shrinker.isOver; ) {
-    before = plannedCount(shrinker);
+  const countFaultsAndOperations = ({ elements }: Shrinker) => elements.filter(({ kind }) => kind !== 'random').length;
+  for (let before = Number.POSITIVE_INFINITY; countFaultsAndOperations(shrinker) < before && !shrinker.isOver; ) {
+    before = countFaultsAndOperations(shrinker);
     shrinkWindows(shrinker);
     shrinker.reduce(({ kind, link }) => kind === 'fault' && link === undefined);
     shrinker.reduce(({ kind }) => kind === 'operation');
@@ -115,7 +116,7 @@ export function shrinkWithNewSeeds(
   return shrinker.failing;
 }
 
-/** Shrinks windows, pages and logs, so that fewer messages fill them. */
+/** Lowers the protocol's size limits (send windows, pages, logs), so that fewer messages reach them. */
 function shrinkWindows(shrinker: Shrinker): void {
   for (const share of [1 / 8, 1 / 2]) {
     for (;;) {
@@ -128,7 +129,7 @@ function shrinkWindows(shrinker: Shrinker): void {
 /** After this many runs without a failure, shrinking ends: the failure is too rare with new seeds. */
 const maxMisses = 100;
 
-/** Keeps the operations and faults of a candidate, and draws all other decisions from a few new seeds. */
+/** Keeps the operations and faults of a candidate, and draws all other random choices from a few new seeds. */
 export class ResampledTrials implements TrialRunner {
   readonly #trials: Trials;
   readonly #seeds: number;

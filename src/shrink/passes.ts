@@ -1,7 +1,7 @@
 /**
  * Passes of the shrinker that make a schedule simpler without removing elements. A schedule lists the elements of a
- * run: its faults, operations and overrides. An override sets the value of one random decision, by an id such as
- * `sync s2 log #17 latency`; an id with `*` is a pattern.
+ * run: its faults, operations and overrides. An override sets the value of one random choice (a *decision*), by an id
+ * such as `sync s2 log #17 latency`; an id with `*` is a pattern.
  */
 
 import { makeMessage } from '../contract/index.ts';
@@ -82,6 +82,7 @@ function pinFaultToEvent(shrinker: Shrinker, fault: string): void {
     names.onEvent(entry);
     namedEvents.push({ event: entry.event, atUs: entry.atUs, node: entry.node, name: names.latest });
   }
+  // The nemesis injects the faults. The events of this fault are those after `after`, up to `until`.
   const injectedFault = execution.nemesis.injectedFaults.find((one) => one.fault === fault);
   if (injectedFault === undefined) return;
   const { atUs, after, until } = injectedFault;
@@ -173,7 +174,7 @@ export function renumber(shrinker: Shrinker): void {
   }
 }
 
-/** Lets reads start at position 1. A later start needs messages to fill the positions before it. */
+/** Lets reads start at the first message of their room. A later start needs more messages before it. */
 export function readFromStart(shrinker: Shrinker): void {
   const { schedule } = shrinker.failing;
   const operations = schedule.operations?.map((timed) => {

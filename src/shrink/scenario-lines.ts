@@ -4,8 +4,8 @@ import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
 import type { Shrinker } from './shrinker.ts';
 
 /**
- * The failure's schedule (its faults, operations and random decisions) lists all operations. Those of the scenario
- * would only keep their nodes and rooms in the cluster.
+ * The failure's schedule (its faults, operations and random choices) lists all operations. Those of the scenario would
+ * only keep their nodes and rooms in the cluster.
  */
 export function dropScriptedOperations(shrinker: Shrinker): void {
   const { operations, ...data } = shrinker.failing.prepared.data;
@@ -18,7 +18,8 @@ export function dropUnusedLines(shrinker: Shrinker): void {
   for (const name of ['atLeast', 'settings', 'network', 'disk', 'clocks']) {
     const { [name]: section, ...rest } = shrinker.failing.prepared.data;
     if (section === undefined || tryData(shrinker, rest)) continue;
-    // Backwards, because a key such as `straggler` needs the one before it.
+    // Backwards, because a key may need the one before it: `straggler` (the delay of late copies) needs `straggle`
+    // (their rate).
     for (const key of Object.keys(section ?? {}).reverse()) {
       const { data } = shrinker.failing.prepared;
       const { [key]: _, ...others } = data[name] as PreparedScenario['data'];

@@ -1,6 +1,7 @@
 /**
  * The smallest failing candidate so far, ways to reduce it further, and descriptions of its elements. A candidate is a
- * scenario with a schedule: the faults, operations and random decisions (elements) of one run.
+ * scenario with a schedule: the *elements* of one run, which are its faults, operations and *decisions* (the values of
+ * random choices). A *trial* is a run of a candidate.
  */
 
 import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
@@ -13,7 +14,7 @@ import { type Element, elementOf, elementsOf, operationName, withoutElements } f
 import type { Candidate, FailingCandidate, TrialRunner } from './trials.ts';
 
 /** A candidate may take twice the events of the best one, plus this many. */
-const graceEvents = 500;
+const extraEvents = 500;
 
 export class Shrinker {
   #failing: FailingCandidate;
@@ -44,7 +45,7 @@ export class Shrinker {
 
   /** Adopts the candidate if it fails. Missing parts are taken from the best so far. */
   tryCandidate({ prepared = this.failing.prepared, schedule = this.failing.schedule }: Partial<Candidate>): boolean {
-    const maxEvents = 2 * this.failing.result.events + graceEvents;
+    const maxEvents = 2 * this.failing.result.events + extraEvents;
     return this.#adopt(this.#trials.reproduce({ prepared, schedule }, maxEvents));
   }
 
@@ -124,6 +125,7 @@ export function describeElements(candidate: Candidate): DescribeElement {
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the environment';
   const { originUs = 0 } = execution.phases;
   const descriptions = new Map<string, string>();
+  // The nemesis injects the faults. `observe` entries are reports of nodes to the checker, and no effect of a fault.
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
     const faultEntries = entries.filter(
       ({ event, what, other }) => event > after && event <= until && what !== 'observe' && other === 0,

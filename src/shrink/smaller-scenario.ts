@@ -1,6 +1,6 @@
 /**
- * Smaller versions of a scenario: fewer broadcasts, smaller windows and logs, constant latencies, fewer clients, rooms
- * and servers. Functions return undefined if the smaller scenario is invalid.
+ * Smaller versions of a scenario: fewer broadcasts, smaller size limits of the protocol (send windows, logs), constant
+ * latencies, fewer clients, rooms and servers. Functions return undefined if the smaller scenario is invalid.
  */
 
 import { nameOfRoom, type RoomSpec } from '../contract/index.ts';
@@ -69,7 +69,7 @@ export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | 
 export function fewerClients(prepared: PreparedScenario, clients: number): PreparedScenario | undefined {
   const { rooms, gateways } = prepared.scenario.topology;
   const topologyData = (prepared.data.topology ?? {}) as Section;
-  // Clients need a second gateway to reconnect to.
+  // Clients need a second gateway (a server that accepts clients) to reconnect to.
   const fewerGateways = Math.max(2, clients);
   const part = {
     clients,
@@ -92,8 +92,8 @@ const broadcastsPerClient = 4;
 
 /**
  * Looks for a failure of a large cluster in a small one. A run with 100,000 clients takes most of a minute, its
- * decisions do not fit into memory, and most failures need few clients. Undefined if the cluster is small, or no
- * smaller one fails.
+ * recorded random choices do not fit into memory, and most failures need few clients. Undefined if the cluster is
+ * small, or no smaller one fails.
  */
 export function inSmallerCluster(
   prepared: PreparedScenario,

@@ -1,7 +1,8 @@
 /**
- * Runs candidates up to their first finding, and accepts those that fail like the original. A candidate with a changed
- * scenario (fewer nodes, other settings) is rejected if that scenario gains a failure without any faults or operations:
- * that is another bug. Caches the results.
+ * Runs candidates (smaller versions of a failing run) up to their first finding. Each such run is a *trial*. This file
+ * accepts the candidates that fail like the original. A candidate with a changed scenario (fewer nodes, other settings)
+ * is rejected if that scenario gains a failure without any faults or operations: that is another bug. Caches the
+ * results.
  */
 import { createHash } from 'node:crypto';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failures/failure.ts';
@@ -18,7 +19,10 @@ import {
 import { elementOf, operationName } from './elements.ts';
 import { causeOfWaiting, isAboutProbe, kindOfFailure } from './failure-kind.ts';
 
-/** A run to try: a scenario, and a schedule of its faults, operations and random decisions (its elements). */
+/**
+ * A run to try: a scenario, and a schedule of its faults, operations and *decisions* (the values of random choices).
+ * Each of these is an *element*.
+ */
 export interface Candidate {
   readonly prepared: PreparedScenario;
   readonly schedule: Schedule;
@@ -70,7 +74,7 @@ export class Trials implements TrialRunner {
   runs: number;
   /** Events of all runs together. */
   events = 0;
-  /** The violated `property/clause`. `#kind` is finer: it also has the node's role and the error. */
+  /** The violated rule, as `property/clause`. `#kind` is finer: it also has the node's role and the error. */
   readonly #signature: string;
   readonly #kind: string;
   /** The first failure that was reproduced: as it was found, or in a smaller cluster if that run is too long. */
@@ -89,7 +93,7 @@ export class Trials implements TrialRunner {
   /** Results of the rejected candidates, by a hash of scenario and schedule, and the limit if one mattered. */
   readonly #verdicts = new Map<string, string>();
   /** By scenario, the kind of its failure without faults and operations. */
-  readonly #baselineKinds = new Map<string, string | undefined>();
+  readonly #faultFreeKinds = new Map<string, string | undefined>();
 
   constructor(failure: Failure, options: TrialOptions) {
     this.#runsBefore = options.runsBefore ?? 0;
@@ -169,22 +173,22 @@ export class Trials implements TrialRunner {
     if (original.cause !== undefined && causeOfWaiting(tried.result, tried.execution) !== original.cause) return false;
     // A probe shows the same bug only if probes fail in the original scenario without faults and operations.
     const isOtherMessage = isAboutProbe(violation) && !original.isAboutProbe;
-    if (isOtherMessage && this.#baselineKind(original) !== this.#kind) return false;
+    if (isOtherMessage && this.#faultFreeKind(original) !== this.#kind) return false;
     if (candidate.prepared.data === original.prepared.data) return true;
-    const baselineKind = this.#baselineKind(candidate);
-    return baselineKind === undefined || baselineKind === this.#baselineKind(original);
+    const faultFreeKind = this.#faultFreeKind(candidate);
+    return faultFreeKind === undefined || faultFreeKind === this.#faultFreeKind(original);
   }
 
   /** The kind of failure of the candidate's scenario without faults and operations. Undefined if it holds. */
-  #baselineKind({ prepared }: Candidate): string | undefined {
-    const baseline = { prepared, schedule: emptySchedule };
-    const name = hashOf(baseline);
-    if (!this.#baselineKinds.has(name)) {
-      const tried = this.#run(baseline, { maxEvents: endlessEvents, healWithinUs: this.#healWithinUs });
+  #faultFreeKind({ prepared }: Candidate): string | undefined {
+    const faultFree = { prepared, schedule: emptySchedule };
+    const name = hashOf(faultFree);
+    if (!this.#faultFreeKinds.has(name)) {
+      const tried = this.#run(faultFree, { maxEvents: endlessEvents, healWithinUs: this.#healWithinUs });
       const violation = tried && violationOfTrial(tried);
-      this.#baselineKinds.set(name, violation && kindOfFailure(violation));
+      this.#faultFreeKinds.set(name, violation && kindOfFailure(violation));
     }
-    return this.#baselineKinds.get(name);
+    return this.#faultFreeKinds.get(name);
   }
 
   #run(candidate: Candidate, options: ExecuteOptions): TrialRun | undefined {
@@ -194,7 +198,10 @@ export class Trials implements TrialRunner {
     return tried;
   }
 
-  /** `held`, or the violated `property/clause`. Undefined if the candidate was not tried without a limit on events. */
+  /**
+   * `held` if nothing failed, or the violated rule as `property/clause`. Undefined if the candidate was not tried
+   * without a limit on events.
+   */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate));
   }
@@ -218,12 +225,16 @@ function executeCandidate(
   { prepared, schedule }: Candidate,
   { maxEvents, healWithinUs, recordDecisions = false }: ExecuteOptions,
 ): TrialRun | undefined {
-  const subject = runOptionsOf(prepared, schedule);
-  const { limits, heal } = subject.scenario;
+  const runOptions = runOptionsOf(prepared, schedule);
+  const { limits, heal } = runOptions.scenario;
   const bounded = { ...limits, events: Math.min(limits.events, maxEvents) };
-  const scenario = { ...subject.scenario, limits: bounded, heal: { ...heal, withinUs: healWithinUs ?? heal.withinUs } };
+  const scenario = {
+    ...runOptions.scenario,
+    limits: bounded,
+    heal: { ...heal, withinUs: healWithinUs ?? heal.withinUs },
+  };
   try {
-    const { result, execution } = runWithDetails({ ...subject, scenario, keepGoing: false }, { recordDecisions });
+    const { result, execution } = runWithDetails({ ...runOptions, scenario, keepGoing: false }, { recordDecisions });
     return { result, execution, isCutShort: execution.end === 'events' && bounded.events < limits.events };
   } catch (error) {
     if (error instanceof SetupError) return undefined;

@@ -1,9 +1,8 @@
 /**
- * Plans what users do, and when: broadcasts, reads, joins and leaves, typing and presence, and the
- * operations that the scenario lists. The plan is complete before the run starts and does not
- * depend on it, so the shrinker can remove single operations. Planned operations make sense if all
- * earlier ones took effect: members broadcast and read, non-members join, and the last member of a
- * room stays.
+ * Plans what users do, and when: broadcasts, reads, joins and leaves, typing notices, presence queries (who is in a
+ * room), and the operations that the scenario lists. The plan is complete before the run starts and does not depend on
+ * it, so the shrinker can remove single operations. Planned operations make sense if all earlier ones took effect:
+ * members broadcast and read, non-members join, and the last member of a room stays.
  */
 
 import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../contract/index.ts';

@@ -1,7 +1,7 @@
 /**
- * Operations that run after all faults are healed, to check liveness and durability: probe broadcasts, and reads of
- * each room's whole history. They come from the clients that are members at that time, so new rooms are probed and
- * deleted ones are not. `run/` decides when to send them and checks the results.
+ * Operations that run after all faults have ended (*heal*), to check liveness and durability: test messages (*probes*),
+ * and *final reads* of each room's whole history. They come from the clients that are members at that time, so new
+ * rooms are probed and deleted ones are not. This file only creates the operations.
  */
 
 import {
@@ -67,8 +67,8 @@ export function repeatedProbe(room: RoomId, refused: MessageId): BroadcastOperat
   return { kind: 'broadcast', room, message: makeMessage(`${refused}+`, 'still there?') };
 }
 
-/** The first read of each room's whole history, from position 1. Reads are numbered from `firstRead`. */
-export function readBacks(
+/** The first page of each room's final read, from its first message. Reads are numbered from `firstRead`. */
+export function finalReads(
   options: PostHealOptions & { readonly firstRead: number; readonly limit: number },
 ): readonly PostHealOperation<ReadOperation>[] {
   const membership = currentMembership(options);
@@ -84,8 +84,8 @@ export function readBacks(
 }
 
 /**
- * The read after `page`, which returned `count` items from position `from`; undefined at the end of
- * the room, or if nothing was returned.
+ * The read after `page`, which returned `count` messages from the sequence number `from` on, and `head` as the room's
+ * newest number. Undefined at the end of the room, or if nothing was returned.
  */
 export function nextPage(
   page: ReadOperation,

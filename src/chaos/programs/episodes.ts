@@ -3,7 +3,7 @@
  *
  *     messages   silence   in flight │ outage: messages during it │ reconnect: burst, second fault │ recovery
  *
- * The seed's focus (its boosted features, see `focus.ts`) decides which parts occur.
+ * The seed's *focus*, the few features that it makes frequent, decides which parts occur.
  */
 import { formatDuration, type Range } from '../../scenario/index.ts';
 import { formatSize } from '../../scenario/units.ts';
@@ -18,6 +18,7 @@ export interface Sender {
 }
 
 export interface EpisodeOptions {
+  /** The nodes and their timing, as a short run has measured them. */
   readonly profile: ProgramProfile;
   readonly focus: Focus;
   /** For each fault class of the seed, its kinds of outages. */
@@ -29,7 +30,7 @@ export interface EpisodeOptions {
   /** The first message waits until the clients have connected. */
   readonly startUs: number;
   /** No episode begins later, and none waits much beyond it. */
-  readonly horizonUs: number;
+  readonly lastStartUs: number;
   /** Messages and faults that would end later are left out. */
   readonly endUs: number;
 }
@@ -52,7 +53,7 @@ export class Episodes {
   readonly #messageLatencyUs: number;
   readonly #clients: readonly string[];
   /** Most outages of a run hit the same client, because damage adds up. */
-  readonly #victim: string | undefined;
+  readonly #mainTarget: string | undefined;
   readonly #senders: readonly Sender[];
   #sentBytes = 0;
   #hasBacklog = false;
@@ -64,21 +65,21 @@ export class Episodes {
     const syncUs = options.focus.has('slow-disks') ? 50_000 : 0;
     this.#messageLatencyUs = options.profile.broadcastUs + options.roundTripUs + syncUs;
     this.#clients = nodesHitBy({ hits: 'client' }, options.profile).map(({ name }) => name);
-    this.#victim = draws.oneOf(this.#clients);
-    const others = options.senders.filter(({ client }) => client !== this.#victim);
-    // With `lurker`, the victim never sends.
+    this.#mainTarget = draws.oneOf(this.#clients);
+    const others = options.senders.filter(({ client }) => client !== this.#mainTarget);
+    // With the feature `lurker`, that client never sends.
     this.#senders = options.focus.has('lurker') && others.length > 0 ? others : options.senders;
   }
 
   /** Adds `count` episodes. If the seed has one fault class, an episode with a restart counts as two. */
   addAll(count: number): void {
-    const { kinds, horizonUs } = this.#options;
-    for (let done = 0; done < count && this.nowUs < horizonUs; done++) {
+    const { kinds, lastStartUs } = this.#options;
+    for (let done = 0; done < count && this.nowUs < lastStartUs; done++) {
       this.#addMessages();
       if (this.#has('silences', 60)) this.nowUs += this.#drawSilence();
       if (kinds.length === 0) continue;
-      const ofClass = kinds[done % kinds.length]!;
-      const kind = done < kinds.length ? ofClass[0]! : this.#draws.oneOf(ofClass);
+      const kindsOfClass = kinds[done % kinds.length]!;
+      const kind = done < kinds.length ? kindsOfClass[0]! : this.#draws.oneOf(kindsOfClass);
       // With `again`, a second fault hits the recovery from this one.
       this.#addOutage(kind, this.#has('again', 80));
       if (kind.restarts) done += kinds.length === 1 ? 1 : 0;
@@ -94,9 +95,9 @@ export class Episodes {
 
   /** The client is offline from the start, and connects after the first messages. */
   addLateStart(): void {
-    if (this.#victim === undefined) return;
+    if (this.#mainTarget === undefined) return;
     const durationUs = this.nowUs + this.#draws.logUniform(this.#messageLatencyUs, 3 * secondUs);
-    this.#addFault(durationUs, { at: '0s', disconnect: this.#victim, for: formatLength(durationUs) });
+    this.#addFault(durationUs, { at: '0s', disconnect: this.#mainTarget, for: formatLength(durationUs) });
   }
 
   /** Whether the seed boosts the feature, and a draw with this chance succeeds. */
@@ -119,7 +120,7 @@ export class Episodes {
   #addOutage(kind: OutageKind, hasSecondFault: boolean): void {
     const draws = this.#draws;
     const { profile, roundTripUs, kinds } = this.#options;
-    const client = draws.chance(80) ? this.#victim : draws.oneOf(this.#clients);
+    const client = draws.chance(80) ? this.#mainTarget : draws.oneOf(this.#clients);
     const durationUs = this.#drawLength(kind);
     if (this.#has('in-flight', 85)) this.#addMessagesInFlight(client);
     const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), durationUs);
@@ -148,7 +149,7 @@ export class Episodes {
   /** A short fault of another class begins during the outage, and after the client has sent a message. */
   #addOverlap(first: OutageKind, client: string | undefined, durationUs: number): void {
     const draws = this.#draws;
-    const kind = draws.oneOf(draws.oneOf(this.#options.kinds.filter((ofClass) => !ofClass.includes(first))));
+    const kind = draws.oneOf(draws.oneOf(this.#options.kinds.filter((kindsOfClass) => !kindsOfClass.includes(first))));
     const afterUs = draws.integer(0, Math.floor(durationUs / 2));
     this.#send(this.#drawSender(client), this.nowUs + Math.floor(afterUs / 2), 1, 0);
     const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), draws.logUniform(2_000, durationUs));
@@ -254,6 +255,7 @@ export class Episodes {
   /** Most outages are short. Some end just when a timer of the programs expires, and some outlast several. */
   #drawLength({ needsBacklog }: OutageKind): number {
     const draws = this.#draws;
+    // `timers`: durations are close to those of the programs' own timers.
     if (this.#has('timers', 70)) return this.#drawNearTimer();
     // After a short outage, a retry races with the first attempt.
     if (!needsBacklog && this.#has('in-flight', 40)) return draws.logUniform(2_000, 200_000);
@@ -284,6 +286,6 @@ export class Episodes {
   }
 
   get #leftUs(): number {
-    return Math.max(5 * secondUs, this.#options.horizonUs - this.nowUs);
+    return Math.max(5 * secondUs, this.#options.lastStartUs - this.nowUs);
   }
 }

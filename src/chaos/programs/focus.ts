@@ -1,10 +1,11 @@
 /**
- * The focus of a seed: a few features, each boosted for the whole run (swarm testing: Groce et al., ISSTA 2012). A bug
- * that needs three independent features is rarely hit, so related features form sets, and seeds cycle through the sets.
+ * The focus of a seed: a few features, each made frequent for the whole run (swarm testing: Groce et al., ISSTA 2012).
+ * A bug that needs three independent features is rarely hit, so related features form sets, and seeds cycle through the
+ * sets.
  */
 import type { Draws } from '../draws.ts';
 
-/** Each with the percentage of seeds that get it in addition to their set. */
+/** All features, each with the percentage of seeds that get it in addition to their set. */
 const extraPercent = {
   /** Messages are in flight when a fault begins. */
   'in-flight': 25,
@@ -16,13 +17,13 @@ const extraPercent = {
   again: 15,
   /** A long idle period precedes a fault. */
   silences: 10,
-  /** Faults, silences and latencies end close to a timer of the programs. */
+  /** Faults, idle periods and latencies end close to a timer of the programs. */
   timers: 15,
   /** Many messages in one tick, and from several clients at once. */
   bursts: 15,
   /** Messages contain characters of several bytes. */
   unicode: 40,
-  /** Sizes go up to the limit. */
+  /** Message sizes go up to the limit. */
   large: 5,
   /** Slow links and slow disks widen every race. */
   'slow-links': 25,

@@ -1,6 +1,7 @@
 /**
- * The outages of each fault class: faults with a start and a duration. Each is a rule of `faults:` without its start
- * time.
+ * The outages of each fault class: faults with a start and a duration. Each is an entry of `faults:` in a scenario
+ * file, without its start time. A `clog` keeps packets and delivers them later. In a `storm` many clients reconnect at
+ * once.
  */
 import { type FaultClass, formatDuration } from '../../scenario/index.ts';
 import { type Draws, duration, type Section } from '../draws.ts';
@@ -8,10 +9,11 @@ import type { ProgramProfile } from './profile.ts';
 
 export interface Outage {
   readonly draws: Draws;
-  /** A client, or one or more servers, as the kind demands. */
+  /** A client, or one or more servers, as `OutageKind.hits` says. */
   readonly target: string | readonly string[];
   /** All clients that faults may hit. */
   readonly clients: readonly string[];
+  /** The duration, as scenario files write it. */
   readonly length: string;
   /** One of the programs' timers, or a shorter time. */
   readonly timerUs: number;
@@ -72,7 +74,7 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
     { weight: 2, hits: 'client', rule: ({ target, length }) => ({ disconnect: target, silent: true, for: length }) },
     { weight: 1, hits: 'client', rule: ({ clients, length }) => ({ storm: clients, for: length }) },
   ],
-  // A bare signal is never drawn: a correct program may wait for its connections without end.
+  // A SIGTERM without a later SIGKILL is never generated: a correct program may wait for its connections without end.
   deploys: [
     {
       weight: 1,
@@ -110,6 +112,7 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
   ],
 };
 
+/** The possible targets. The user may mark nodes as reliable, to keep faults away from them. */
 export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: ProgramProfile): ProgramProfile['nodes'] {
   return nodes.filter(
     ({ isClient, isReliable, usesDisk }) =>

@@ -1,6 +1,7 @@
 /**
  * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator scales
- * its times by the result, so it needs no knowledge of the programs.
+ * its times by the result, so it needs no knowledge of the programs. In the run's trace, `perform` is a request to a
+ * client, `observe` is a report of a node to the checker, and `heal` is the end of all faults.
  */
 import type { Message, Operation } from '../../contract/index.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
@@ -16,12 +17,15 @@ export interface ProfiledNode {
   readonly isReliable: boolean;
   /** It has written a file. */
   readonly usesDisk: boolean;
-  /** The requests of `tutti/user` that it listens for. */
+  /** The kinds of requests that the program listens for, such as `broadcast` and `join`. */
   readonly handles: ReadonlySet<string>;
 }
 
 export interface ProgramProfile {
-  /** Without the clients that boot only to read the history at the end, and without jobs that have finished. */
+  /**
+   * Without the clients that boot only to read the history at the end, and without programs that did their work and
+   * exited.
+   */
   readonly nodes: readonly ProfiledNode[];
   /** The rooms in which a message was delivered. */
   readonly rooms: ReadonlySet<string>;
@@ -54,7 +58,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   let jobs: ReadonlySet<string> | undefined;
   const record = (entry: TraceEntry) => {
     profiling.record(entry);
-    // A program that exits because of the disconnect is no job.
+    // A program that exits because of the disconnect has not finished its work, and is no job.
     if (entry.what === 'perform' && (entry.detail as Operation).kind === 'disconnect') jobs ??= finishedJobs(running!);
     if (entry.what === 'heal') running?.stop();
   };

@@ -1,7 +1,7 @@
 /**
- * Generates a random scenario for programs. The seed's number decides the fault classes and the size; the measured
- * profile decides the times. The *focus* is the few features that the seed boosts. An *episode* is one outage with the
- * messages around it.
+ * Generates a random scenario for programs. The seed's number decides the fault classes and the size; the *profile*
+ * (the timing that a short run has measured) decides the times. The *focus* is the few features that the seed makes
+ * frequent. An *episode* is one outage with the messages around it.
  */
 import { type FaultClass, formatDuration, type Scenario } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
@@ -12,7 +12,7 @@ import { drawFocus, type Focus } from './focus.ts';
 import { drawOutageKinds } from './outages.ts';
 import type { ProgramProfile } from './profile.ts';
 
-export interface ProgramSubject {
+export interface ProgramInput {
   readonly scenario: Scenario;
   /** The scenario file as data. */
   readonly data: Section;
@@ -25,38 +25,38 @@ const secondUs = 1_000_000;
 const defaultSizeBytes = { min: 0, max: 100_000 };
 
 /**
- * Seeds come in rounds, and the first two rounds have few episodes. That repeats after this many rounds, so a search
- * may start at any multiple.
+ * Seeds come in rounds: blocks of consecutive seeds that cover all fault classes. The first two rounds have few
+ * episodes. That repeats after this many rounds, so a search may start at any multiple.
  */
 const roundsPerCycle = 100;
 
-/** Bounds the events of all silences and long outages of a run, for each episode. */
+/** How many events one episode may spend on idle time and long outages. */
 const idleEventsPerEpisode = 800;
 
 /** The sections to add to the scenario file. */
 export function drawProgramRun(
   draws: Draws,
-  subject: ProgramSubject,
+  input: ProgramInput,
   { classes, round, seedsBefore }: SeedClasses,
 ): Section {
-  const { scenario, profile, data } = subject;
+  const { scenario, profile, data } = input;
   const focus = drawFocus(draws.part('focus'), seedsBefore, classes.length > 0);
   const episodeCount = [3, 5][round % roundsPerCycle] ?? draws.part('size').logUniform(4, 12);
-  const { network, roundTripUs } = drawNetwork(draws.part('network'), subject, classes, focus);
-  const rooms = roomsOf(subject, focus);
+  const { network, roundTripUs } = drawNetwork(draws.part('network'), input, classes, focus);
+  const rooms = roomsOf(input, focus);
   const connectedUs = secondUs + 20 * roundTripUs;
   // The other half is for the recovery.
   const endUs = Math.floor(scenario.limits.virtualUs / 2);
-  const joiner = focus.has('late-joiner') && 2 * connectedUs < endUs ? lateJoinerOf(subject, rooms) : undefined;
-  const senders = sendersOf(subject, rooms).filter(({ client }) => client !== joiner);
+  const joiner = focus.has('late-joiner') && 2 * connectedUs < endUs ? lateJoinerOf(input, rooms) : undefined;
+  const senders = sendersOf(input, rooms).filter(({ client }) => client !== joiner);
   const kinds = classes
     .map((name) => drawOutageKinds(draws.part(name), name, seedsBefore, profile))
-    .filter((ofClass) => ofClass.length > 0);
+    .filter((kindsOfClass) => kindsOfClass.length > 0);
   const sizeBytes = isStated(data, 'workload', 'size') ? scenario.workload.sizeBytes : defaultSizeBytes;
   const startUs = joiner === undefined ? connectedUs : 2 * connectedUs;
   const affordableUs = episodeCount * Math.max(3 * secondUs, idleEventsPerEpisode * profile.idleEventGapUs);
-  const horizonUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
-  const options = { profile, focus, kinds, senders, sizeBytes, roundTripUs, startUs, horizonUs, endUs };
+  const lastStartUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
+  const options = { profile, focus, kinds, senders, sizeBytes, roundTripUs, startUs, lastStartUs, endUs };
   const episodes = new Episodes(draws.part('episodes'), options);
   if (focus.has('late-joiner') && joiner === undefined && classes.includes('disconnects')) episodes.addLateStart();
   episodes.addAll(episodeCount);
@@ -80,7 +80,7 @@ export function drawProgramRun(
     order: 'drawn',
     workload: workloadOf(data, focus, senders.length > 0, durationUs),
     operations: [...(joiner === undefined ? [] : membership), ...episodes.operations],
-    // A drawn rule may find no target or no event.
+    // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.
     faults: episodes.faults.map((rule) => ({ ...rule, atLeast: 0 })),
   };
 }
@@ -92,7 +92,7 @@ function isStated(data: Section, section: string, key: string): boolean {
 type Rooms = Scenario['topology']['rooms'];
 
 /** Unless the scenario states its rooms, one is enough. Further ones must have worked in the profiling run. */
-function roomsOf({ scenario, profile, data }: ProgramSubject, focus: Focus): Rooms {
+function roomsOf({ scenario, profile, data }: ProgramInput, focus: Focus): Rooms {
   const { rooms } = scenario.topology;
   const usesAll = focus.has('rooms') && rooms.every(({ name }) => profile.rooms.has(name));
   const namesRooms = scenario.operations.some(({ operation }) => 'room' in operation);
@@ -100,7 +100,7 @@ function roomsOf({ scenario, profile, data }: ProgramSubject, focus: Focus): Roo
 }
 
 /** If no client listens for `broadcast`, all are asked, and the run reports the mistake. */
-function sendersOf({ scenario, profile }: ProgramSubject, rooms: Rooms): readonly Sender[] {
+function sendersOf({ scenario, profile }: ProgramInput, rooms: Rooms): readonly Sender[] {
   const { senders } = scenario.workload;
   const broadcasters = profile.nodes.filter(({ handles }) => handles.has('broadcast')).map(({ name }) => name);
   const canSend = (client: number) =>
@@ -111,7 +111,7 @@ function sendersOf({ scenario, profile }: ProgramSubject, rooms: Rooms): readonl
 }
 
 /** The last member of the first room, if it can leave and join. */
-function lateJoinerOf({ profile }: ProgramSubject, [room]: Rooms): string | undefined {
+function lateJoinerOf({ profile }: ProgramInput, [room]: Rooms): string | undefined {
   const node = profile.nodes.find(({ name }) => name === `c${room?.members.at(-1)}`);
   return node?.handles.has('join') && node.handles.has('leave') && room!.members.length > 1 ? node.name : undefined;
 }
@@ -130,10 +130,10 @@ function workloadOf(data: Section, focus: Focus, hasSenders: boolean, durationUs
   };
 }
 
-/** A latency between the presets `zone` and `wan`. */
+/** The latency within a city: between the presets `zone` and `wan`. */
 const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 
-function drawNetwork(draws: Draws, { scenario, data }: ProgramSubject, classes: readonly FaultClass[], focus: Focus) {
+function drawNetwork(draws: Draws, { scenario, data }: ProgramInput, classes: readonly FaultClass[], focus: Focus) {
   const slowUs = draws.oneOf([5_000, 40_000]);
   const isSlow = focus.has('slow-links') && !isStated(data, 'network', 'latency');
   const stated = scenario.network.regions.length > 0 ? 'wan' : scenario.network['client-gateway'].latency;

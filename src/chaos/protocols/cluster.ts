@@ -7,10 +7,16 @@ import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { Draws, Section } from '../draws.ts';
 import type { Feature, Focus } from './focus.ts';
 
-/** These features need elections, or a second copy of the data. */
+/**
+ * These features need elections, or a second copy of the data. `short-terms` cuts off each new leader, and `rot` flips
+ * bits on disks.
+ */
 const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot', 'lost-nodes'];
 
-/** A cluster that exercises the seed's focus (its boosted features), with only the parts that the protocol uses. */
+/**
+ * A cluster that exercises the seed's focus (the features that it makes frequent), with only the parts that the
+ * protocol uses.
+ */
 export function drawTopology(draws: Draws, { topologyOptions, observes = [] }: SystemUnderTest, focus: Focus): Section {
   const { role, features, commands } = focus;
   const uses = (part: NonNullable<typeof topologyOptions>[number]) => topologyOptions?.includes(part) ?? true;
@@ -19,12 +25,14 @@ export function drawTopology(draws: Draws, { topologyOptions, observes = [] }: S
   const needsReplicas = isArgument('replicas') || replicatedFeatures.some((feature) => features.has(feature));
   // A single replica makes runs cheap, and no other copy hides an error of its disk.
   const singlePercent = features.has('disk-errors') ? 60 : needsReplicas ? 0 : role === 'replica' ? 10 : 70;
+  // `truncated`: the protocol reports when a client misses messages because of retention.
   const canTruncate = uses('retention') && observes.includes('truncated');
   return {
     ...(uses('shards') && { shards: isArgument('shard') || draws.chance(5) ? 2 : 1 }),
     ...(uses('replicas') && {
       replicas: draws.chance(singlePercent) ? 1 : draws.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
     }),
+    // Gateways are the servers that clients connect to.
     ...(uses('gateways') && { gateways: draws.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
     clients: draws.logUniform(2, role === 'replica' ? 4 : 6),
     rooms: draws.oneOf([1, 1, 1, 1, 2, 3]),
@@ -48,6 +56,7 @@ export function drawSettings(draws: Draws, { settings = {} }: SystemUnderTest, {
 
 /** Mostly below the default, because a short run fills only small windows, caches and files. */
 function drawValue(draws: Draws, setting: Setting): number {
+  // A setting may state a narrower range for generated scenarios (`chaos`).
   const { min, max } = setting.chaos ?? setting;
   const offset = Math.min(0, min - 1);
   const upTo = (top: number) => Math.max(min, Math.min(max, offset + draws.logUniform(min - offset, top - offset)));

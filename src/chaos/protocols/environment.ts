@@ -1,6 +1,7 @@
 /**
- * Draws the quality of links, disks and clocks. A random fault is frequent if it is one of the seed's boosted features
- * (its focus), and otherwise mostly off, because faults mask each other.
+ * Draws the quality of links, disks and clocks. A random fault is frequent if it is one of the few features that the
+ * seed concentrates on (its *focus*), and otherwise mostly off, because faults mask each other. The *profile* is the
+ * timing of the protocol, measured in a short run.
  */
 import { type Draws, duration, type Section } from '../draws.ts';
 import type { Feature, Focus } from './focus.ts';
@@ -14,7 +15,7 @@ export function drawLatencies(draws: Draws): Section {
   };
 }
 
-/** A latency between the presets `zone` and `wan`. */
+/** The latency within a city: between the presets `zone` and `wan`. */
 const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 
 /** Between `ssd` and `hdd`, with a long tail. */
@@ -25,6 +26,7 @@ const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 
 export function drawNetwork(draws: Draws, profile: Profile, { features }: Focus, stated: Section): Section {
   const { protocol, failoverUs } = profile;
+  // With `wire: encoded`, packets travel as bytes instead of objects, so that bits can flip.
   const isEncoded = draws.chance(10) && protocol.codec !== undefined && stated.wire !== 'plain';
   const shareOf = (feature: Feature, percent: number, maxPpm: number) => {
     if (features.has(feature)) return draws.chance(percent) && draws.share(maxPpm / 4, maxPpm);

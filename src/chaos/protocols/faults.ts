@@ -1,12 +1,17 @@
 /**
- * Draws a fault plan that the protocol claims to survive: rules for each boosted feature of the seed (its focus), and a
- * few of any kind. Most bugs need a second fault before the protocol has recovered from the first.
+ * Draws a fault plan that the protocol claims to survive: rules (entries of `faults:`) for each feature that the seed
+ * concentrates on (its *focus*), and a few of any kind. Most bugs need a second fault before the protocol has recovered
+ * from the first.
  */
 import type { Draws, Section } from '../draws.ts';
 import type { Feature } from './focus.ts';
 import { type RuleContext, RuleDraws } from './rules.ts';
 
-/** By feature, the rules that it adds. The other features change only the workload or the environment. */
+/**
+ * By feature, the rules that it adds. The other features change only the workload or the environment. `cuts` are
+ * partitions and disconnects, `short-terms` cuts off each new leader, `commands` interrupts commands of operators, and
+ * `rot` flips bits on disks.
+ */
 const rulesOf: Partial<Record<Feature, (rules: RuleDraws) => readonly Section[]>> = {
   restarts: (rules) => rules.restarts(),
   cuts: (rules) => rules.cuts(),
@@ -28,6 +33,6 @@ export function drawFaults(draws: Draws, context: RuleContext): readonly Section
   // A cluster that never recovers accepts no message, and so it can lose none.
   const count = Math.max(0, draws.integer(1, 3) - focused.length);
   const others = Array.from({ length: count }, (_, nth) => drawsOf(`rule ${nth}`).any());
-  // A drawn rule may find no target or no event.
+  // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.
   return [...focused, ...others].map((rule) => ({ ...rule, atLeast: 0 }));
 }

@@ -1,7 +1,7 @@
 /**
- * The focus of a seed: one role of nodes, and a few features that are all boosted for that role. A bug that needs three
- * features is rarely hit if each is drawn independently, and other faults mask it (swarm testing: Groce et al., ISSTA
- * 2012).
+ * The focus of a seed: one role of nodes, and a few features that are all made frequent for that role. A bug that needs
+ * three features is rarely hit if each is drawn independently, and other faults mask it (swarm testing: Groce et al.,
+ * ISSTA 2012).
  */
 import { type CommandSpec, roles } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
@@ -9,7 +9,7 @@ import type { Draws } from '../draws.ts';
 
 export type FocusRole = (typeof roles)[number];
 
-/** The weight of each feature if the role is replica, gateway or client. */
+/** The weight of each feature if the role is replica, gateway (a server that clients connect to) or client. */
 const weights = {
   restarts: [3, 12, 12],
   /** Partitions and disconnects. */
@@ -23,11 +23,13 @@ const weights = {
   /** A fault hits the recovery from another one. */
   'second-fault': [6, 3, 3],
   'slow-links': [4, 3, 3],
+  /** Packets are duplicated, reordered, or repeated much later. */
   'late-packets': [3, 9, 9],
   loss: [1, 3, 3],
   'disk-errors': [6, 0, 1],
   /** Bits flip on disks. */
   rot: [5, 0, 0],
+  /** Nodes lose their disks, and never come back. */
   'lost-nodes': [2, 0, 1],
   /** Commands of operators, with faults that interrupt them. */
   commands: [8, 6, 1],
@@ -89,6 +91,7 @@ function isPossible(feature: Feature, protocol: SystemUnderTest): boolean {
     case 'short-terms':
       return observes.includes('becameLeader');
     case 'rot':
+      // The protocol must claim to survive a damaged disk.
       return (faultBudget?.badCopies ?? 0) > 0;
     case 'commands':
       return roles.some((role) => commandsOf(protocol, role).length > 0);

@@ -1,6 +1,7 @@
 /**
  * Measures the timing of a protocol in a short profiling run: a few broadcasts, and one crash of a server. The
- * generator scales all times by the result, so it needs no knowledge of the protocol.
+ * generator scales all times by the result, so it needs no knowledge of the protocol. In the run's trace, `observe` is
+ * a report of a node to the checker.
  */
 import type { Message, Role } from '../../contract/index.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
@@ -12,7 +13,7 @@ import type { Section } from '../draws.ts';
 /** Everything that the generator knows about a protocol in one cluster. */
 export interface Profile {
   readonly protocol: SystemUnderTest;
-  /** The cluster, without drawn faults. */
+  /** The cluster, without generated faults. */
   readonly scenario: Scenario;
   readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
   /** From a broadcast to its first delivery. */

@@ -1,10 +1,11 @@
 /**
- * Draws single rules of a fault plan, mostly aimed at one role of nodes (the seed's focus). All times are multiples of
- * the protocol's failover time.
+ * Draws single rules of a fault plan, mostly aimed at one role of nodes (the seed's *focus*). All times are multiples
+ * of the protocol's failover time, which a short run has measured (the *profile*).
  *
- * A rule is an entry of `faults:` in a scenario file; `faults/catalogue.ts` describes each key. The target `it` is the
- * node at which the triggering event (`after`) happened. A *cut* is the set of links that a fault blocks. `sometimes`
- * names a coverage point of the protocol.
+ * A rule is an entry of `faults:` in a scenario file. The target `it` is the node at which the triggering event
+ * (`after`) happened. A *cut* is the set of links that a fault blocks. `sometimes` names a coverage point of the
+ * protocol. `clog`, `hold` and `swizzle` keep packets and deliver them later. A `grey` link is slow and lossy. In a
+ * `storm` many clients reconnect at once. `rot` flips bits on a disk, and `wipe` destroys the disk.
  */
 import { type Draws, duration, type Section } from '../draws.ts';
 import type { Focus, FocusRole } from './focus.ts';
@@ -142,12 +143,12 @@ export class RuleDraws {
       [1, usesDisks ? { synced: of } : { observed: 'outcome' }],
     ]);
     // Other nodes must often survive the same step, or the recovery never gets further.
-    const victim = draws.chance(60) ? draws.oneOf(nodes.filter(({ role }) => role === this.#role))?.name : undefined;
+    const onlyNode = draws.chance(60) ? draws.oneOf(nodes.filter(({ role }) => role === this.#role))?.name : undefined;
     const end = after && ('sent' in after ? 'from' : 'received' in after && 'to');
     const restart = draws.durations(failoverUs / 1_000, failoverUs / 30);
     const fault = draws.chance(60) ? { [this.#crashVerb()]: 'it', restart } : this.#anyFault(true, failoverUs);
     const wait = draws.chance(40) && { wait: `0s..${duration(draws.logUniform(broadcastUs / 10, failoverUs / 2))}` };
-    const event = { ...after, ...(victim && end && { [end]: victim }) };
+    const event = { ...after, ...(onlyNode && end && { [end]: onlyNode }) };
     return [{ after: event, nth: draws.logUniform(1, 6), times: draws.logUniform(8, 80), ...wait, ...fault }];
   }
 
@@ -355,6 +356,7 @@ export class RuleDraws {
     const replicated = this.#isReplicated ? 1 : 0;
     // These partitions keep a replica connected to its clients.
     const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';
+    // `bridge`: only one node reaches both sides. `ring`: each node reaches only its neighbors.
     return this.#draws.weighted<Section>([
       [4, { split: 'nodes' }],
       [3, { isolate: target }],

@@ -1,12 +1,12 @@
 /**
- * Generates a random scenario for a protocol. First it draws the focus (the features to boost) and a cluster. A
- * profiling run measures that cluster, and workload and faults are scaled to fit.
+ * Generates a random scenario for a protocol. First it draws the focus (a few features to make frequent) and a cluster.
+ * A profiling run measures that cluster, and workload and faults are scaled to fit.
  */
 import { randomFaultRates } from '../../faults/index.ts';
 import { layOut, SetupError, topologyOf } from '../../run/index.ts';
 import { checkNodeNames, nodesByRegionOf } from '../../run/layout.ts';
 import { Draws, duration, type Section } from '../draws.ts';
-import { type ChaosSubject, withDrawn } from '../subject.ts';
+import { type ChaosInput, withDrawn } from '../input.ts';
 import { drawSettings, drawTopology } from './cluster.ts';
 import { drawClocks, drawDisk, drawLatencies, drawNetwork } from './environment.ts';
 import { drawFaults } from './faults.ts';
@@ -15,14 +15,14 @@ import { measureProfile, type Profile } from './profile.ts';
 import { drawOperations, drawWorkload } from './workload.ts';
 
 /**
- * The data of a scenario file without `chaos`. It depends only on the subject and the seed.
+ * The data of a scenario file without `chaos`. It depends only on the input and the seed.
  *
  * @throws SetupError if the stated scenario does not fit the protocol.
  */
-export function drawProtocolRun(subject: ChaosSubject, seed: string): Section {
+export function drawProtocolRun(input: ChaosInput, seed: string): Section {
   const draws = Draws.ofSeed(seed);
-  const focus = drawFocus(draws.part('focus'), subject.protocol);
-  const { data, profile } = drawCluster(draws, subject, focus);
+  const focus = drawFocus(draws.part('focus'), input.protocol);
+  const { data, profile } = drawCluster(draws, input, focus);
   const { scenario, failoverUs } = profile;
   const { workload, durationUs } = drawWorkload(
     draws.part('workload'),
@@ -38,7 +38,7 @@ export function drawProtocolRun(subject: ChaosSubject, seed: string): Section {
   // These get `atLeast: 0`: the run is valid even if they never happen.
   const optional = [...randomFaultRates(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsOnlyQuorum =
-    draws.part('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && canSpareReplicas(profile);
+    draws.part('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
   return withDrawn(data, {
     network,
     disk: drawDisk(draws.part('disk'), profile, focus),
@@ -49,13 +49,14 @@ export function drawProtocolRun(subject: ChaosSubject, seed: string): Section {
     operations,
     faults: drawFaults(draws.part('faults'), { profile, focus, durationUs, commands }),
     deadlines: { response: within, delivery: within },
+    // When the faults end (heal), `core` mode repairs only a quorum. The other replicas stay broken (`retire`).
     heal: { within, ...(healsOnlyQuorum && { mode: 'core' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     atLeast: Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),
   });
 }
 
-function canSpareReplicas({ protocol, scenario }: Profile): boolean {
+function survivesLostReplicas({ protocol, scenario }: Profile): boolean {
   return protocol.faultBudget?.lostNodes === 'minority' && scenario.topology.replicas >= 3;
 }
 
@@ -72,20 +73,20 @@ interface Cluster {
 }
 
 /** The protocol may reject sizes and settings, and the scenario may name nodes that a small cluster lacks. */
-function drawCluster(draws: Draws, subject: ChaosSubject, focus: Focus): Cluster {
-  const { chaos: _, ...stated } = subject.data;
-  const { protocol } = subject;
+function drawCluster(draws: Draws, input: ChaosInput, focus: Focus): Cluster {
+  const { chaos: _, ...stated } = input.data;
+  const { protocol } = input;
   for (let attempt = 0; attempt < 2 * attempts; attempt++) {
     const data = withDrawn(stated, {
       topology: attempt < attempts ? drawTopology(draws.part(`topology ${attempt}`), protocol, focus) : {},
       settings: drawSettings(draws.part(`settings ${attempt}`), protocol, focus),
     });
-    const cluster = tryCluster(withDrawn(data, drawLatencies(draws.part('latencies'))), subject);
+    const cluster = tryCluster(withDrawn(data, drawLatencies(draws.part('latencies'))), input);
     if (cluster === undefined) continue;
     // The timeouts of a protocol may be too short for slow links or disks. That is no bug.
-    return cluster.profile.hasRecovered ? cluster : (tryCluster(data, subject) ?? cluster);
+    return cluster.profile.hasRecovered ? cluster : (tryCluster(data, input) ?? cluster);
   }
-  return { data: stated, profile: measureProfile(subject) };
+  return { data: stated, profile: measureProfile(input) };
 }
 
 /** A scenario that fixes its topology and settings yields few different clusters, so their profiles are cached. */
@@ -93,20 +94,20 @@ const knownClusters = new WeakMap<Section, Map<string, Cluster>>();
 const maxKnownClusters = 200;
 
 /** Undefined if the cluster does not fit the scenario or the protocol. */
-function tryCluster(data: Section, subject: ChaosSubject): Cluster | undefined {
-  const known = knownClusters.get(subject.data) ?? new Map<string, Cluster>();
-  knownClusters.set(subject.data, known);
+function tryCluster(data: Section, input: ChaosInput): Cluster | undefined {
+  const known = knownClusters.get(input.data) ?? new Map<string, Cluster>();
+  knownClusters.set(input.data, known);
   const key = JSON.stringify(data);
   if (known.has(key)) return known.get(key);
-  const scenario = subject.parse(data);
-  if (scenario === undefined || !hasNamedNodes({ ...subject, scenario })) return undefined;
-  const cluster = { data, profile: measureProfile({ ...subject, scenario }) };
+  const scenario = input.parse(data);
+  if (scenario === undefined || !hasNamedNodes({ ...input, scenario })) return undefined;
+  const cluster = { data, profile: measureProfile({ ...input, scenario }) };
   if (known.size < maxKnownClusters) known.set(key, cluster);
   return cluster;
 }
 
-/** Whether the protocol lays the cluster out, with every node that the scenario names. */
-function hasNamedNodes({ scenario, protocol, contractViolations = [] }: ChaosSubject): boolean {
+/** Whether the protocol accepts the cluster, and creates every node that the scenario names. */
+function hasNamedNodes({ scenario, protocol, contractViolations = [] }: ChaosInput): boolean {
   try {
     const layout = layOut(protocol, topologyOf(scenario, protocol), { atLoad: contractViolations });
     checkNodeNames(scenario, layout);

@@ -5,7 +5,8 @@ import { commandsOf, type Focus } from './focus.ts';
 import type { Profile } from './profile.ts';
 
 /**
- * Bounds the events of a run at the rate of the profiling run, so a protocol with many heartbeats gets a shorter run.
+ * Bounds the events of a run. Their rate is known from a short run that measures the protocol (its *profile*), so a
+ * protocol with many heartbeats gets a shorter run.
  */
 const maxProfiledEvents = 4_000;
 
@@ -49,13 +50,17 @@ export function drawWorkload(
 
 type TimedOperation = readonly [atUs: number, operation: Section];
 
+/** One of the commands that the seed gives often. */
 export interface FocusedCommand {
   readonly atUs: number;
   /** The replicas that it names, if they are at most half of their shard. */
   readonly minority: readonly string[] | undefined;
 }
 
-/** The commands that the seed boosts (its focus), and rarely others, at any time and on any node that has them. */
+/**
+ * Often the commands that the seed concentrates on (its focus), and rarely others, at any time and on any node that has
+ * them.
+ */
 export function drawOperations(
   draws: Draws,
   profile: Profile,
@@ -113,7 +118,7 @@ function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): Ti
     const kind = spec.arguments?.[name] as CommandArgument;
     // By name, so that the following command gets the same value.
     values[name] = drawArgument(kind, { ...context, draws: draws.part(name) });
-    // A `next room` is a new generation of a room, such as `general~2`.
+    // A `next room` is a room that is created again after its deletion, such as `general~2`.
     if (kind !== 'next room' || profile.scenario.topology.clients === 0) continue;
     uses.push([atUs + profile.failoverUs, { client: 'c1', join: values[name] }]);
     uses.push([atUs + 2 * profile.failoverUs, { client: 'c1', broadcast: values[name] }]);
@@ -145,7 +150,8 @@ function drawReplicas(context: CommandContext): readonly boolean[] {
   const { draws } = context;
   const replicas = replicasOf(context);
   const certain = draws.oneOf(replicas);
-  // Without one replica, the number of voters is even: half of them are no quorum, and a damaged copy matters most.
+  // With bit rot (`rot`), all replicas but one are named. Then the number of voters is even: half of them are no
+  // quorum, and a damaged copy matters most.
   if (context.focus.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== certain);
   const percent = draws.oneOf([0, 0, 40, 100, 100]);
   return replicas.map((replica) => draws.chance(percent) || replica === certain);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RoomSpec } from '../../../src/contract/index.ts';
 import { Decisions, scheduleOfSeed, type TimedOperation } from '../../../src/random/index.ts';
-import { isProbe, nextPage, probes, readBacks } from '../../../src/workload/index.ts';
+import { finalReads, isProbe, nextPage, probes } from '../../../src/workload/index.ts';
 
 const clients = Array.from({ length: 60 }, (_, index) => 100 + index);
 const crowd: RoomSpec = { name: 'crowd', members: clients.map((_, index) => index + 1) };
@@ -50,7 +50,7 @@ describe('probes', () => {
     const isNextMessageDue = (room: string) => room !== 'general';
     const later = { ...options([general, crowd], asked), isNextMessageDue };
     expect(probes(later).map(({ operation }) => operation.message.id)[1]).toBe('probe-general~2-c2');
-    expect(readBacks({ ...later, firstRead: 1, limit: 1 }).map(({ room }) => room)).toEqual(['crowd', 'general~2']);
+    expect(finalReads({ ...later, firstRead: 1, limit: 1 }).map(({ room }) => room)).toEqual(['crowd', 'general~2']);
   });
 
   it('do not come from clients whose join has not taken effect', () => {
@@ -67,7 +67,7 @@ describe('probes', () => {
 
 describe('read-backs', () => {
   it('begin at position 1 of each room with members, and come from a member', () => {
-    const all = readBacks({ ...options([empty, crowd, general]), firstRead: 7, limit: 100 });
+    const all = finalReads({ ...options([empty, crowd, general]), firstRead: 7, limit: 100 });
     expect(all.map(({ room }) => room)).toEqual(['crowd', 'general']);
     expect(all[1]?.operation).toEqual({ kind: 'read', read: 8, room: 'general', from: 1, limit: 100 });
     expect([100, 102]).toContain(all[1]?.node);
@@ -75,7 +75,7 @@ describe('read-backs', () => {
 
   it('come from a client to which the next message is due', () => {
     const isNextMessageDue = (_room: string, client: number) => client === 102;
-    const all = readBacks({ ...options([crowd, general]), isNextMessageDue, firstRead: 7, limit: 100 });
+    const all = finalReads({ ...options([crowd, general]), isNextMessageDue, firstRead: 7, limit: 100 });
     expect(all.map(({ node }) => node)).toEqual([102, 102]);
   });
 

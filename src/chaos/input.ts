@@ -3,7 +3,7 @@ import type { RunOptions } from '../run/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Section } from './draws.ts';
 
-export interface ChaosSubject
+export interface ChaosInput
   extends Pick<RunOptions, 'scenario' | 'protocol' | 'reload' | 'contractViolations' | 'onProgress'> {
   /** The scenario file as data. */
   readonly data: Section;
