@@ -413,6 +413,10 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     for (const property of this.#properties) property.crashed?.(node);
   }
 
+  lostPower(node: NodeId): void {
+    for (const property of this.#properties) property.lostPower?.(node);
+  }
+
   paused(node: NodeId): void {
     for (const property of this.#properties) property.paused?.(node);
   }

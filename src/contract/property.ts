@@ -74,6 +74,8 @@ export interface EnvironmentEvents {
   booted(node: NodeId, incarnation: number): void;
   /** The process ends, for whatever reason. */
   crashed(node: NodeId): void;
+  /** The node loses power. If its process was running, `crashed` is reported first. */
+  lostPower(node: NodeId): void;
   /** The process is frozen: its packets queue, its timers fire late. */
   paused(node: NodeId): void;
   /** The process resumes. Not reported if it crashes instead. */

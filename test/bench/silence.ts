@@ -29,6 +29,7 @@ export function silentWitness(): RunObserver {
     booted: nothing,
     crashed: nothing,
     paused: nothing,
+    lostPower: nothing,
     unpaused: nothing,
     degraded: nothing,
     recovered: nothing,

@@ -41,6 +41,21 @@ export class FaultLog {
     return this.crashes.find(({ endAt }) => endAt > at);
   }
 
+  /** The crashes that lasted beyond this event: `db lost power and server restarted`. Undefined without any. */
+  describeCrashesAfter(at: number): string | undefined {
+    const { lostPower, nameOfNode } = this.#options;
+    const poweredOff = new Set<NodeId>();
+    const restarted = new Set<NodeId>();
+    for (const crash of this.crashes) {
+      const { node, endAt } = crash;
+      if (node !== undefined && endAt > at) (lostPower?.(node, crash) ? poweredOff : restarted).add(node);
+    }
+    for (const node of poweredOff) restarted.delete(node);
+    const describe = ([node, another]: ReadonlySet<NodeId>, what: string) =>
+      node === undefined ? [] : [`${another === undefined ? nameOfNode(node) : 'servers'} ${what}`];
+    return [...describe(poweredOff, 'lost power'), ...describe(restarted, 'restarted')].join(' and ') || undefined;
+  }
+
   /** Whether a server may have been down between the two events. */
   mayHaveCrashed(fromAt: number, untilAt = never): boolean {
     return !this.#options.knowsFaults || (this.crashAfter(fromAt)?.startAt ?? never) < untilAt;

@@ -284,7 +284,7 @@ export class MessageChecker {
   }
 
   #read(read: EventOf<'read'>): void {
-    const { guarantees, nameOfNode } = this.#options;
+    const { guarantees } = this.#options;
     const sequence = new Sequence(read.node);
     const isFinal = read.extent === 'final';
     // A read of only a part of the history may return the retry of a message without its first copy.
@@ -307,19 +307,12 @@ export class MessageChecker {
       mayHaveRetries,
     )) {
       const commit = describeCommit(message, this.#options);
-      const crashes = this.#faults.crashes.filter(({ endAt }) => endAt > message.sentAt);
-      const [server, another] = new Set(crashes.map(({ node }) => node));
-      const after =
-        server === undefined ? '' : ` after ${another === undefined ? nameOfNode(server) : 'servers'} restarted`;
       if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentAt)) {
         this.#anomalies.tolerate('lost', message.id);
       } else if (isFinal) {
-        this.#report(
-          'accepted-lost',
-          message.id,
-          read,
-          (name) => `${name} ${commit}, and is gone from the history${after}`,
-        );
+        const crashes = this.#faults.describeCrashesAfter(message.sentAt);
+        const gone = crashes === undefined ? 'gone from the history' : `gone after ${crashes}`;
+        this.#report('accepted-lost', message.id, read, (name) => `${name} ${commit}, and is ${gone}`);
       } else {
         this.#report(
           'stale',

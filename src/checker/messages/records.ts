@@ -21,6 +21,8 @@ export interface MessageCheckerOptions {
   readonly knowsFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((at: number, other: number) => boolean) | undefined;
+  /** Whether the server lost power while it was down. A recorded history does not know. */
+  readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
   nameOfNode(node: NodeId): string;
   nameOfMessage(message: MessageId): string;
 }

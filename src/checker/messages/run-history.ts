@@ -68,6 +68,8 @@ export class RunHistory implements Property {
   readonly #receivers = new Map<RoomId, Map<NodeId, number>>();
   /** Messages that a client went past without getting them, each with that client. */
   readonly #skipped = new Map<MessageId, NodeId>();
+  /** `at` is that of the first event after the power loss. */
+  readonly #powerLosses: { readonly node: NodeId; readonly at: number }[] = [];
   readonly #paused = new Set<NodeId>();
   readonly #disconnected = new Set<NodeId>();
   readonly #instantFaultsUs = new Map<FaultScope, number>();
@@ -85,6 +87,8 @@ export class RunHistory implements Property {
       checksLatency,
       latencyLimitUs: deadlines.deliveryUs,
       knowsFaults: true,
+      lostPower: (node, { startAt, endAt }) =>
+        this.#powerLosses.some((loss) => loss.node === node && startAt < loss.at && loss.at <= endAt),
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
       nameOfMessage,
     });
@@ -286,6 +290,10 @@ export class RunHistory implements Property {
   }
 
   /** The node never restarts. */
+  lostPower(node: NodeId): void {
+    this.#powerLosses.push({ node, at: this.length });
+  }
+
   retired(node: NodeId): void {
     if (this.#isClient(node))
       for (const { name } of this.#history.rooms) this.add({ type: 'leaving', node, room: name });

@@ -156,6 +156,7 @@ export class NodeControl {
       this.#runner.endProcess(node);
       this.#startsUs.delete(id);
       node.disk.losePower();
+      this.#log.observer.lostPower(id);
     }
   }
 

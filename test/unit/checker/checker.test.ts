@@ -220,7 +220,7 @@ describe('PropertyChecker', () => {
         'roomDeleted',
         'sometimes',
       ] as const),
-      ...(['booted', 'crashed', 'paused', 'unpaused', 'degraded', 'recovered'] as const),
+      ...(['booted', 'crashed', 'lostPower', 'paused', 'unpaused', 'degraded', 'recovered'] as const),
       ...(['retired', 'outageStarted', 'outageEnded'] as const),
       ...(['requested', 'healed', 'settled', 'contractBroken'] as const),
     ];
@@ -247,6 +247,7 @@ describe('PropertyChecker', () => {
     checker.sometimes(7, 'rare');
     checker.booted(1, 2);
     checker.crashed(1);
+    checker.lostPower(1);
     checker.paused(2);
     checker.unpaused(2);
     checker.degraded(7);
