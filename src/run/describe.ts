@@ -143,10 +143,15 @@ function describeLoss({ name, detail }: TraceEntry, from: string, to: string): s
   return `${packet} is lost, because ${to} is down`;
 }
 
+/** One line of a program's output for a terminal. NUL bytes stay visible: they are the usual sign of a damaged file. */
+export function printable(line: string): string {
+  return line.replaceAll('\0', '\\0').replace(/\p{Cc}/gu, ' ');
+}
+
 function describeOutput(detail: unknown): string {
   const [text, kind] = detail as readonly [string, 'note'?];
   const [line = ''] = text.trim().split('\n', 1);
-  const shown = truncateText(line.replaceAll('\0', '\\0').replace(/\p{Cc}/gu, ' '), 120);
+  const shown = truncateText(printable(line), 120);
   return kind === 'note' ? shown : `prints: ${shown}`;
 }
 

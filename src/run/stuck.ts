@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../contract/index.ts';
 import type { ProgramStatus, Simulator } from '../simulator/index.ts';
+import { printable } from './describe.ts';
 import type { Stuck, StuckCause } from './result.ts';
 
 export interface Symptom {
@@ -63,9 +64,9 @@ export class StuckDiagnosis {
     const output = [...new Set([...named, ...this.#programs])]
       .filter(({ status }) => status.output.length > 0)
       .slice(0, maxNodesWithOutput)
-      .map(({ name, status }) => ({ node: name, lines: status.output }));
+      .map(({ name, status }) => ({ node: name, lines: status.output.map(printable) }));
     return {
-      reason: deeper === undefined ? symptom.reason : `${deeper.reason}; ${symptom.reason}`,
+      reason: printable(deeper === undefined ? symptom.reason : `${deeper.reason}; ${symptom.reason}`),
       // `read-back-short`: the read at the end of the run did not complete.
       undecidedClause: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', clause: cause },
       details: { cause, nodes: nodes.map((id) => this.#simulator.node(id).name), output },

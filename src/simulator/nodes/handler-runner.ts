@@ -178,7 +178,8 @@ export class HandlerRunner {
     for (const violation of guard.contractViolations.splice(0)) {
       this.#log.recordContractViolation(node.id, {
         ...violation,
-        description: `${node.name} ${violation.description}`,
+        // An error may quote the NUL bytes of a damaged file, which a terminal shows as blanks.
+        description: `${node.name} ${violation.description.replaceAll('\0', '\\0')}`,
       });
       if (violation.clause === 'threw') this.endProcess(node);
     }

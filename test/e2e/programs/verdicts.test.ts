@@ -146,7 +146,7 @@ describe('a stuck run', () => {
 
   it('ends a crash loop after a few rounds also if the program has worked before', () => {
     const run = runChat('reboot-error', { ...lateCrash, heal: { within: '3m' } });
-    expect(run.reason).toMatch(/crash loop.*unreadable log/);
+    expect(run.reason).toMatch(/crash loop.*unreadable log: \\0\\0/);
     expect(run.faults.get('restart')).toBeLessThan(20);
   });
 });
@@ -159,4 +159,22 @@ it('a run stops waiting for a message that was skipped, but not for one that may
 
 it('a pass warns of a host name that no program has', () => {
   expect(runChat('optional-cache')).toMatchObject({ verdict: 'held', warnings: [expect.stringContaining('"cache"')] });
+});
+
+it.each([
+  ['restarted', [{ at: '2s', crash: 'server', restart: '100ms' }]],
+  ['lost power', [{ at: '2s', 'power-loss': 'server', restart: '100ms' }]],
+  [
+    'lost power',
+    [
+      // The server is already down when it loses power.
+      { at: '2s', crash: 'server', restart: '1s' },
+      { at: '2500ms', 'power-loss': ['server', 'c2'], restart: '100ms' },
+    ],
+  ],
+])('the headline of a lost message says that the server %s', (what, faults) => {
+  const { violations } = runChat('read memory', { faults });
+  expect(violations.find(({ kind }) => kind === 'lost')?.description).toMatch(
+    new RegExp(`is gone after server ${what}$`),
+  );
 });
