@@ -5,6 +5,8 @@
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { type ClockChange, eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
+import type { Connections } from './connections.ts';
+import { exitNotes } from './output-lines.ts';
 import type { Line, TracedFailure } from './types.ts';
 
 /** Up to this many faults are all shown, even if they seem unrelated to the finding. */
@@ -26,7 +28,11 @@ function isClockRestored(change: ClockChange): boolean {
 }
 
 /** If an unshrunk run has many faults, leaves out faults of single packets and of clients that are not involved. */
-export function faultLines(failure: TracedFailure, involved: ReadonlySet<NodeId>): readonly Line[] {
+export function faultLines(
+  failure: TracedFailure,
+  involved: ReadonlySet<NodeId>,
+  connections: Connections,
+): readonly Line[] {
   const { entries, damage, needsAllFaults, isClient } = failure;
   const faults = entries.filter(
     (entry) => (isFault(entry) && !isLostToOutage(entry)) || (entry.what === 'disk' && damage.has(entry.event)),
@@ -34,6 +40,7 @@ export function faultLines(failure: TracedFailure, involved: ReadonlySet<NodeId>
   const showsAll = needsAllFaults || faults.length <= fewFaults;
   const matters = (node: NodeId) => showsAll || involved.has(node) || !isClient(node);
   const shown = new Set(faults.filter(({ what }) => showsAll || eventKinds[what].fault !== 'packet'));
+  const notes = exitNotes(entries);
   const lines: Line[] = [];
   const booted = new Set<NodeId>();
   const offline = new Set<NodeId>();
@@ -42,7 +49,8 @@ export function faultLines(failure: TracedFailure, involved: ReadonlySet<NodeId>
   for (const entry of entries) {
     const { what, node } = entry;
     if (!sidesOf(entry).every((side) => side.some(matters))) continue;
-    const add = (role: Line['role']) => lines.push({ entry, role, text: describeFault(entry, failure) });
+    const add = (role: Line['role']) =>
+      lines.push({ entry, role, text: describeFault(notes.get(entry) ?? entry, failure) });
     const kind = (entry.detail as { readonly kind?: string } | undefined)?.kind;
     if (shown.has(entry)) {
       add('fault');
@@ -54,7 +62,7 @@ export function faultLines(failure: TracedFailure, involved: ReadonlySet<NodeId>
     } else if (what === 'boot' && !booted.has(node)) booted.add(node);
     else if (what === 'perform' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
       add('recovery');
-    else if (mustReconnect && node === affectedNode && isTcpAccept(entry)) {
+    else if (mustReconnect && node === affectedNode && isTcpAccept(entry) && !connections.startsWithUpload(entry)) {
       mustReconnect = false;
       add('recovery');
     }

@@ -2,8 +2,12 @@
  * Finds a message by its id in packets, files, and reports of nodes to the checker. Masked WebSocket frames are
  * unmasked first. A message in compressed or encrypted bytes is not found.
  */
-import type { MessageId } from '../../contract/index.ts';
+import type { Message, MessageId, Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
+
+/** After an id, this pattern shows that the id is only the start of a longer one. */
+const restOfId = String.raw`[\w~+-]|\.\d`;
+const continuesId = new RegExp(`^(?:${restOfId})`);
 
 export function mentions(value: unknown, messageId: MessageId): boolean {
   if (typeof value === 'string') return value === messageId || value.includes(`${messageId} `);
@@ -12,10 +16,11 @@ export function mentions(value: unknown, messageId: MessageId): boolean {
   return Object.values(value).some((inner) => mentions(inner, messageId));
 }
 
-interface Segment {
+export interface Segment {
   readonly connection: string;
   readonly sequence: number;
   readonly bytes: Uint8Array;
+  readonly summary: string;
 }
 
 /** The entries that mention the message. An id that straddles two TCP segments counts for the second one. */
@@ -40,9 +45,24 @@ export function entriesAbout(entries: readonly TraceEntry[], messageId: MessageI
   });
 }
 
-function isSegment(value: unknown): value is Segment {
+export function isSegment(value: unknown): value is Segment {
   const { connection, sequence, bytes } = (value ?? {}) as Partial<Segment>;
   return connection !== undefined && sequence !== undefined && bytes instanceof Uint8Array;
+}
+
+/** Returns a function that lists the messages in some bytes, in order. It knows the messages that the trace sends. */
+export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Array) => readonly Message[] {
+  const messages = new Map<MessageId, Message>();
+  for (const { what, detail } of entries) {
+    const operation = what === 'perform' ? (detail as Operation) : undefined;
+    if (operation?.kind === 'broadcast') messages.set(operation.message.id, operation.message);
+  }
+  const ids = Array.from(messages.keys(), (id) => id.replace(/[^\w-]/g, '\\$&'));
+  const anyId = new RegExp(`(?:${ids.join('|')})(?!${restOfId})`, 'g');
+  return (bytes) =>
+    [bytes, ...maskedPayloads(bytes)]
+      .flatMap((each) => Buffer.from(each).toString('latin1').match(anyId) ?? [])
+      .flatMap((id) => messages.get(id) ?? []);
 }
 
 /** `c1-12` and `c1-1.2` do not contain `c1-1`. */
@@ -52,7 +72,7 @@ function contains(bytes: Uint8Array, messageId: MessageId): boolean {
   for (let at = bytes.indexOf(first); at >= 0; at = bytes.indexOf(first, at + 1)) {
     if (!codes.every((code, nth) => bytes[at + nth] === code)) continue;
     const next = bytes.subarray(at + codes.length, at + codes.length + 2);
-    if (!/^([\w~+-]|\.\d)/.test(String.fromCharCode(...next))) return true;
+    if (!continuesId.test(String.fromCharCode(...next))) return true;
   }
   return false;
 }

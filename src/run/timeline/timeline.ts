@@ -1,20 +1,21 @@
 /**
  * The timeline of a failure. It follows the message of the finding from its sender to its last node, and shows the
- * faults in between. A finding without a message gets the causes of its event instead. In a trace, `perform` is a
+ * faults in between, and the requests of the affected client. A finding without a message gets the causes of its event instead. In a trace, `perform` is a
  * request of the workload, `observe` is a report of a node, and `fire` is a timer.
  */
-import type { NodeId, Operation } from '../../contract/index.ts';
+import type { Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
 import { isEvent } from '../event-list.ts';
 import type { PathStep } from '../result.ts';
+import { Connections, connectionOf, opensStream } from './connections.ts';
 import { faultLines, foldFaults, isTcpAccept } from './fault-lines.ts';
 import { mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
-import type { Line, TracedFailure } from './types.ts';
-
-/** This many of the latest output lines of the involved processes are shown. */
-const maxPrinted = 3;
+import { latestOutput } from './output-lines.ts';
+import { RequestLines } from './request-lines.ts';
+import { tagsOf } from './tags.ts';
+import { isMissing, type Line, type TracedFailure } from './types.ts';
 
 /** How many causes are followed back from the violating event. */
 const maxCauses = 8;
@@ -24,24 +25,42 @@ export function timelineOf(given: TracedFailure): readonly PathStep[] {
   const { entries, finding, nameOf } = failure;
   const own = findingLines(failure);
   const involved = new Set([...finding.nodes, ...own.map(({ entry }) => entry.node)]);
-  const faults = faultLines(failure, involved);
-  const context = [
-    ...contextOf(failure, involved).map((entry) => plainLine(entry, failure)),
-    ...firstConnectionLines(failure, own),
-  ];
-  // The later line of an entry wins: a lost packet names its message, and a lying sync its damage.
-  const all = [...context, ...faults, ...own, ...faults.filter(({ entry }) => entry.other === 0)];
-  const byEntry = new Map(all.map((line) => [line.entry, line]));
-  const ordered = entries.flatMap((entry) => byEntry.get(entry) ?? []);
+  const connections = new Connections(failure);
+  const faults = faultLines(failure, involved, connections);
+  const context = [...latestOutput(failure, involved), ...contextOf(failure)].map((entry) => plainLine(entry, failure));
   const last = violatingEntry(failure, own);
-  const steps = (failure.needsAllFaults ? ordered : foldFaults(ordered)).map(({ entry, text, role }): PathStep => {
+  const requests = new RequestLines(failure, connections, own);
+  const asked = requests.explain([...faults, ...own], last);
+  // The later line of an entry wins: a lost packet names its message, and a lying sync its damage.
+  const byEntry = new Map(
+    [
+      ...context,
+      ...firstConnectionLines(failure, own),
+      ...faults.filter((line) => !isReplaced(line, asked)),
+      ...asked,
+      ...own,
+      ...asked.filter(({ entry }) => entry.what === 'send'),
+      ...faults.filter(({ entry }) => entry.other === 0),
+    ].map((line) => [line.entry, line]),
+  );
+  const ordered = entries.flatMap((entry) => byEntry.get(entry) ?? []);
+  const lines = failure.needsAllFaults ? ordered : foldFaults(ordered);
+  const tags = tagsOf(lines, finding.nodes[0], connections);
+  const steps = lines.map(({ entry, text, role }, nth): PathStep => {
+    const { atUs, event, name } = entry;
     const mark = entry === last ? 'violation' : role === 'fault' ? role : undefined;
-    const skips = entry === last && isMissing(failure) && entry.name === 'delivered' && finding.related !== undefined;
+    const skips = entry === last && isMissing(failure) && name === 'delivered' && finding.related !== undefined;
     const lack = skips ? `, a later message, without having got ${finding.messageId}` : '';
-    return { atUs: entry.atUs, event: entry.event, text: text + lack, mark, detail: describeEvent(entry, nameOf) };
+    return { atUs, event, text: text + lack + tags[nth], mark, detail: describeEvent(entry, nameOf) };
   });
   if (last !== undefined) return steps;
   return [...steps, { atUs: finding.atUs, event: finding.event, text: describeEnd(failure), mark: 'violation' }];
+}
+
+/** The first request on a new connection says more than the end of its TCP handshake. */
+function isReplaced({ entry }: Line, requests: readonly Line[]): boolean {
+  const isFirst = ({ entry: request }: Line) => connectionOf(request) === connectionOf(entry) && opensStream(request);
+  return isTcpAccept(entry) && requests.some(isFirst);
 }
 
 /** A server without history cannot pass a message to a client that has never connected. */
@@ -100,10 +119,6 @@ function violatingEntry(failure: TracedFailure, lines: readonly Line[]): TraceEn
   return candidates.findLast(({ name }) => name === 'delivered') ?? candidates.findLast(({ what }) => what !== 'send');
 }
 
-function isMissing({ finding: { kind } }: TracedFailure): boolean {
-  return kind === 'lost' || kind === 'not-delivered';
-}
-
 /** A deadline passes after the last event, and not in it. */
 function isOverdue({ entries, finding }: TracedFailure): boolean {
   return finding.kind === 'stuck' || (entries.at(-1)?.atUs ?? 0) < finding.atUs;
@@ -144,11 +159,8 @@ function causeChain({ entries, finding }: TracedFailure): readonly TraceEntry[] 
 
 const connectionReports = ['connected', 'disconnected', 'subscribed', 'unsubscribed'];
 
-/**
- * The latest output, the deletion of the room, and the latest connection and membership of the node that shows the
- * violation.
- */
-function contextOf({ entries, finding }: TracedFailure, involved: ReadonlySet<NodeId>): readonly TraceEntry[] {
+/** The deletion of the room, and the latest connection and membership of the node that shows the violation. */
+function contextOf({ entries, finding }: TracedFailure): readonly TraceEntry[] {
   const reports = entries.filter(({ what }) => what === 'observe');
   const [affectedNode] = finding.nodes;
   const isMembership = ({ what, node, detail }: TraceEntry) => {
@@ -156,7 +168,6 @@ function contextOf({ entries, finding }: TracedFailure, involved: ReadonlySet<No
     return node === affectedNode && room === finding.room && (kind === 'join' || kind === 'leave');
   };
   return [
-    ...reports.filter(({ name, node }) => name === 'printed' && involved.has(node)).slice(-maxPrinted),
     ...reports
       .filter(({ name, detail }) => name === 'roomDeleted' && (detail as unknown[])[0] === finding.room)
       .slice(0, 1),

@@ -24,3 +24,7 @@ export interface Line {
   /** `recovery` is the end of a fault. */
   readonly role?: 'fault' | 'recovery' | undefined;
 }
+
+export function isMissing({ finding: { kind } }: TracedFailure): boolean {
+  return kind === 'lost' || kind === 'not-delivered';
+}

@@ -112,6 +112,130 @@ describe('the timeline', () => {
   });
 });
 
+describe('the output of programs in a timeline', () => {
+  const prints = (text: string) => report(1, 'printed', text);
+  const boot: Entry = { what: 'boot' };
+  const stuck = { kind: 'stuck', nodes: [1] } as const;
+
+  it('lacks the lines that a server prints at each start', () => {
+    const accepts: Entry = { what: 'send', other: 2, detail: { kind: 'syn-ack' } };
+    const restart = [{ what: 'crash' }, boot, prints('pid 20 is ready'), prints('the log is damaged')] as const;
+    const trace = [boot, prints('pid 1 is ready'), prints('cursor 0'), sent, ...restart, accepts, prints('cursor 7')];
+    expect(linesOf(trace, stuck).filter((line) => line.includes('prints'))).toEqual([
+      'q1 prints: the log is damaged',
+      'q1 prints: cursor 7',
+    ]);
+  });
+
+  it('has the start of a server if no message was sent', () => {
+    expect(linesOf([boot, prints('no configuration')], stuck)).toContain('q1 prints: no configuration');
+  });
+
+  it('has one line for an exit and its reason', () => {
+    const note = report(1, 'printed', 'ends with SIGTERM', 'note');
+    expect(linesOf([note, { what: 'crash', name: 'exit' }], stuck).slice(0, -1)).toEqual(['! q1 ends with SIGTERM']);
+    expect(linesOf([note], stuck).slice(0, -1)).toEqual(['q1 ends with SIGTERM']);
+    const violation: Entry = { event: 1, what: 'violation', detail: { description: 'q1 throws' } };
+    expect(linesOf([note, violation], { nodes: [1], event: 1 })).toEqual(['✗ q1 throws']);
+  });
+});
+
+describe('the requests of a client in a timeline', () => {
+  const later = makeMessage('c1-2', 'hello');
+  const sentLater: Entry = { ...sent, detail: { kind: 'broadcast', room: 'general', message: later } };
+  const duplicated = { ...lost, kind: 'duplicated' } as const;
+  const skipped = { ...lost, kind: 'not-delivered', related: 'c1-2' } as const;
+  const gets = (position: number, got = message) => report(3, 'delivered', 'general', position, got);
+
+  /** A TCP connection of c2 to q1. */
+  function connection(id: string) {
+    const sentBytes = { 1: 0, 3: 0 };
+    const segment = (node: 1 | 3, kind: string, text?: string): [Entry, Entry] => {
+      const bytes = text === undefined ? undefined : Buffer.from(text);
+      const detail = { kind, connection: id, sequence: sentBytes[node], bytes, summary: text ?? kind };
+      sentBytes[node] += bytes?.length ?? 0;
+      return [
+        { what: 'send', node, other: 4 - node, detail },
+        { what: 'receive', node: 4 - node, other: node, detail },
+      ];
+    };
+    return {
+      opens: [...segment(3, 'syn'), ...segment(1, 'syn-ack')],
+      asks: (text: string) => segment(3, 'data', text),
+      answers: (text: string) => segment(1, 'data', text),
+    };
+  }
+
+  const get = (path: string, header = '') => `GET ${path} HTTP/1.1\r\nHost: q1\r\n${header}\r\n`;
+  const ok = (body: string) => `HTTP/1.1 200 OK\r\nDate: today\r\n\r\n${body}`;
+
+  it('show the cursor of a reconnect, and the connection of each delivery', () => {
+    const [old, fresh] = [connection('3.1'), connection('3.2')];
+    const trace = [
+      ...[...old.opens, ...old.asks(get('/')), ...old.answers(ok('c1-2 hello')), sentLater, sent],
+      ...[...old.answers('c1-1 hi'), gets(2), gets(1, later), ...fresh.opens],
+      ...fresh.asks(get('/', 'Last-Event-ID: 1\r\nAuthorization: secret\r\n')),
+      ...[...fresh.answers(ok('')), ...fresh.answers('id: 2\ndata: c1-1 hi'), gets(2)],
+    ];
+    expect(linesOf(trace, duplicated)).toEqual([
+      'c1 sends c1-1',
+      'q1 sends a packet with c1-1 to c2  [connection 1]',
+      'c2 gets c1-1  [position 2, connection 1]',
+      'c2 gets c1-2  [position 1, connection 1]',
+      'c2 connects to q1: GET / (Last-Event-ID: 1)  [connection 2]',
+      'q1 answers c2: HTTP 200 id: 2 data: c1-1  [connection 2]',
+      '✗ c2 gets c1-1 (second time)  [position 2, connection 2]',
+    ]);
+  });
+
+  it('show the poll that skipped a message, with both ends of a long response', () => {
+    const { opens, asks, answers } = connection('3.1');
+    const page = `[c1-2 hello, ${'x'.repeat(200)}], next 9`;
+    const trace = [...opens, ...asks(get('/?after=0')), ...answers(ok('[]')), sent, sentLater];
+    expect(linesOf([...trace, ...asks(get('/?after=7')), ...answers(ok(page)), gets(0, later)], skipped)).toEqual([
+      'c1 sends c1-1',
+      'c2 asks q1: GET /?after=7',
+      expect.stringMatching(/^q1 answers c2: HTTP 200 \[c1-2, x+…x+\], next 9$/),
+      '✗ c2 gets c1-2, a later message, without having got c1-1',
+    ]);
+  });
+
+  it('show the first bytes of any protocol after a restart, without heartbeats and retransmissions', () => {
+    const { opens, asks } = connection('3.1');
+    const boots: Entry[] = [{ what: 'boot', node: 3 }, { what: 'boot' }];
+    const hello = asks('hello');
+    const requests = [...hello, ...hello, ...asks('PING'), ...asks('resume 7')];
+    expect(linesOf([...boots, { what: 'crash' }, ...opens, ...requests, sent], { ...lost, atUs: 1 })).toEqual([
+      '! q1 crashes',
+      'c2 connects to q1: hello',
+      'c2 asks q1: resume 7',
+      'c1 sends c1-1',
+      '✗ no client has got c1-1',
+    ]);
+  });
+
+  it('show the last poll of a client that waits in vain', () => {
+    const { opens, asks, answers } = connection('3.1');
+    const poll = () => [...asks(get('/?after=7')), ...answers(ok('[]'))];
+    expect(linesOf([...opens, sent, ...poll(), ...poll()], { ...lost, atUs: 1 }).slice(1, -1)).toEqual([
+      'c2 asks q1: GET /?after=7',
+      'q1 answers c2: HTTP 200 []',
+    ]);
+  });
+
+  it('match the copies that a client reads late to its deliveries, and leave out the confirmation', () => {
+    const [first, second, upload] = [connection('3.1'), connection('3.2'), connection('3.3')];
+    const trace = [
+      ...[...first.opens, ...second.opens, ...upload.opens, sent, ...upload.asks('POST / HTTP/1.1\r\n\r\nc1-1 hi')],
+      ...[...first.answers('c1-1 hi'), ...second.answers('c1-1 hi'), ...upload.answers(ok('c1-1 hi'))],
+    ];
+    expect(linesOf([...trace, gets(0), gets(0)], duplicated).slice(-2)).toEqual([
+      'c2 gets c1-1  [connection 1]',
+      '✗ c2 gets c1-1 (second time)  [connection 2]',
+    ]);
+  });
+});
+
 it('finds a message in the second of two masked WebSocket frames', () => {
   const mask = [7, 99, 200, 31];
   const frame = (text: string) => [

@@ -1,0 +1,60 @@
+/** The output of processes in a timeline, without the lines that a server prints at each start. */
+import type { NodeId } from '../../contract/index.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
+import type { TracedFailure } from './types.ts';
+
+/** This many of the latest output lines of the involved processes are shown. */
+const maxPrinted = 3;
+
+export function latestOutput(failure: TracedFailure, involved: ReadonlySet<NodeId>): readonly TraceEntry[] {
+  const { entries, finding } = failure;
+  // If an exit is the violation, the violation's line has its reason.
+  const last = entries.filter(({ event }) => event === finding.event);
+  const repeated = last.some(({ what }) => what === 'violation') ? last.filter(isNote) : [];
+  const hidden = new Set([...startupOutput(failure), ...exitNotes(entries).values(), ...repeated]);
+  return entries
+    .filter((entry) => isOutput(entry) && involved.has(entry.node) && !hidden.has(entry))
+    .slice(-maxPrinted);
+}
+
+/** For each exit of a program, tutti's note with the reason: `ends with SIGTERM`. */
+export function exitNotes(entries: readonly TraceEntry[]): ReadonlyMap<TraceEntry, TraceEntry> {
+  const byExit = new Map<TraceEntry, TraceEntry>();
+  const byNode = new Map<NodeId, TraceEntry>();
+  for (const entry of entries) {
+    const { what, name, node } = entry;
+    if (isNote(entry)) byNode.set(node, entry);
+    else if (what === 'crash' && name === 'exit' && byNode.has(node)) byExit.set(entry, byNode.get(node)!);
+  }
+  return byExit;
+}
+
+/**
+ * The output of servers before the first message, and its repetitions by a restarted server that has not accepted a
+ * connection yet. Other lines of a restart stay: they often report a damaged file. So does all output of a run that
+ * fails before its first message.
+ */
+function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntry[] {
+  const kindOf = ({ detail }: TraceEntry) => (detail as { readonly kind?: string }).kind;
+  const firstSent = entries.find((entry) => entry.what === 'perform' && kindOf(entry) === 'broadcast')?.event ?? 0;
+  const known = new Set<string>();
+  const starting = new Set<NodeId>();
+  return entries.filter((entry) => {
+    const { what, node, event, detail } = entry;
+    if (what === 'boot') starting.add(node);
+    if (what === 'send' && kindOf(entry) === 'syn-ack') starting.delete(node);
+    if (!isOutput(entry) || isNote(entry) || isClient(node)) return false;
+    // Times and process ids differ between starts.
+    const pattern = `${node} ${(detail as readonly string[])[0]!.replace(/\d+/g, '#')}`;
+    if (event < firstSent) known.add(pattern);
+    return event < firstSent || (starting.has(node) && known.has(pattern));
+  });
+}
+
+function isOutput({ what, name }: TraceEntry): boolean {
+  return what === 'observe' && name === 'printed';
+}
+
+function isNote(entry: TraceEntry): boolean {
+  return isOutput(entry) && (entry.detail as readonly unknown[])[1] === 'note';
+}

@@ -1,0 +1,132 @@
+/**
+ * What a client asked for, and what the server answered: the poll or the reconnect that skipped or repeated a message.
+ * A wrong cursor shows only there. Requests are found by their place on a TCP connection, not by their content.
+ */
+
+import type { TraceEntry } from '../../simulator/index.ts';
+import { type Connections, type Exchange, opensStream, type Write } from './connections.ts';
+import { isDelivery, messageOf, positionOf } from './deliveries.ts';
+import { isTcpAccept } from './fault-lines.ts';
+import { isSegment } from './mentions.ts';
+import { isMissing, type Line, type TracedFailure } from './types.ts';
+import { describeWrites } from './write-text.ts';
+
+/** A new connection often has two requests: a handshake, and a subscription with the cursor. */
+const openingRequests = 2;
+
+/** Summaries of heartbeats and acknowledgements, which ask for nothing. */
+const routineWrite = /^(WebSocket )?(p[io]ng(req|resp)?|pub(ack|rec|rel|comp) #\d+)$/i;
+
+const maxListedMessages = 4;
+
+export class RequestLines {
+  readonly #failure: TracedFailure;
+  readonly #connections: Connections;
+  /** The event in which the message of the finding was sent. */
+  readonly #sentEvent: number;
+
+  constructor(failure: TracedFailure, connections: Connections, messageLines: readonly Line[]) {
+    this.#failure = failure;
+    this.#connections = connections;
+    this.#sentEvent = Math.min(...messageLines.map(({ entry }) => entry.event));
+  }
+
+  /** The requests and responses that explain the lines. A returned line replaces a given one of the same entry. */
+  explain(lines: readonly Line[], violating: TraceEntry | undefined): readonly Line[] {
+    const { finding } = this.#failure;
+    const entries = lines.map(({ entry }) => entry);
+    const isRepeated = (entry: TraceEntry) =>
+      finding.kind === 'duplicated' && isDelivery(entry) && entry.node === finding.nodes[0];
+    return [
+      ...entries.filter(isTcpAccept).flatMap((accept) => this.#openingOf(accept)),
+      ...(isMissing(this.#failure) ? entries.flatMap((entry) => this.#confirmation(entry)) : []),
+      ...entries.filter(isRepeated).flatMap((delivery) => this.#poll(delivery)),
+      ...(violating === undefined ? this.#lastPoll() : []),
+      ...(violating !== undefined && isDelivery(violating) ? this.#pollWithCursor(violating) : []),
+    ];
+  }
+
+  /** Adds the last delivery before the request: a client usually takes its cursor from there. */
+  #pollWithCursor(delivery: TraceEntry): readonly Line[] {
+    const { entries, nameOf } = this.#failure;
+    const poll = this.#poll(delivery);
+    const request = poll.findLast(({ entry }) => entry.node === delivery.node)?.entry;
+    const earlier = entries.slice(0, request === undefined ? 0 : entries.indexOf(request));
+    const previous = earlier.findLast((entry) => isDelivery(entry) && entry.node === delivery.node);
+    if (previous === undefined || (previous.event < this.#sentEvent && positionOf(previous) === undefined)) return poll;
+    const line = { entry: previous, text: `${nameOf(previous.node)} gets ${messageOf(previous).id}` };
+    const mayHaveSkipped = isMissing(this.#failure) && previous.event > this.#sentEvent;
+    return [...(mayHaveSkipped ? this.#poll(previous) : []), line, ...poll];
+  }
+
+  /** The requests that led to a delivery, and the response if the delivery is its first. */
+  #poll(delivery: TraceEntry): readonly Line[] {
+    const carrier = this.#connections.carrierOf(delivery);
+    const { exchange, response } = (carrier && this.#connections.originOf(carrier)) ?? {};
+    if (exchange === undefined || response === undefined) return [];
+    const requests = this.#requestsOf(exchange).filter(({ entry }) => entry.event < response.entry.event);
+    const last = requests.at(-1);
+    if (last === undefined) return [];
+    const answer = exchange.responses.filter(
+      ({ entry }) => entry.event > last.entry.event && entry.event <= response.entry.event,
+    );
+    const isAnswer = this.#connections.messagesIn(answer.slice(0, -1)).length === 0;
+    const shown = [...requests.slice(0, openingRequests), last].filter(
+      (request) => request.entry.event > this.#sentEvent || (request === last && isAnswer),
+    );
+    return [...shown.map((write) => this.#requestLine(write)), ...(isAnswer ? [this.#responseLine(answer)] : [])];
+  }
+
+  /** For a client that waits in vain: its last request, and the response to it. */
+  #lastPoll(): readonly Line[] {
+    const exchanges = this.#connections.exchanges.filter(({ client }) => client === this.#failure.finding.nodes[0]);
+    const polls = exchanges.flatMap((exchange) => {
+      const request = this.#requestsOf(exchange).at(-1);
+      return request === undefined || request.entry.event < this.#sentEvent ? [] : { exchange, request };
+    });
+    const { exchange, request } = polls.sort((a, b) => a.request.entry.event - b.request.entry.event).at(-1) ?? {};
+    if (exchange === undefined || request === undefined) return [];
+    const response = exchange.responses.find(({ entry }) => entry.event > request.entry.event);
+    return [this.#requestLine(request), ...(response === undefined ? [] : [this.#responseLine([response])])];
+  }
+
+  #openingOf(accept: TraceEntry): readonly Line[] {
+    const exchange = this.#connections.firstExchange(accept);
+    const requests = exchange === undefined ? [] : this.#requestsOf(exchange);
+    return requests.slice(0, openingRequests).map((write) => this.#requestLine(write));
+  }
+
+  /** The confirmation of a missing message often has the id that the server gave it. */
+  #confirmation(entry: TraceEntry): readonly Line[] {
+    if (entry.what !== 'send' || !isSegment(entry.detail)) return [];
+    const { exchange, response } = this.#connections.originOf(entry) ?? {};
+    return response?.entry === entry && this.#connections.isUpload(exchange!) ? [this.#responseLine([response])] : [];
+  }
+
+  /** The writes of a client that ask for something, and do not send a message. */
+  #requestsOf(exchange: Exchange): readonly Write[] {
+    if (this.#connections.isUpload(exchange)) return [];
+    return exchange.requests.filter(
+      (write) => !routineWrite.test(write.segments[0]!.summary) && this.#connections.messagesIn([write]).length === 0,
+    );
+  }
+
+  #requestLine(write: Write): Line {
+    const { entry } = write;
+    const [client, server] = [entry.node, entry.other].map(this.#failure.nameOf);
+    const verb = opensStream(entry) ? `connects to ${server}` : `asks ${server}`;
+    return { entry, text: `${client} ${verb}: ${describeWrites([write], [])}` };
+  }
+
+  #responseLine(writes: readonly Write[]): Line {
+    const { entry } = writes.at(-1)!;
+    const [server, client] = [entry.node, entry.other].map(this.#failure.nameOf);
+    const messages = this.#connections.messagesIn(writes);
+    const content = describeWrites(writes, messages);
+    const ids = messages.map(({ id }) => id);
+    const more = ids.length > maxListedMessages ? ` and ${ids.length - maxListedMessages} more` : '';
+    const isVisible = ids.every((id) => content.includes(id));
+    const list = isVisible ? '' : ` with ${ids.slice(0, maxListedMessages).join(', ')}${more}`;
+    return { entry, text: `${server} answers ${client}${list}: ${content}` };
+  }
+}

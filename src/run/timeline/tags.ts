@@ -1,0 +1,33 @@
+/** The tags at the end of a timeline's lines, for clients on TCP: `[position 7, connection 2]`. */
+import type { NodeId } from '../../contract/index.ts';
+import { type Connections, connectionOf } from './connections.ts';
+import { isDelivery, positionOf } from './deliveries.ts';
+import type { Line } from './types.ts';
+
+/**
+ * A connection is named only if the lines show another one of the same client. For clients other than the affected
+ * one, only the packets that servers receive count: two connections explain why their messages changed order.
+ */
+export function tagsOf(
+  lines: readonly Line[],
+  affected: NodeId | undefined,
+  connections: Connections,
+): readonly string[] {
+  if (connections.exchanges.length === 0) return lines.map(() => '');
+  const ofLines = lines.map(({ entry }) => {
+    const connection = connectionOf((isDelivery(entry) && connections.carrierOf(entry)) || entry);
+    const client = connections.clientOf(connection);
+    const matters = client === affected || (entry.what === 'receive' && entry.other === client);
+    return client !== undefined && matters ? { client, number: connections.numberOf(connection!) } : undefined;
+  });
+  return lines.map(({ entry }, nth) => {
+    const own = ofLines[nth];
+    const hasOther = ofLines.some((each) => each?.client === own?.client && each?.number !== own?.number);
+    const position = isDelivery(entry) ? positionOf(entry) : undefined;
+    const tags = [
+      ...(position === undefined ? [] : [`position ${position}`]),
+      ...(hasOther ? [`connection ${own?.number}`] : []),
+    ];
+    return tags.length === 0 ? '' : `  [${tags.join(', ')}]`;
+  });
+}
