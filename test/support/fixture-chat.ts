@@ -4,15 +4,15 @@ import { simulate } from '../../src/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
-function program(name: string, traits: string) {
+export function chatProgram(name: string, traits: string) {
   return { run: resolve(`test/fixtures/programs/chat/${name}.cjs`), env: { TRAITS: traits }, restart: '200ms' };
 }
 
 /** A folder with `chat.yaml`: the chat of the fixtures with these traits, under `chaos: everything`. */
 export function chaosChat(traits: string, keys: object = {}, serverKeys: object = {}): string {
   const programs = {
-    server: { ...program('server', traits), ...serverKeys },
-    client: { ...program('client', traits), role: 'client', count: 2, after: ['server'] },
+    server: { ...chatProgram('server', traits), ...serverKeys },
+    client: { ...chatProgram('client', traits), role: 'client', count: 2, after: ['server'] },
   };
   return temporaryFolder({ 'chat.yaml': JSON.stringify({ programs, chaos: 'everything', ...keys }) });
 }
@@ -20,7 +20,10 @@ export function chaosChat(traits: string, keys: object = {}, serverKeys: object 
 /** Runs the chat of the fixtures with these traits. `keys` replace those of the scenario. */
 export function runChat(traits: string, keys: object = {}): RunResult {
   const scenario = {
-    programs: { server: program('server', traits), client: { ...program('client', traits), role: 'client', count: 2 } },
+    programs: {
+      server: chatProgram('server', traits),
+      client: { ...chatProgram('client', traits), role: 'client', count: 2 },
+    },
     topology: { rooms: ['general'] },
     workload: { broadcasts: 12, every: '100ms' },
     heal: { within: '10s' },

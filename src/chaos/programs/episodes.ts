@@ -10,7 +10,7 @@ import { formatSize } from '../../scenario/units.ts';
 import { type Draws, duration, type Section } from '../draws.ts';
 import type { Feature, Focus } from './focus.ts';
 import { formatLength, nodesHitBy, type OutageKind } from './outages.ts';
-import type { ProgramProfile } from './profile.ts';
+import type { ProfiledNode, ProgramProfile } from './profile.ts';
 
 export interface Sender {
   readonly client: string;
@@ -88,8 +88,8 @@ export class Episodes {
   }
 
   /** After the last confirmation no later write syncs the data, and no retry repairs a loss. */
-  addFinalRestart(kind: OutageKind): void {
-    const target = nodesHitBy(kind, this.#options.profile).map(({ name }) => name);
+  addFinalRestart(kind: OutageKind, nodes: readonly ProfiledNode[]): void {
+    const target = nodes.map(({ name }) => name);
     this.#addFault(this.nowUs, { at: formatDuration(this.nowUs), ...this.#ruleOf(kind, target, 100_000) });
   }
 

@@ -4,6 +4,7 @@
  * client, `observe` is a report of a node to the checker, and `heal` is the end of all faults.
  */
 import type { Message, Operation } from '../../contract/index.ts';
+import { getOrCreate } from '../../contract/maps.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import type { FaultRule, PlannedOperation, Scenario } from '../../scenario/index.ts';
@@ -15,6 +16,8 @@ export interface ProfiledNode {
   readonly isClient: boolean;
   /** Generated outages never hit it, and its disk has no random faults. */
   readonly isReliable: boolean;
+  /** Another server has connected to it, as to a database or a broker. */
+  readonly isBackend: boolean;
   /** It has written a file. */
   readonly usesDisk: boolean;
   /** The kinds of requests that the program listens for, such as `broadcast` and `join`. */
@@ -73,12 +76,14 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   );
   const programs = simulator.nodes.flatMap((node) => (node?.spec.program && !node.spec.isSpare ? [node] : []));
   const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
+  const isServer = (id: number) => simulator.node(id).spec.role !== 'client';
   return {
     nodes: programs.flatMap(({ id, name, spec: { role, program, isReliable = false } }) => {
       const { handles, name: programName } = program!;
       if ((jobs ?? finishedJobs(simulator)).has(name)) return [];
       const [isClient, usesDisk] = [role === 'client', profiling.writers.has(id)];
-      return [{ name, program: programName, isClient, isReliable, usesDisk, handles }];
+      const isBackend = [...(profiling.callers.get(id) ?? [])].some(isServer);
+      return [{ name, program: programName, isClient, isReliable, isBackend, usesDisk, handles }];
     }),
     rooms: profiling.rooms,
     broadcastUs: profiling.broadcastUs ?? guesses.broadcastUs,
@@ -135,6 +140,8 @@ class ProfilingRun {
   idleEvents = 0;
   readonly rooms = new Set<string>();
   readonly writers = new Set<number>();
+  /** By node, the other nodes that have opened a connection to it. */
+  readonly callers = new Map<number, Set<number>>();
   /** By message id. */
   readonly #sent = new Map<unknown, TraceEntry>();
   #originUs = Number.POSITIVE_INFINITY;
@@ -151,6 +158,8 @@ class ProfilingRun {
     if (what === 'disk' && name === 'write') this.writers.add(node);
     if (what === 'perform' && kind === 'connect') this.#online = entry;
     if (what === 'send' && kind === 'syn' && node === this.#online?.node) this.reconnectUs ??= atUs - this.#online.atUs;
+    if (what === 'send' && kind === 'syn' && entry.other !== node)
+      getOrCreate(this.callers, entry.other, () => new Set()).add(node);
     if (what === 'observe') this.#observed(entry);
   }
 

@@ -9,7 +9,7 @@ import type { SeedClasses } from '../classes.ts';
 import { type Draws, duration, type Section } from '../draws.ts';
 import { Episodes, type Sender } from './episodes.ts';
 import { drawFocus, type Focus } from './focus.ts';
-import { drawOutageKinds } from './outages.ts';
+import { drawOutageKinds, nodesHitBy, type OutageKind } from './outages.ts';
 import type { ProgramProfile } from './profile.ts';
 
 export interface ProgramInput {
@@ -61,7 +61,8 @@ export function drawProgramRun(
   if (focus.has('late-joiner') && joiner === undefined && classes.includes('disconnects')) episodes.addLateStart();
   episodes.addAll(episodeCount);
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
-  if (restart && scenario.guarantees.persisted && draws.part('restart').chance(60)) episodes.addFinalRestart(restart);
+  const restarted = restart ? drawRestartedAtEnd(draws.part('restart'), restart, input, seedsBefore) : [];
+  if (restart && restarted.length > 0) episodes.addFinalRestart(restart, restarted);
   const durationUs = Math.min(episodes.nowUs, endUs);
   const membership = [
     { at: formatDuration(connectedUs), client: joiner, leave: rooms[0]?.name },
@@ -83,6 +84,17 @@ export function drawProgramRun(
     // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.
     faults: episodes.faults.map((rule) => ({ ...rule, atLeast: 0 })),
   };
+}
+
+/**
+ * The servers that restart after the last message. A restart of all of them tests persistence, but it also repairs
+ * every connection between them. So every second seed of a class restarts only the backends, such as a database.
+ */
+function drawRestartedAtEnd(draws: Draws, kind: OutageKind, { scenario, profile }: ProgramInput, seedsBefore: number) {
+  const servers = nodesHitBy(kind, profile);
+  const backends = servers.filter(({ isBackend }) => isBackend);
+  if (seedsBefore % 2 === 0 && backends.length > 0 && backends.length < servers.length) return backends;
+  return scenario.guarantees.persisted && draws.chance(60) ? servers : [];
 }
 
 function isStated(data: Section, section: string, key: string): boolean {

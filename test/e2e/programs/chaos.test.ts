@@ -5,7 +5,7 @@ import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/chaos/i
 import { type Scenario, scheduleOfSeed, simulate } from '../../../src/index.ts';
 import { scenarioForSchedule } from '../../../src/loader/prepare.ts';
 import { targetsOf } from '../../../src/scenario/index.ts';
-import { chaosChat } from '../../support/fixture-chat.ts';
+import { chaosChat, chatProgram } from '../../support/fixture-chat.ts';
 
 function drawn(folder: string, rounds: number): Scenario[] {
   const prepared = prepareScenario(join(folder, 'chat.yaml'), {});
@@ -81,6 +81,18 @@ describe('drawn scenarios', () => {
         ({ verb, timing }) => verb === 'power-loss' && 'atUs' in timing && timing.atUs > operations.at(-1)!.atUs,
       );
     expect(scenarios.some(isFinal)).toBe(true);
+  });
+
+  it('end with a restart of the backend alone, in the first seed of each class that restarts servers', () => {
+    const programs = {
+      cache: chatProgram('server', 'plain'),
+      server: { ...chatProgram('server', 'optional-cache'), after: ['cache'] },
+      client: { ...chatProgram('client', 'plain'), role: 'client', count: 2, after: ['server'] },
+    };
+    const lastFaults = drawn(chaosChat('plain', { programs }), 1).map(({ faults }) => faults.at(-1)!);
+    expect(lastFaults.slice(3, 6).map((rule) => [rule.verb, targetsOf(rule)[0]?.[0]])).toMatchObject(
+      ['deploy', 'crash', 'power-loss'].map((verb) => [verb, { names: ['cache'] }]),
+    );
   });
 
   it('keep the stated sizes and senders', () => {
