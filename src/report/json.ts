@@ -216,6 +216,7 @@ const runSchema = z.strictObject({
     .strictObject({
       cause: z.string(),
       nodes: z.array(z.string()),
+      stranded: z.strictObject({ messageId: z.string(), event: countSchema, atUs: countSchema }).optional(),
       output: z.array(z.strictObject({ node: z.string(), lines: z.array(z.string()) })),
     })
     .nullable()

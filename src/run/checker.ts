@@ -49,6 +49,8 @@ export interface CheckerOptions {
    * also checked against the default limit.
    */
   readonly checksLatency: boolean;
+  /** After its end, a fault excuses late deliveries for at most this long. */
+  readonly recoveryLimitUs?: number;
   readonly clock: { nowUs(): number; event(): number };
 }
 
@@ -94,6 +96,7 @@ export function createChecker({
   deadlines,
   guarantees,
   checksLatency,
+  recoveryLimitUs,
   clock,
 }: CheckerOptions): CheckerWithReaders {
   const contractViolations = new ContractViolationBuffer();
@@ -125,7 +128,9 @@ export function createChecker({
     history,
     hasPositions,
     checksByPosition,
-    messages: keepsMessages ? new RunHistory({ history, guarantees, checksLatency, event: clock.event }) : undefined,
+    messages: keepsMessages
+      ? new RunHistory({ history, guarantees, checksLatency, recoveryLimitUs, event: clock.event })
+      : undefined,
     properties: [...(checksByPosition ? commonProperties : propertiesWithoutPositions(guarantees)), ...ownProperties],
     isBeyondBudget: (finding) => budget.excuses(finding),
     event: clock.event,

@@ -269,6 +269,7 @@ function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): Checke
     deadlines: scenario.deadlines,
     guarantees: scenario.guarantees,
     checksLatency: scenario.deadlines.isDeliveryStated === true,
+    recoveryLimitUs: scenario.heal.withinUs,
     clock,
   });
 }

@@ -32,8 +32,8 @@ export interface PostHealContext {
 export interface Probes extends Property {
   readonly isPending: boolean;
   start(): void;
-  /** `stalledUs`: the time since the last progress. */
-  repeat(stalledUs: number): void;
+  /** `stalledUs`: the time since the last progress. Probing ends when that time reaches `limitUs`. */
+  repeat(stalledUs: number, limitUs: number): void;
   /** Ends the probing. If the run is stuck, returns what does not work. */
   giveUp(): Symptom | undefined;
 }
@@ -71,10 +71,10 @@ export class SingleProbes implements Probes {
    * A system with a backlog may refuse a probe. The client tries again when nothing else is pending, and a last time
    * after a stall of half of the time limit.
    */
-  repeat(stalledUs: number): void {
+  repeat(stalledUs: number, limitUs: number): void {
     if (this.#refused.size === 0) return;
-    const { checker, heal, requests } = this.#context;
-    const isStalled = stalledUs * 2 >= heal.withinUs;
+    const { checker, requests } = this.#context;
+    const isStalled = stalledUs * 2 >= limitUs;
     const when = isStalled ? 'stalled' : 'nothing due';
     if (this.#usedRetries.has(when) || (!isStalled && checker.pending() !== undefined)) return;
     this.#usedRetries.add(when);

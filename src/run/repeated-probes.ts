@@ -61,7 +61,7 @@ export class RepeatedProbes implements Probes {
   }
 
   start(): void {
-    const { simulator, membership, checker } = this.#context;
+    const { simulator, membership, checker, heal } = this.#context;
     const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handles.has('broadcast') ?? true;
     for (const [room, nodes] of currentMembers(membership)) {
       // A fault may have lost a request to join.
@@ -72,15 +72,15 @@ export class RepeatedProbes implements Probes {
       if (substitute !== undefined) substitute.isSender = true;
       this.#rooms.set(room, members);
     }
-    this.repeat(0);
+    this.repeat(0, heal.withinUs);
   }
 
   /** The last probe has a quarter of the time limit to arrive. */
-  repeat(stalledUs: number): void {
-    const { simulator, heal } = this.#context;
-    if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > heal.withinUs * 3) return;
+  repeat(stalledUs: number, limitUs: number): void {
+    const { simulator } = this.#context;
+    if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > limitUs * 3) return;
     const round = ++this.#round;
-    this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(heal.withinUs / 8));
+    this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(limitUs / 8));
     for (const { senders, cannotSend, cannotReceive } of this.#pendingRooms()) {
       for (const [index, sender] of (cannotReceive.length > 0 ? senders : cannotSend).entries()) {
         simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#send(sender, round));

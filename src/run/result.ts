@@ -1,6 +1,6 @@
 /** The result of a run as plain data. */
 import type { MessageCounts, Persistence } from '../checker/index.ts';
-import type { Guarantees, Violation } from '../contract/index.ts';
+import type { Guarantees, MessageId, Violation } from '../contract/index.ts';
 
 /**
  * `held`: no property is violated. `stuck`: the system makes no progress. `vacuous`: too little happened to prove
@@ -104,6 +104,8 @@ export type StuckCause =
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'
+  // A message waits until a later one is sent, as after a lost wake-up.
+  | 'stranded'
   // A room accepts no test message after all faults have ended.
   | 'probe-unaccepted'
   | 'read-unanswered'
@@ -114,6 +116,8 @@ export interface Stuck {
   readonly cause: StuckCause;
   /** The first one shows the cause. */
   readonly nodes: readonly string[];
+  /** The message that a client waited for, and the end of that wait. Only if later messages got through. */
+  readonly stranded?: { readonly messageId: MessageId; readonly event: number; readonly atUs: number };
   /** The last lines that programs printed. */
   readonly output: readonly { readonly node: string; readonly lines: readonly string[] }[];
 }

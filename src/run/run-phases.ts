@@ -3,7 +3,7 @@
  * whether the run is stuck.
  */
 
-import type { ClusterStatus } from '../checker/index.ts';
+import type { ClusterStatus, MessageFinding } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Nemesis } from '../faults/index.ts';
 import { type TimedOperation, uniformBelow } from '../random/index.ts';
@@ -24,8 +24,8 @@ import { StuckDiagnosis, type StuckReason, type Symptom } from './stuck.ts';
 const pollIntervalUs = 50_000;
 const quiescencePollIntervalUs = 10_000;
 
-/** The wait for a message that a client skipped ends after this time, even if `heal.within` is longer. */
-const skippedWaitUs = 30_000_000;
+/** Once a run is sure to fail, it waits only this long to name the failure, even if `heal.within` is longer. */
+const diagnosisWaitUs = 30_000_000;
 
 /**
  * A system gets at least this many quiet periods (each long enough for every timer to fire) to become quiescent: a late
@@ -49,7 +49,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
 /**
  * 1. Chaos: operations and faults. Begins when all nodes have started.
  * 2. Heal: all faults end, except on retired nodes, which stay broken. In core mode only a quorum of each shard (the
- * core) is healed. When the last packet in flight has arrived, clients send test messages (probes). Every pending
+ * core) is healed. When all pending messages have arrived, clients send test messages (probes). Every pending
  * delivery and answer must then arrive. The phase times out after `heal.within` without progress.
  * 3. Final read: every room is read once, from its oldest message.
  * 4. Quiescence: if nothing is broken, disks must stop growing, and only heartbeats may be sent.
@@ -68,6 +68,9 @@ export class RunPhases {
   readonly #finalRead: FinalRead;
   readonly #diagnosis: StuckDiagnosis;
   #isOverdue = false;
+  #hasStartedProbes = false;
+  /** Set if a pending message did not arrive before the next probe. The run fails, even if that probe releases it. */
+  #stranded: StuckReason | undefined;
   /** The start of the phase, or the latest progress in it. */
   #progressUs = 0;
 
@@ -201,9 +204,41 @@ export class RunPhases {
       this.#startFinalRead(repeatsRead.readers);
       return;
     }
-    this.#probes.start();
-    this.#markProgress(simulator.nowUs + probeGapUs);
+    this.#markProgress(simulator.nowUs);
+    this.#sendDueProbes();
     this.#poll();
+  }
+
+  /**
+   * New traffic can hide a lost wake-up: it makes a service read its backlog, or a client notice a dead connection. So
+   * pending messages get the whole time limit first. After that, probes only show whether they are lost or stranded.
+   */
+  #sendDueProbes(): void {
+    const { simulator, heal } = this.#options;
+    const awaited = this.#awaitedMessage();
+    if (awaited !== undefined) {
+      if (simulator.nowUs - this.#progressUs < heal.withinUs) return;
+      this.#stranded = this.#diagnosis.explainStranded(awaited, heal.withinUs);
+      this.#markProgress(simulator.nowUs);
+    }
+    if (this.#hasStartedProbes) this.#probes.repeat(simulator.nowUs - this.#progressUs, this.#limitUs);
+    else {
+      this.#hasStartedProbes = true;
+      this.#probes.start();
+      this.#markProgress(simulator.nowUs + probeGapUs);
+    }
+  }
+
+  /**
+   * A pending message that the next probes must wait for. None if the run has already failed, or if the checker follows
+   * sequence numbers: it then applies a latency limit at all times.
+   */
+  #awaitedMessage(): MessageFinding | undefined {
+    const { checker, budget } = this.#options;
+    if (checker.checksByPosition || budget.isExceeded || this.#stranded !== undefined) return undefined;
+    const owed = checker.messages?.owed();
+    const hasFailed = owed?.at !== undefined || checker.hasViolation || checker.messages?.checker.hasViolation;
+    return hasFailed ? undefined : owed;
   }
 
   #poll(): void {
@@ -215,11 +250,12 @@ export class RunPhases {
         this.#nextPhase();
         return;
       }
-      const stalledUs = this.#stalledUs();
-      this.#probes.repeat(stalledUs);
+      this.#markProgress(this.#progress.poll());
+      if (this.#hasPendingProbes()) this.#sendDueProbes();
+      const stalledUs = simulator.nowUs - this.#progressUs;
       const crashLoop = this.#diagnosis.findCrashLoop(stalledUs);
       if (crashLoop !== undefined) this.#endStuck(crashLoop);
-      else if (stalledUs >= heal.withinUs || this.#isVerdictFinal(stalledUs)) this.#onDeadline();
+      else if (stalledUs >= this.#limitUs || this.#isVerdictFinal(stalledUs)) this.#onDeadline();
       else this.#poll();
     });
   }
@@ -230,8 +266,8 @@ export class RunPhases {
    */
   #isVerdictFinal(stalledUs: number): boolean {
     const { messages, checksByPosition } = this.#options.checker;
-    const isDue = stalledUs >= skippedWaitUs && stalledUs - pollIntervalUs < skippedWaitUs;
-    if (!isDue || checksByPosition || messages === undefined || this.#probes.isPending || this.#finalRead.isPending)
+    const isDue = stalledUs >= diagnosisWaitUs && stalledUs - pollIntervalUs < diagnosisWaitUs;
+    if (!isDue || checksByPosition || messages === undefined || this.#hasPendingProbes() || this.#finalRead.isPending)
       return false;
     const missingCount = (isFinished: boolean) => {
       const { violated } = messages.checker.verdict(isFinished).counts;
@@ -239,6 +275,12 @@ export class RunPhases {
     };
     const skippedCount = missingCount(false);
     return skippedCount > 0 && skippedCount === missingCount(true);
+  }
+
+  /** The longest wait without progress. */
+  get #limitUs(): number {
+    const { withinUs } = this.#options.heal;
+    return this.#stranded === undefined || this.isFinished ? withinUs : Math.min(withinUs, diagnosisWaitUs);
   }
 
   #markProgress(timeUs: number): void {
@@ -254,9 +296,13 @@ export class RunPhases {
     return simulator.nowUs - this.#progressUs;
   }
 
+  #hasPendingProbes(): boolean {
+    return this.#hasStartedProbes ? this.#probes.isPending : this.#options.repeatsRead === undefined;
+  }
+
   #isPending(): boolean {
     const { checker, repeatsRead } = this.#options;
-    if (this.#probes.isPending || this.#finalRead.isPending) return true;
+    if (this.#hasPendingProbes() || this.#finalRead.isPending) return true;
     // A repeated probe may still be confirmed during the final read, and must then be delivered.
     const isSettled = checker.checksByPosition ? this.finalReadPlan !== undefined : this.#isOverdue;
     return !isSettled && repeatsRead === undefined && checker.pending() !== undefined;
@@ -307,6 +353,7 @@ export class RunPhases {
 
   #awaitQuiescence(): void {
     const { simulator, checker, status, budget, heal, protocol } = this.#options;
+    this.stuck ??= this.#stranded;
     const isBroken = checker.hasViolation || budget.isExceeded || simulator.nodes.some((node) => node?.retired);
     if (isBroken || this.stuck !== undefined || protocol.neverQuiescent === true) {
       simulator.stop();

@@ -152,7 +152,13 @@ export function causesOf(
   traceOf?: typeof traceUntil,
 ): Pick<RunResult, 'path' | 'moment'> {
   const [violation] = result.violations;
-  const end: TimelineFinding = { kind: 'stuck', nodes: [], event: result.events, atUs: result.virtualUs };
+  const end: TimelineFinding = {
+    kind: 'stuck',
+    nodes: [],
+    event: result.events,
+    atUs: result.virtualUs,
+    ...result.stuck?.stranded,
+  };
   const finding = violation ?? (result.undecidedClause === null ? undefined : end);
   if (finding === undefined || finding.event > maxExplainedEvents) return { path: [], moment: null };
   const { entries, damage, execution } =

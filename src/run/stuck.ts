@@ -2,7 +2,9 @@
  * Names the cause of a stuck run. An unanswered test message (probe) or read is the symptom; the status of programs
  * often shows the reason.
  */
+import type { MessageFinding } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
+import { formatDuration } from '../scenario/index.ts';
 import type { ProgramStatus, Simulator } from '../simulator/index.ts';
 import { printable } from './describe.ts';
 import type { Stuck, StuckCause } from './result.ts';
@@ -55,6 +57,16 @@ export class StuckDiagnosis {
       (node) => this.#exitsOf(node) >= crashLoopExits && (!node.status.hasUsedNetwork || stalledUs >= crashLoopUs),
     );
     return looping && crashLoopOf(looping);
+  }
+
+  /** `owed` has not arrived for `waitedUs`, in which no fault happened and no new message was sent. */
+  explainStranded({ messageId, clause, nodes: [node = 0] }: MessageFinding, waitedUs: number): StuckReason {
+    const { events: event, nowUs: atUs } = this.#simulator;
+    // `unresolved`: the node is the sender.
+    const lacking = clause === 'unresolved' ? `got no confirmation of ${messageId}` : `did not get ${messageId}`;
+    const reason = `${this.#simulator.node(node).name} ${lacking} in ${formatDuration(waitedUs)} without faults or new messages; only a later message ended the wait, so a wake-up or a retry is missing`;
+    const stuck = this.explain({ cause: 'stranded', nodes: [node], reason });
+    return { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } };
   }
 
   explain(symptom: Symptom): StuckReason {

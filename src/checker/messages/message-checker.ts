@@ -12,7 +12,7 @@ import { isLossy, isProbe, type MessageId, type NodeId, type RoomId } from '../.
 import { getOrCreate } from '../../contract/maps.ts';
 import { Anomalies, type Anomaly } from './anomalies.ts';
 import type { HistoryEvent, MessageCopy, MessageFinding, MessageVerdict, Moment, Persistence } from './events.ts';
-import { FaultLog } from './fault-log.ts';
+import { type Fault, FaultLog } from './fault-log.ts';
 import { describeCommit, LossCheck } from './losses.ts';
 import { OrderCheck } from './order.ts';
 import { missingFromRead } from './reads.ts';
@@ -93,11 +93,11 @@ export class MessageChecker {
     return message.room.receiverOf.get(node)?.deliveries.has(message) !== true;
   }
 
-  /** Describes a delivery that is still owed, or a sender that still waits for a confirmation. */
-  pending(): string | undefined {
+  /** The finding if the history ended now: a delivery is still owed, or a sender still waits for a confirmation. */
+  pending(): MessageFinding | undefined {
     const owed = new Anomalies();
     for (const room of this.#rooms.values()) this.#losses.check(room, true, owed);
-    return owed.findings()[0]?.description;
+    return owed.findings()[0];
   }
 
   /** `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow. */
@@ -227,7 +227,7 @@ export class MessageChecker {
   #arrived(message: MessageRecord, receiver: Receiver, event: Receipt): void {
     const { node, at, atUs } = event;
     const { id, sentUs = never, sentAt } = message;
-    const { checksLatency, latencyLimitUs, knowsFaults } = this.#options;
+    const { checksLatency, latencyLimitUs, knowsFaults, recoveryLimitUs = never } = this.#options;
     if (message.outcome === 'refused') this.#reportRefused(id, event);
     this.#isPersistenceTested ||= this.#showsSurvival(message, receiver, at);
     commit(message, event);
@@ -237,17 +237,21 @@ export class MessageChecker {
     const latencyUs = (atUs ?? 0) - sentUs;
     if (!checksLatency || latencyUs <= latencyLimitUs || receiver.deliveries.has(message)) return;
     if (sentAt < receiver.joinedAt) return;
-    if (this.#faults.affects(message, receiver)) {
+    const isRecent = ({ endUs = never }: Fault) => (atUs ?? 0) - endUs <= recoveryLimitUs + latencyLimitUs;
+    if (this.#faults.affects(message, receiver, isRecent)) {
       this.#anomalies.tolerate('late', id);
       return;
     }
     const [latencyMs, limitMs] = [Math.ceil(latencyUs / 1000), latencyLimitUs / 1000];
+    const faults = this.#faults.affects(message, receiver)
+      ? `, although nothing on its way had failed for over ${recoveryLimitUs / 1000} ms`
+      : ', although nothing on its way failed';
     this.#report(
       'late',
       id,
       event,
       (name, who) =>
-        `${name} took ${latencyMs} ms to reach ${who}${knowsFaults ? ', although nothing on its way failed' : ''}; the limit is ${limitMs} ms`,
+        `${name} took ${latencyMs} ms to reach ${who}${knowsFaults ? faults : ''}; the limit is ${limitMs} ms`,
     );
   }
 

@@ -17,6 +17,8 @@ export interface MessageCheckerOptions {
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
   readonly checksLatency: boolean;
+  /** After its end, a fault excuses late deliveries for at most this long. Undefined: without a limit. */
+  readonly recoveryLimitUs?: number | undefined;
   /** Whether the history has all faults. If not, a fault may explain any loss that the guarantees allow. */
   readonly knowsFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */

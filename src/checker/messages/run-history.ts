@@ -18,12 +18,13 @@ import type {
 import { getOrCreate } from '../../contract/maps.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { RoomRecord } from '../history/room.ts';
-import type { FaultScope, HistoryEvent, HistoryFact, MessageCopy } from './events.ts';
+import type { FaultScope, HistoryEvent, HistoryFact, MessageCopy, MessageFinding } from './events.ts';
 import { MessageChecker } from './message-checker.ts';
 import type { Read } from './reads.ts';
 import type { MessageCheckerOptions } from './records.ts';
 
-export interface RunHistoryOptions extends Pick<MessageCheckerOptions, 'guarantees' | 'checksLatency'> {
+export interface RunHistoryOptions
+  extends Pick<MessageCheckerOptions, 'guarantees' | 'checksLatency' | 'recoveryLimitUs'> {
   readonly history: HistoryRecorder;
   /** The number of the simulator's current event. */
   event(): number;
@@ -60,7 +61,7 @@ export class RunHistory implements Property {
   /** The index of an entry is its event number (`at`) in the checker. */
   readonly #entries: Entry[] = [];
   #checkedCount = 0;
-  #pending: { readonly entryCount: number; readonly description: string | undefined } | undefined;
+  #pending: { readonly entryCount: number; readonly finding: MessageFinding | undefined } | undefined;
   /**
    * By room, the clients that ever joined it, each with the number of positions that `exemptUnrequiredDeliveries` is
    * done with.
@@ -78,13 +79,14 @@ export class RunHistory implements Property {
   /** By client and room, the latest request to join, until it takes effect. */
   readonly #joins = new Map<string, MessageId>();
 
-  constructor({ history, event, guarantees, checksLatency }: RunHistoryOptions) {
+  constructor({ history, event, guarantees, checksLatency, recoveryLimitUs }: RunHistoryOptions) {
     const { nodes, rooms, deadlines } = history.context;
     this.#history = history;
     this.#event = event;
     this.#checker = new MessageChecker({
       guarantees,
       checksLatency,
+      recoveryLimitUs,
       latencyLimitUs: deadlines.deliveryUs,
       knowsFaults: true,
       lostPower: (node, { startAt, endAt }) =>
@@ -125,13 +127,13 @@ export class RunHistory implements Property {
     this.#entries.push({ fact, event: this.#event(), atUs: this.#history.context.nowUs() });
   }
 
-  /** Describes a delivery or an outcome that is still owed. */
-  owed(): string | undefined {
+  /** The finding about a delivery or an outcome that is still owed, if the run ended now. */
+  owed(): MessageFinding | undefined {
     if (this.#pending?.entryCount !== this.length) {
       this.exemptUnrequiredDeliveries();
-      this.#pending = { entryCount: this.length, description: this.checker.pending() };
+      this.#pending = { entryCount: this.length, finding: this.checker.pending() };
     }
-    return this.#pending.description;
+    return this.#pending.finding;
   }
 
   /**

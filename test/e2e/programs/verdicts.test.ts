@@ -43,6 +43,14 @@ describe('reports of clients', () => {
     expect([outcomeOf(run), Object.keys(run.counts.tolerated)]).toEqual(['held', ['late']]);
   });
 
+  it('are late if the fault ended longer ago than the limit after heal', () => {
+    const operations = ['1s', '2s', '3s', '20s'].map((at) => ({ at, client: 'c1', broadcast: 'general' }));
+    const faults = [{ at: '2900ms', pause: 'server', for: '10ms' }];
+    const keys = { workload: { broadcasts: 0 }, operations, faults, deadlines: { delivery: '1s' } };
+    expect(runChat('lost-wake-up', keys).violations[0]?.description).toMatch(/had failed for over 10000 ms/);
+    expect(outcomeOf(runChat('lost-wake-up', { ...keys, heal: { within: '20s' } }))).toBe('held');
+  });
+
   it('are late although another client has a fault', () => {
     const faults = [{ at: '50ms', 'stop-reading': 'c2', for: '20s' }];
     const [late] = runChat('slow', { deadlines: { delivery: '1s' }, faults, ...oneSender }).violations;
@@ -136,6 +144,29 @@ describe('a stuck run', () => {
     const run = runChat(traits, keys);
     expect([signatureOf(run), run.stuck?.nodes[0]]).toEqual([`liveness/${cause}`, node]);
     expect(run.stuck?.output).toEqual([{ node: 'server', lines: ['starting'] }]);
+  });
+
+  it('has a message that waits until a probe wakes the server', () => {
+    const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
+    expect([signatureOf(run), run.reason]).toEqual([
+      'liveness/stranded',
+      'c1 did not get c1-3 in 10s without faults or new messages; only a later message ended the wait, so a wake-up or a retry is missing',
+    ]);
+    expect(run.path.at(-1)?.text).toBe('c1 still has not got c1-3');
+  });
+
+  it('has a probe that waits until the next one wakes the server', () => {
+    const keys = { workload: { broadcasts: 2, every: '100ms', senders: ['c1'] } };
+    expect(runChat('lost-wake-up', keys).stuck?.stranded?.messageId).toBe('probe-general-c1');
+  });
+
+  it('has a client that notices its dead connection only when it sends a probe', () => {
+    const operations = [
+      { at: '100ms', client: 'c2', broadcast: 'general' },
+      { at: '2s', client: 'c1', broadcast: 'general' },
+    ];
+    const workload = { broadcasts: 0 };
+    expect(signatureOf(runChat('plain', { ...powerLoss, workload, operations }))).toBe('liveness/dead-connection');
   });
 
   it('ends a crash loop after a few rounds, with its exception', () => {
