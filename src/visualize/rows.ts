@@ -53,6 +53,11 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;
     const isRoutine = what === 'fire' || (isPacket && messageIds.length === 0);
+    // The sending of a packet has no row, so the arrival of a request stands for it.
+    const isRequest =
+      isRoutine &&
+      isPacket &&
+      causes.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
     const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
     const label = isPacket
       ? packetLabel(entry, kind, messageIds)
@@ -68,7 +73,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       node: eventKinds[what].fault === 'link' ? -1 : (columns.get(what === 'lost' ? other : node) ?? -1),
       text: `${description}${unsynced}\n${shorten(content, maxContentLength)}`.trimEnd(),
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
-      rank: step !== undefined ? 'cause' : isRoutine ? 'routine' : 'normal',
+      rank: step !== undefined || isRequest ? 'cause' : isRoutine ? 'routine' : 'normal',
     });
     if (what === 'observe' || what === 'disk') markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));
   }
