@@ -101,6 +101,14 @@ static void datagrams(void) {
   struct mmsghdr messages[2] = {{{NULL, 0, &(struct iovec){buffer, 1}, 1}}};
   SHOW(recvmmsg(client, messages, 2, MSG_WAITFORONE, NULL));
   SHOW(messages[0].msg_len + messages[0].msg_hdr.msg_flags);
+  // The port of the peer, at another address.
+  int stranger = socket(AF_INET, SOCK_DGRAM, 0);
+  SHOW(bind(stranger, &(struct sockaddr_in){AF_INET, name.sin_port, {htonl(INADDR_LOOPBACK + 1)}}, sizeof name));
+  SHOW(connect(stranger, &source, sizeof source));
+  SHOW(write(stranger, "fg", 2));
+  SHOW(await(stranger, POLLIN));
+  SHOW(recv(stranger, buffer, 9, MSG_DONTWAIT));
+  SHOW(recv(client, buffer, 9, MSG_DONTWAIT));
   close(server);
   SHOW(sendmmsg(client, messages, 1, 0));
   SHOW(read(client, buffer, 9));

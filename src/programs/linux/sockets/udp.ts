@@ -117,7 +117,8 @@ export class UdpSocket extends Socket {
 
   #sendLocally(bytes: Uint8Array, to: InetAddress): void {
     const target = this.#ports.socketAt(to);
-    if (target !== undefined) target.#deliver(bytes, this.#sourceFor(to));
+    const from = this.#sourceFor(to);
+    if (target !== undefined && isAccepted(from, target.#peer)) target.#deliver(bytes, from);
     else if (this.#peer !== undefined) {
       this.error = { errno: 'ECONNREFUSED' };
       this.notify(POLLERR);
@@ -125,7 +126,7 @@ export class UdpSocket extends Socket {
   }
 
   #deliver(bytes: Uint8Array, from: InetAddress): void {
-    if (this.#inbox.freeBytes === 0 || (this.#peer !== undefined && this.#peer.port !== from.port)) return;
+    if (this.#inbox.freeBytes === 0 || !isAccepted(from, this.#peer)) return;
     this.#inbox.add({ bytes, name: this.#encode(from) });
     this.notify(POLLIN);
   }
@@ -157,4 +158,9 @@ export class UdpSocket extends Socket {
   #encode({ address, port }: InetAddress): Buffer {
     return encodeInet({ address: mapIpv4(address, this.family === AF_INET ? 'inet' : 'inet6'), port });
   }
+}
+
+/** A connected socket takes datagrams only from its peer. */
+function isAccepted(from: InetAddress, peer: InetAddress | undefined): boolean {
+  return peer === undefined || (peer.address === from.address && peer.port === from.port);
 }
