@@ -21,6 +21,12 @@ type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };
 
 const maxContentLength = 1_500;
 
+/**
+ * Words of a packet, report or timeline step that may be message ids: generated (`c1-7`), scripted (`c1-s7`), of a
+ * burst (`c1-b7`), or of a probe. Only the ids that the run has sent count.
+ */
+const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
+
 export function rowsOf(entries: readonly TraceEntry[], context: RowContext): readonly Row[] {
   const { columns, nameOf, path } = context;
   const rows: DraftRow[] = [];
@@ -49,7 +55,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     if (copied.has(packet)) copied.set(packet, true);
     const step = causes.get(`${event} ${description}`);
     // Message ids look like `c1-7`. Those of the messages that tutti sends after the last fault begin with `probe-`.
-    const words = new Set(`${description} ${step ?? ''} ${content}`.match(/probe-[\w~+-]+(?:\.\d+)?|c\d+-s?\d+/g));
+    const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;
     const isRoutine = what === 'fire' || (isPacket && messageIds.length === 0);
