@@ -244,7 +244,7 @@ export class MembershipHistory {
     }
   }
 
-  /** Positions `from` to `to` are lost to retention. Other missing positions are not excused. */
+  /** Positions `from` to `to` are lost to retention. Other missing positions are not exempt. */
   truncate(from: number, to: number): void {
     this.#truncated.add(from, to);
     this.#everTruncated.add(from, to);
