@@ -1,13 +1,15 @@
 /**
  * `import 'tutti/vitest'` adds a matcher to vitest: `expect(simulate(…)).toHold()`. A run *holds* if it violates no
- * guarantee. If the run fails, the matcher shrinks the failure, prints it, and writes a failure file for `tutti
- * replay`. `explore()` and the matcher stop before the timeout of the test, and print what they have found.
+ * guarantee. A pass prints what it exercised. If the run fails, the matcher shrinks the failure, prints it, and writes a
+ * failure file for `tutti replay`. `explore()` and the matcher stop before the timeout of the test, and print what they
+ * have found.
  */
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { type Exploration, type Run, replay, shrink, writeFailureFile } from './api/index.ts';
 import { rejectUnknownOptions } from './api/inputs.ts';
 import { currentTimeLimit, exploreShare, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
-import { checkedText, counterexampleText, runText } from './report/index.ts';
+import { checkedText, counterexampleText, passText, runText } from './report/index.ts';
+import type { RunResult } from './run/index.ts';
 
 export interface HoldOptions {
   /** The most runs for shrinking a failure. Default: 300; 0 does not shrink. */
@@ -48,6 +50,8 @@ expect.extend({
     const verdict = verdictOf(received);
     const holds = verdict === 'held' || (verdict === 'vacuous' && allowVacuous);
     const provesNothing = verdict === 'unknown' || (verdict === 'vacuous' && !allowVacuous);
+    if (holds && !this.isNot)
+      reportPass('verdict' in received ? [received] : received.batches.flatMap(({ runs }) => runs));
     return {
       // A result that proves nothing fails with and without `not`.
       pass: this.isNot ? holds || provesNothing : holds,
@@ -60,6 +64,25 @@ expect.extend({
     };
   },
 });
+
+const passesOfTests = new WeakMap<RunnerTestCase, (readonly RunResult[])[]>();
+
+/** Prints one summary at the end of the test, because a loop or fast-check may call the matcher hundreds of times. */
+function reportPass(runs: readonly RunResult[]): void {
+  const test = TestRunner.getCurrentTest<RunnerTestCase | undefined>();
+  // vitest does not know which concurrent test is the current one.
+  if (test === undefined || test.concurrent) {
+    console.log(passText(runs));
+    return;
+  }
+  const passes = passesOfTests.get(test) ?? [];
+  passesOfTests.set(test, passes);
+  if (passes.push(runs) > 1) return;
+  test.context.onTestFinished(({ task }) => {
+    passesOfTests.delete(test);
+    if (task.result?.state !== 'fail') console.log(passText(passes.flat()));
+  });
+}
 
 /** The real clock, also in tests that replace it. */
 const { now } = Date;

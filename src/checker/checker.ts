@@ -83,6 +83,8 @@ function repetitionKey({ room, position, messageId, nodes }: Finding): string {
 export class PropertyChecker implements Observations, EnvironmentEvents {
   /** Checks that are not possible because the protocol reports too little: "persisted: …". */
   readonly notChecked: readonly string[];
+  /** The properties that `notChecked` is about. */
+  readonly incompleteProperties = new Set<PropertyFactory>();
   hasViolation = false;
   /** The history by message id. Undefined if rooms have positions and too many clients. */
   readonly messages: RunHistory | undefined;
@@ -142,7 +144,10 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
           this.#deadlineText = '';
         },
       };
-      for (const description of factory.notChecked?.(context) ?? []) notChecked.push(`${factory.name}: ${description}`);
+      for (const description of factory.notChecked?.(context) ?? []) {
+        notChecked.push(`${factory.name}: ${description}`);
+        this.incompleteProperties.add(factory);
+      }
       return factory.create(context);
     });
     this.#properties = [...properties, ...(this.messages ? [this.messages] : []), history.health];

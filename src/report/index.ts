@@ -26,6 +26,7 @@ export {
   batchWidths,
   type CounterexampleTextOptions,
   counterexampleText,
+  passText,
   runText,
   runTitle,
 } from './run-text.ts';

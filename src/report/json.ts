@@ -174,6 +174,7 @@ const runSchema = z.strictObject({
       persisted: z.boolean(),
     })
     .describe('the run was checked against these'),
+  deliveryDeadlineUs: countSchema.nullable().describe('`deadlines.delivery`, if it is stated and was checked'),
   counts: z.strictObject({
     sent: countSchema,
     confirmed: countSchema,

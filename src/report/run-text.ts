@@ -10,7 +10,7 @@ import type { Batch, BatchUnit, RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
-import { checkedText, exercisedSections, section } from './sections.ts';
+import { checkedLines, checkedText, exercisedSections, faultsSection, section } from './sections.ts';
 import { checkedSection, counterexampleSection, violationLines } from './violation.ts';
 
 export interface BatchTextOptions {
@@ -233,6 +233,20 @@ export function runText(run: RunResult, colors: Colors = noColors): string {
     '',
     ...exercisedSections([run], colors, false),
     ...section('digest', [run.digest], colors.strong),
+  ].join('\n');
+}
+
+/** The runs of a test that passed: what was checked, and under which faults. Without a final line end. */
+export function passText(runs: readonly RunResult[]): string {
+  const scenarios = [...new Set(runs.map(({ scenario }) => scenario))];
+  const deliveries = runs.reduce((total, run) => total + run.deliveries, 0);
+  const verdict = runs.some((run) => run.verdict === 'held') ? 'held' : 'vacuous';
+  const title = scenarios.length > 3 ? pluralize(scenarios.length, 'scenario') : scenarios.join(', ');
+  return [
+    [verdict, title, pluralize(runs.length, 'run'), pluralize(deliveries, 'delivery', 'deliveries')].join('  '),
+    ...section('checked', checkedLines(runs), noColors.strong),
+    ...faultsSection(runs, noColors),
+    ...section('warning', [...new Set(runs.flatMap(({ warnings }) => warnings))], noColors.warn),
   ].join('\n');
 }
 

@@ -42,12 +42,11 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     )}`,
   ];
   const sometimes = sumCounts(runs.map((run) => run.sometimes));
-  const faults = sumCounts(runs.map((run) => run.faults));
   const never = runs[0]?.neverReached.filter((name) => !sometimes.has(name)) ?? [];
   return [
     ...section('checked', checkedLines(runs), colors.strong),
     ...section('exercised', figures, colors.strong),
-    ...section('faults', wrapItems(formatCounts(faults), 'none'), colors.strong),
+    ...faultsSection(runs, colors),
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
     ...section('never', wrapItems(never), colors.warn),
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.notChecked)) : [], colors.warn),
@@ -55,6 +54,12 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('warning', uniqueTexts(runs.flatMap(({ warnings }) => warnings)), colors.warn),
     ...section('note', uniqueTexts([...runs.flatMap(({ notes }) => notes), ...missedFaults(runs)]), colors.warn),
   ];
+}
+
+/** How often each fault happened in all runs together. */
+export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors: Colors): string[] {
+  const counts = formatCounts(sumCounts(runs.map(({ faults }) => faults)));
+  return section('faults', wrapItems(counts, 'none'), colors.strong);
 }
 
 /** Lines with a label in the left margin. Empty if there are no lines. */
@@ -83,10 +88,15 @@ export function checkedLines(runs: readonly RunResult[]): string[] {
   const isPass = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
   return [
     ...uniqueTexts(runs.map(({ guarantees }) => guaranteesText(guarantees))),
+    ...uniqueTexts(runs.map(({ deliveryDeadlineUs }) => deadlineText(deliveryDeadlineUs))),
     // The report of a single failure has its own counts.
     isPass || runs.length > 1 ? toleratedText(totalCounts(runs.map(({ counts }) => counts)).tolerated) : '',
     isPass ? persistenceText(runs.map(({ persistence }) => persistence)) : '',
   ].filter(Boolean);
+}
+
+function deadlineText(deadlineUs: number | null): string {
+  return deadlineUs === null ? '' : `delivery within ${shortDuration(deadlineUs)} unless a fault delays it`;
 }
 
 /** For lists of scenarios. Atomic broadcast needs no definition there. */

@@ -132,6 +132,8 @@ export interface RunResult {
   readonly verdict: Verdict;
   /** The guarantees that were checked. */
   readonly guarantees: Guarantees;
+  /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
+  readonly deliveryDeadlineUs: number | null;
   readonly counts: MessageCounts;
   readonly persistence: Persistence;
   /** Why the run is stuck or vacuous; null otherwise. */

@@ -3,6 +3,7 @@
  * (values of random choices) to replay; without a seed, its base is `defaults`. The *causes* of a violation are its
  * timeline (`path`), and the state of the disks when its message was lost (`moment`).
  */
+import { boundedLatency } from '../checker/properties/bounded-latency.ts';
 import type { Violation } from '../contract/index.ts';
 import type { RecordedDecision } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
@@ -83,6 +84,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const stuck = phases.stuck?.reason;
   const undecidedClause = (limit === undefined ? phases.stuck?.undecidedClause : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedClause, unmet, expect: scenario.expect });
+  const deadline = statedDeadlineOf(execution);
   return {
     scenario: scenario.name,
     protocol: options.protocol.name,
@@ -90,6 +92,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     seed: schedule.base === 'defaults' ? 'defaults' : schedule.base.seed,
     ...decided,
     guarantees: scenario.guarantees,
+    deliveryDeadlineUs: deadline.checkedUs,
     counts,
     persistence,
     stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
@@ -115,10 +118,22 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
     notChecked: checker.notChecked,
     drawn: null,
-    notes: [...unusedNotes(scenario, options.protocol, simulator.nodes), ...unexplainedNotes(violations)],
+    notes: [
+      ...unusedNotes(scenario, options.protocol, simulator.nodes),
+      ...deadline.notes,
+      ...unexplainedNotes(violations),
+    ],
     path: [],
     moment: null,
   };
+}
+
+/** The limit that the scenario states for deliveries, or a note on why it was not checked. */
+function statedDeadlineOf({ scenario: { deadlines }, checker, protocol }: Execution) {
+  if (!deadlines.isDeliveryStated) return { checkedUs: null, notes: [] };
+  if (!checker.incompleteProperties.has(boundedLatency)) return { checkedUs: deadlines.deliveryUs, notes: [] };
+  const note = `${protocol.name} does not report connected and disconnected, so deadlines.delivery is not checked`;
+  return { checkedUs: null, notes: [note] };
 }
 
 function quantilesOf(durations: Histogram): Percentiles {

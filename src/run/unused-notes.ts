@@ -1,6 +1,5 @@
 /** Finds the parts of a scenario that have no effect with its protocol. */
 import type { Role } from '../contract/index.ts';
-import { isAtomicBroadcast } from '../contract/index.ts';
 import { holdsRooms } from '../contract/values.ts';
 import { type LinkClass, linkClasses, perLinkKeys, type Scenario, triggerEventsOf } from '../scenario/index.ts';
 import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
@@ -15,7 +14,6 @@ export function unusedNotes(scenario: Scenario, protocol: SystemUnderTest, nodes
     ...unusedTopology(scenario, protocol),
     ...missingLinks(scenario, protocol, nodes),
     ...unreportedEvents(scenario, protocol),
-    ...uncheckedDeadline(scenario, protocol),
   ];
 }
 
@@ -67,14 +65,4 @@ function unreportedEvents({ faults }: Scenario, protocol: SystemUnderTest): read
     }
   }
   return Array.from(unreported, (name) => `${protocol.name} does not report ${name}, but faults wait for it`);
-}
-
-/** The property *bounded-latency* must know when a client is connected. */
-function uncheckedDeadline({ deadlines, guarantees }: Scenario, protocol: SystemUnderTest): readonly string[] {
-  // `sparse`: the sequence numbers of messages may have holes.
-  const usesProperty = protocol.positions !== 'sparse' && isAtomicBroadcast(guarantees);
-  const reported = observationsOf(protocol);
-  if (!deadlines.isDeliveryStated || !usesProperty || (reported.has('connected') && reported.has('disconnected')))
-    return [];
-  return [`${protocol.name} does not report connected and disconnected, so deadlines.delivery is not checked`];
 }

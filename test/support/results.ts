@@ -10,6 +10,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     protocol: 'rooms',
     mutant: null,
     guarantees: completeGuarantees({}),
+    deliveryDeadlineUs: null,
     counts: { sent: 400, confirmed: 398, violated: {}, tolerated: {} },
     persistence: 'not-exercised',
     seed: '1',

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { explore, loadFailure, replay, simulate } from '../../src/index.ts';
 import '../../src/vitest.ts';
 import countsRuns from '../fixtures/protocols/counts-runs.ts';
@@ -24,6 +24,21 @@ describe('toHold()', () => {
     const complaint = complaintOf(() => expect(run).not.toHold());
     expect(complaint).toMatch(/^expected not to hold, but it did\n\nheld {2}two-people {2}chat-server {2}seed 1\n/);
     expect(complaint).toContain('  exercised   ');
+  });
+
+  it('prints once at the end of a test what its passes exercised', async ({ onTestFinished }) => {
+    const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+    // These callbacks run in reverse order, so this one follows the matcher's.
+    onTestFinished(() => {
+      const printed = log.mock.calls.flat();
+      log.mockRestore();
+      expect(printed).toEqual([
+        expect.stringMatching(/^held {2}two-people {2}3 runs .*\n {2}checked +atomic.*\n {2}faults +duplicate \d+$/s),
+      ]);
+    });
+    const set = ['network.duplicate=50%'];
+    expect(simulate(twoPeople, { set })).toHold();
+    expect(await explore(twoPeople, { set, seeds: 2 })).toHold();
   });
 
   it('fails with a shrunk failure, and writes it to a file that can be replayed', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { runText, simulate } from '../../../src/index.ts';
 import { topologyOf } from '../../../src/run/config.ts';
 import { layOut } from '../../../src/run/layout.ts';
 import { unusedNotes } from '../../../src/run/unused-notes.ts';
@@ -19,15 +20,14 @@ function notes(protocol: string, rest: string, other?: string): readonly string[
   );
 }
 
-it('says that a stated delivery deadline is not checked', () => {
-  const { scenario, protocol } = prepareText({
-    file: 'x.yaml',
-    text: '{ protocol: rooms, deadlines: { delivery: 1s } }',
-  }).prepared;
-  expect(unusedNotes(scenario, protocol, [])).toEqual([]);
-  expect(unusedNotes(scenario, { ...protocol, observes: [] }, [])).toEqual([
-    expect.stringContaining('deadlines.delivery'),
-  ]);
+it('says whether a stated delivery deadline was checked', () => {
+  const small = { protocol: 'rooms', topology: { clients: 2 }, workload: { broadcasts: 2 } };
+  const scenario = { ...small, deadlines: { delivery: '1s' } };
+  expect(runText(simulate(scenario))).toContain('delivery within 1s');
+  expect(runText(simulate(small))).not.toContain('delivery within');
+  const unchecked = runText(simulate(scenario, { protocol: 'test/fixtures/protocols/counts-boots.ts' }));
+  expect(unchecked).toContain('so deadlines.delivery is not checked');
+  expect(unchecked).not.toContain('delivery within');
 });
 
 it('names each event once that faults wait for and the protocol never reports', () => {
