@@ -3,7 +3,6 @@ name: tiny
 summary: One client sends two messages; small enough for tutti explore --exhaustive to try every order of events.
 protocol: rooms
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 1, rooms: 1 }
-workload: { broadcasts: 0 }
 operations:
   - { at: 25ms, client: c1, broadcast: general, text: one }
   - { at: 28ms, client: c1, broadcast: general, text: two }

@@ -265,6 +265,9 @@ export const diskSchema = mapping({
     'Share of writes, truncations, renames and removals that fail. A failed one may have been done.',
   ),
   failSync: diskShare('Share of syncs that fail. The data then stays in the cache, marked as clean.'),
+  maxErrors: count(1, 1_000_000_000)
+    .optional()
+    .describe('After this many failed reads, writes and syncs, a disk works again. Default: no limit.'),
   lie: diskShare('Share of syncs that report success but write nothing.'),
   misdirect: diskShare('Share of writes that go to a wrong offset in the file.'),
   tear: diskShare('Share of unsynced sectors that a power loss leaves half written.'),
@@ -275,6 +278,7 @@ export const diskSchema = mapping({
     failReadPpm: input.failRead,
     failWritePpm: input.failWrite,
     failSyncPpm: input.failSync,
+    ...(input.maxErrors !== undefined && { maxErrors: input.maxErrors }),
     liePpm: input.lie,
     misdirectPpm: input.misdirect,
     tearPpm: input.tear,

@@ -12,7 +12,7 @@ import { fileSchema, sections } from './schema.ts';
 import { describeIssues } from './schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from './source.ts';
 import type { Scenario } from './types.ts';
-import { operationSchema } from './workload.ts';
+import { completeWorkload, operationSchema } from './workload.ts';
 
 /** A valid scenario, with the source location of each value. */
 export interface ParsedScenario {
@@ -47,6 +47,7 @@ export function parseScenario(
   keepSeedText(source);
   removeEmptySections(source);
   completePrograms(source);
+  completeWorkload(source);
   const plainData = toPlainData(source);
   if (!('data' in plainData)) return { errors: sortErrors(plainData) };
 

@@ -1,10 +1,10 @@
 /** The `programs:` section: unmodified Node and Linux programs, each on its own nodes. */
-import { type Document, isMap, isScalar } from 'yaml';
+import { isMap } from 'yaml';
 import type { z } from 'zod';
 import { command } from './command.ts';
 import { addIssue, count, flag, keyword, list, mapOf, mapping, quantity, sortedKeys, text } from './fields.ts';
 import { mapTargets } from './map-targets.ts';
-import type { SourceDocument } from './source.ts';
+import { type SourceDocument, setDefault } from './source.ts';
 import type { FaultRule, NetworkPlan, ProgramPlan, Target } from './types.ts';
 import { duration } from './units.ts';
 
@@ -118,13 +118,6 @@ export function completePrograms(source: SourceDocument): void {
     clients += typeof copies === 'number' ? copies : 1;
   }
   setDefault(source.document, ['topology', 'clients'], clients);
-}
-
-function setDefault(document: Document, path: readonly string[], value: string | number): void {
-  const [section = ''] = path;
-  // A section that is not a mapping is an error, which is reported later.
-  if (path.length > 1 && isScalar(document.get(section, true))) return;
-  if (!document.hasIn(path)) document.setIn(path, value);
 }
 
 /**

@@ -97,7 +97,7 @@ export const sections = {
   workload: workloadSchema.prefault({}).describe('Generated operations: broadcasts, reads, joins and leaves.'),
   operations: list('operations', operationSchema)
     .prefault([])
-    .describe('Scripted operations, in addition to the workload.'),
+    .describe('Scripted operations. Scripted broadcasts replace the default of workload.broadcasts.'),
   faults: list('faults', faultSchema).prefault([]).describe('Planned faults. See tutti list faults.'),
   chaos: chaosSchema
     .optional()
@@ -129,7 +129,7 @@ export function scenarioSchema(): JsonSchema {
     $schema: 'https://json-schema.org/draft/2020-12/schema',
     title: 'A scenario of tutti',
     description:
-      'Durations are written 250us, 20ms, 1.5s, 2m; shares 1%, 0.05%, 200ppm; sizes 16B, 4KiB; ranges 1ms..5ms.',
+      'Durations are written 250us, 20ms, 1.5s, 2m, 1h; shares 1%, 0.05%, 200ppm; sizes 16B, 4KiB; ranges 1ms..5ms.',
     ...jsonSchemaOf(fileSchema),
     $defs: definitions,
   };

@@ -319,3 +319,11 @@ function syntaxError(error: YAMLParseError | YAMLWarning, text: string, location
 function lowerFirst(description: string): string {
   return description.slice(0, 1).toLowerCase() + description.slice(1);
 }
+
+/** Sets a key unless the file has it. */
+export function setDefault(document: Document, path: readonly string[], value: string | number): void {
+  const [section = ''] = path;
+  // A section that is not a mapping is an error, which is reported later.
+  if (path.length > 1 && isScalar(document.get(section, true))) return;
+  if (!document.hasIn(path)) document.setIn(path, value);
+}

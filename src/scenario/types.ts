@@ -73,6 +73,8 @@ export interface DiskPlan {
   readonly failSyncPpm: number;
   readonly liePpm: number;
   readonly misdirectPpm: number;
+  /** The most failed reads, writes and syncs of each disk. */
+  readonly maxErrors?: number;
   /** Share of the unsynced sectors that a power loss leaves half written. */
   readonly tearPpm: number;
 }

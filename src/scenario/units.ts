@@ -33,8 +33,9 @@ export const duration: QuantityKind = {
     ['ms', 1_000],
     ['s', 1_000_000],
     ['m', 60_000_000],
+    ['h', 3_600_000_000],
   ]),
-  examples: 'durations are written 250us, 20ms, 1.5s or 2m',
+  examples: 'durations are written 250us, 20ms, 1.5s, 2m or 1h',
   max: 86_400_000_000,
   format: formatDuration,
 };

@@ -2,6 +2,7 @@
  * `workload:`, the generated operations, and `operations:`, the scripted ones. A *broadcast* is a message to a room. A
  * run is *vacuous* if too little happened to prove anything.
  */
+import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';
 import {
   addIssue,
@@ -20,6 +21,7 @@ import {
   type VerbSchemas,
   verbSchema,
 } from './fields.ts';
+import { type SourceDocument, setDefault } from './source.ts';
 import { nodeName } from './targets.ts';
 import { anyRoomName, clientNumber } from './topology.ts';
 import type { PlannedOperation, WorkloadPlan } from './types.ts';
@@ -37,7 +39,9 @@ const senders = oneOf([sendersWord, sendersList], (value) => (Array.isArray(valu
 
 /** `workload:` */
 export const workloadSchema = mapping({
-  broadcasts: count(0, 10_000_000).prefault(100).describe('Number of messages, over all clients and rooms.'),
+  broadcasts: count(0, 10_000_000)
+    .prefault(100)
+    .describe('Number of generated messages. With a broadcast in operations and no `every`, the default is 0.'),
   every: quantityRange(duration).prefault('10ms').describe('Time between one broadcast and the next: 5ms or 2ms..9ms.'),
   senders: senders
     .prefault('even')
@@ -72,6 +76,14 @@ export const workloadSchema = mapping({
     refusedPpm: input.refused,
   }),
 );
+
+/** A file that scripts its messages gets no generated ones, unless it asks for them. `chaos` draws its own workload. */
+export function completeWorkload(source: SourceDocument): void {
+  const operations = source.nodeAt(['operations']);
+  const isScripted = isSeq(operations) && operations.items.some((entry) => isMap(entry) && entry.has('broadcast'));
+  if (isScripted && !source.has(['workload', 'every']) && !source.has(['chaos']))
+    setDefault(source.document, ['workload', 'broadcasts'], 0);
+}
 
 const at = quantity(duration).describe('Virtual time of the operation.');
 const client = clientNumber().describe('The client that does it.');

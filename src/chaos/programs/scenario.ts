@@ -160,6 +160,12 @@ function drawNetwork(draws: Draws, { scenario, data }: ProgramInput, classes: re
   return { network, roundTripUs: Math.max(100, 2 * oneWayUs) };
 }
 
+/**
+ * A database that restarts at each error, such as Postgres, needs dozens of syncs to recover. Without a limit it would
+ * crash until the faults are healed, which takes minutes of real time and tests nothing.
+ */
+const maxDiskErrors = 30;
+
 /** Sectors never tear: real disks write 512 bytes atomically, and Postgres, etcd and SQLite rely on that. */
 function drawDisk(draws: Draws, { nodes }: ProgramProfile, classes: readonly FaultClass[], focus: Focus): Section {
   const canFail = classes.includes('disk-errors') && nodes.some(({ usesDisk, isReliable }) => usesDisk && !isReliable);
@@ -170,8 +176,9 @@ function drawDisk(draws: Draws, { nodes }: ProgramProfile, classes: readonly Fau
     [1, 'failWrite'],
     [1, 'failRead'],
   ]);
+  const hasErrors = canFail && draws.chance(hasPowerLoss ? 100 : 70);
   return {
     ...(focus.has('slow-disks') && { latency: 'hdd' }),
-    ...(canFail && draws.chance(hasPowerLoss ? 100 : 70) && { [failing]: draws.share(40_000, 200_000) }),
+    ...(hasErrors && { [failing]: draws.share(40_000, 200_000), maxErrors: maxDiskErrors }),
   };
 }

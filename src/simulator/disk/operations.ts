@@ -216,6 +216,8 @@ export interface DiskFaults {
   readonly failWritePpm: number;
   /** Syncs fail, and the sectors are never made durable unless they are written again. */
   readonly failSyncPpm: number;
+  /** After this many of these three failures, the disk has no more. Default: no limit. */
+  readonly maxErrors?: number;
   /** Syncs report success and make nothing durable. */
   readonly liePpm: number;
   /** Writes go to a wrong offset in the file. */
@@ -253,6 +255,7 @@ export class DiskFaultInjector {
   readonly #node: DiskOwner;
   readonly #context: DiskContext;
   #faults: DiskFaults;
+  #errors = 0;
 
   constructor(node: DiskOwner, faults: DiskFaults, context: DiskContext) {
     this.#node = node;
@@ -267,11 +270,13 @@ export class DiskFaultInjector {
   /** 0 for success, or one of the two modes of `DiskOperation.fail`. */
   drawFailure(operation: OperationKind, operationId: string): 0 | 1 | 2 {
     const kind = faultClasses[operation];
-    const { failReadPpm, failWritePpm, failSyncPpm } = this.#faults;
+    const { failReadPpm, failWritePpm, failSyncPpm, maxErrors } = this.#faults;
     const ppm = kind === 'read' ? failReadPpm : kind === 'write' ? failWritePpm : failSyncPpm;
-    if (ppm === 0) return 0;
+    if (ppm === 0 || this.#errors === maxErrors) return 0;
     const mode = this.#drawMode(`${operationId} failure`, ppm);
-    if (mode !== 0) this.#context.counters.count(`failed-${kind}`);
+    if (mode === 0) return 0;
+    this.#errors++;
+    this.#context.counters.count(`failed-${kind}`);
     return mode;
   }
 

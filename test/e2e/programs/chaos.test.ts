@@ -32,6 +32,11 @@ describe('drawn scenarios', () => {
     if (scenarios.length === 0) scenarios = drawn(chaosChat('plain'), 10);
   });
 
+  it('limit the random errors of disks, so that a crash loop ends', () => {
+    const failing = scenarios.filter(({ disk }) => disk.failReadPpm + disk.failWritePpm + disk.failSyncPpm > 0);
+    expect(new Set(failing.map(({ disk }) => disk.maxErrors))).toEqual(new Set([30]));
+  });
+
   it('have faults of the classes of their seed, and of no others', () => {
     for (const [index, scenario] of scenarios.entries()) {
       const { classes } = classesOfSeed(String(index + 1));

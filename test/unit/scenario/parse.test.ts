@@ -494,3 +494,14 @@ it('takes a protocol that nobody knows, with names of its own, where it is only 
   expect(read(true)).toMatchObject({ scenario: { protocol: 'mine', mutant: 'worse', sometimes: ['odd'] } });
   expect(read(false)).toMatchObject({ errors: [{ line: 2 }, { line: 5 }] });
 });
+
+it.each([
+  [0, 'broadcast: general', ''],
+  [0, 'broadcast: general', 'workload: { size: 1KiB }'],
+  [7, 'broadcast: general', 'workload: { broadcasts: 7 }'],
+  [100, 'broadcast: general', 'workload: { every: 5ms }'],
+  [100, 'broadcast: general', 'chaos: everything'],
+  [100, 'leave: general', ''],
+])('generates %i messages beside the operation "%s" and "%s"', (broadcasts, operation, more) => {
+  expect(scenario(`operations: [{ at: 1s, client: c1, ${operation} }]\n${more}`).workload.broadcasts).toBe(broadcasts);
+});
