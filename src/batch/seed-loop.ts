@@ -34,6 +34,9 @@ export interface FailedRun {
 }
 
 export interface SeedListener {
+  onRunStart?(request: RunRequest): void;
+  /** Called also if the run has no result. */
+  onRunEnd?(request: RunRequest): void;
   onRun?(ran: RunRecord): void;
   onLostRun?(lost: LostRun): void;
   /** A failure was recorded, or replaced by a smaller one. */
@@ -152,7 +155,9 @@ export class SeedLoop {
     const isRegression = this.#subjects[subject]?.isRegression === true;
     const isChecked = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
     const task = { kind: 'run', ...request, isChecked, isExplained: explainsRuns || isRegression } as const;
+    listener.onRunStart?.(request);
     const reply = await this.#workers.run(task, worker);
+    listener.onRunEnd?.(request);
     if (reply.kind === 'setup-error') this.setupErrors.set(subject, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
     else if (reply.kind === 'lost') {

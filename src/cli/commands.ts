@@ -4,6 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { FileError } from '../files/file-error.ts';
 import { ignoreReportedRejections } from '../loader/rejections.ts';
 import { InputError } from '../scenario/errors.ts';
+import { nearest } from '../scenario/wording.ts';
 import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';
 import type { CommandSetup } from './options.ts';
@@ -150,8 +151,22 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
       terminal.log(errorOutput.trimEnd());
       return ExitCode.usage;
     }
-    return reportUsageErrors([commanderError(error, errorOutput)], isJson, terminal);
+    const problem = commanderError(error, errorOutput);
+    const meant = error.code === 'commander.unknownCommand' ? nearestCommand(program.args) : undefined;
+    return reportUsageErrors([meant ? { ...problem, remedy: `did you mean ${meant}?` } : problem], isJson, terminal);
   }
+}
+
+/** The command that the first unknown word may mean. Commander would look only among the commands of one level. */
+function nearestCommand(words: readonly string[]): string | undefined {
+  const lines = new Map(
+    commands.flatMap(({ name, subcommands = [] }) => [
+      [name, `tutti ${name}`] as const,
+      ...subcommands.map((subcommand) => [subcommand.name, `tutti ${name} ${subcommand.name}`] as const),
+    ]),
+  );
+  const unknown = commands.some(({ name }) => name === words[0]) ? words[1] : words[0];
+  return lines.get(nearest(unknown ?? '', [...lines.keys()]) ?? '');
 }
 
 /** @throws InputError if the current folder was deleted. */

@@ -13,7 +13,7 @@ const forwardedSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
  * A terminal sends Ctrl-C to both processes. The signal is forwarded only if the child still runs after this time.
- * SIGTERM becomes SIGINT, because only SIGINT can end a run midway and still print the results.
+ * SIGTERM becomes SIGINT, because only SIGINT can end the long setup of a large run.
  */
 const forwardDelayMs = 1_000;
 

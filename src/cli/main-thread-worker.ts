@@ -1,7 +1,7 @@
 /**
  * Runs the tasks of `tutti run` in the main thread, which can write a trace and show the progress within a run. Ctrl-C
- * ends the task in progress. A task runs one seed or regression (the failure file of a fixed bug), or records a
- * failure.
+ * ends the task in progress, and SIGTERM ends a run after its current batch of events. A task runs one seed or
+ * regression (the failure file of a fixed bug), or records a failure.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SeedWorkers } from '../batch/seed-loop.ts';
@@ -74,6 +74,7 @@ export class MainThreadWorker implements SeedWorkers {
         {
           tracer,
           keepGoing,
+          isStopped: () => interrupts.isInterrupted,
           onProgress: (at) => {
             if (this.reachedUs !== undefined) this.reachedUs = at.virtualUs;
             progress.update(at);
@@ -87,8 +88,8 @@ export class MainThreadWorker implements SeedWorkers {
         },
       ),
     );
-    const reply: SeedReply =
-      completed ?? (resultSoFar ? { kind: 'ran', result: resultSoFar, selfCheck: undefined } : { kind: 'given-up' });
+    let reply: SeedReply = completed ?? { kind: 'given-up' };
+    if (reply.kind === 'given-up' && resultSoFar) reply = { kind: 'ran', result: resultSoFar, selfCheck: undefined };
     if (reply.kind === 'ran') trace?.end(reply.result);
     return reply;
   }

@@ -3,6 +3,7 @@ import chalk from 'chalk';
 import { type Colors, colorsAt } from '../report/format.ts';
 import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
 import { ExitCode } from './exit-codes.ts';
+import { startSignalThread } from './signal-thread.ts';
 
 export { tool, version } from '../loader/version.ts';
 
@@ -94,10 +95,7 @@ export interface Interrupts {
   stop(): void;
 }
 
-/**
- * Ctrl-C sends SIGINT; `timeout`, Kubernetes and most CI systems send SIGTERM. For commands that do not block this
- * thread.
- */
+/** Ctrl-C sends SIGINT; `timeout`, Kubernetes and most CI systems send SIGTERM. */
 export const stopSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM'];
 
 /** One Ctrl-C may arrive twice, from the terminal and from npx. */
@@ -128,6 +126,30 @@ export function watchInterrupts(
     },
     stop() {
       for (const signal of signals) process.off(signal, onSignal);
+    },
+  };
+}
+
+/**
+ * Watches `stopSignals` for a command that makes runs in this thread. The `polled` ones set `isInterrupted` even
+ * during a run. A command that calls `withInterrupts` must not poll SIGINT: `node:vm` replaces the handler of the
+ * process, and libuv installs its own again only if no other thread listens.
+ */
+export async function watchInterruptsDuringRuns(
+  polled: readonly NodeJS.Signals[],
+  onInterrupt?: () => void,
+): Promise<Interrupts> {
+  const interrupts = watchInterrupts(stopSignals, onInterrupt);
+  if (polled.length === 0) return interrupts;
+  const thread = await startSignalThread(polled);
+  return {
+    get isInterrupted() {
+      return interrupts.isInterrupted || thread.hasSignal();
+    },
+    withInterrupts: interrupts.withInterrupts,
+    stop() {
+      thread.stop();
+      interrupts.stop();
     },
   };
 }

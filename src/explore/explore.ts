@@ -99,7 +99,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     ...options,
     explainsRuns: false,
     failuresOf: (ran) => failedRunsOf(ran, subjects[ran.subject]),
-    isInterrupted: () => signal?.aborted === true,
+    isInterrupted: () => signal?.aborted === true || options.isInterrupted?.() === true,
   });
   let canaryResults: readonly Canary[] = [];
   try {

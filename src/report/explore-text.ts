@@ -45,8 +45,11 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
 }
 
 /** Printed when a failure is found. Names no file, because a smaller failure may replace it. */
-export function foundLine({ seed, failure }: CaughtFailure, { name }: Subject): string {
-  return `found a failure in ${name} with seed ${seed}: ${failure.violation.description}`;
+export function foundText({ seed, failure }: CaughtFailure, subject: Subject): string {
+  return [
+    `found a failure in ${subject.name} with seed ${seed}: ${failure.violation.description}`,
+    `  to see its timeline now: ${commandLine(rerunOf(subject, seed))}`,
+  ].join('\n');
 }
 
 /** The call that repeats a run. */

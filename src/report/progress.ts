@@ -3,7 +3,11 @@
 import type { Progress, RunResult } from '../run/index.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
-/** The progress line of an exploration: runs, speed, time left, failures. */
+/** A run is long once it has taken this time, and `longRunFactor` times as long as the mean run. */
+const longRunMs = 10_000;
+const longRunFactor = 3;
+
+/** The progress line of an exploration: runs, speed, time left, failures, and the latest seed or a long one. */
 export class ExplorationProgress {
   readonly #total: number | undefined;
   readonly #forMs: number | undefined;
@@ -14,6 +18,9 @@ export class ExplorationProgress {
   #shrinking: string | undefined;
   #waiting = 0;
   readonly #files = new Set<string>();
+  /** The runs in progress by name, oldest first, with their start times. */
+  readonly #startsMs = new Map<string, number>();
+  readonly #ended = { runs: 0, totalMs: 0 };
 
   /** `seeds` is per scenario; `nowMs` is a clock. */
   constructor(
@@ -25,6 +32,18 @@ export class ExplorationProgress {
     this.#forMs = forMs;
     this.#nowMs = nowMs;
     this.#startMs = nowMs();
+  }
+
+  /** `name` is like `chat seed 7`. */
+  startRun(name: string): void {
+    this.#startsMs.set(name, this.#nowMs());
+  }
+
+  endRun(name: string): void {
+    const nowMs = this.#nowMs();
+    this.#ended.runs++;
+    this.#ended.totalMs += nowMs - (this.#startsMs.get(name) ?? nowMs);
+    this.#startsMs.delete(name);
   }
 
   addRun({ scenario, seed }: RunResult): void {
@@ -55,15 +74,27 @@ export class ExplorationProgress {
       const waiting = this.#waiting === 0 ? [] : [`${formatCount(this.#waiting)} still to shrink; Ctrl-C skips that`];
       return [this.#shrinking, ...left, ...found, ...waiting].join('  ');
     }
+    const longRun = this.#longRun();
     const parts = [
       this.#total === undefined
         ? pluralize(this.#runs, 'run')
         : `${formatCount(this.#runs)} of ${pluralize(this.#total, 'run')}`,
-      ...this.#speed(elapsedMs),
-      ...this.#left(elapsedMs),
+      // Nobody knows when a long run ends, so estimates would mislead.
+      ...(longRun === undefined ? this.#speed(elapsedMs) : []),
+      ...(longRun === undefined || this.#forMs !== undefined ? this.#left(elapsedMs) : []),
       ...found,
     ];
-    return [...parts, this.#last].join('  ');
+    return [...parts, longRun ?? this.#last].join('  ');
+  }
+
+  #longRun(): string | undefined {
+    const [oldest] = this.#startsMs;
+    if (oldest === undefined) return undefined;
+    const [name, startMs] = oldest;
+    const runningMs = this.#nowMs() - startMs;
+    const meanMs = this.#ended.totalMs / Math.max(1, this.#ended.runs);
+    if (runningMs < Math.max(longRunMs, longRunFactor * meanMs)) return undefined;
+    return `${name} is still running after ${formatCount(Math.floor(runningMs / 1000))}s`;
   }
 
   #speed(elapsedMs: number): string[] {

@@ -3,11 +3,12 @@
  * regression (the failure file of a fixed bug). A *shard* is the part of the seeds that one machine runs.
  */
 import { availableParallelism } from 'node:os';
+import type { RunRequest } from '../../batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import { type Subject, wholeShard } from '../../explore/findings.ts';
 import { caughtFileName, summarize } from '../../explore/summary.ts';
 import { setEngineOptions } from '../../explore/workers/engine-options.ts';
-import { ExplorationProgress, foundLine, runLine } from '../../report/index.ts';
+import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { share } from '../../scenario/units.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -39,7 +40,7 @@ import {
   type ShardOption,
   writeReports,
 } from '../reporters.ts';
-import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { stopSignals, type Terminal, tool, watchInterruptsDuringRuns } from '../terminal.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
@@ -103,7 +104,8 @@ export async function exploreScenarios(
   // Any V8 flag invalidates the code cache that comes with Node, and a program's processes then start more slowly.
   if (plan.scenarios.every(({ prepared }) => prepared.scenario.programs === undefined)) setEngineOptions();
   const abortController = new AbortController();
-  const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
+  const polled = settings.workers === 0 ? stopSignals : [];
+  const interrupts = await watchInterruptsDuringRuns(polled, () => abortController.abort());
   const subjects: Subject[] = [];
   const { index, of } = shardOption?.shard ?? wholeShard;
   const seeds = settings.seeds && Math.ceil((settings.seeds - index + 1) / of);
@@ -117,6 +119,7 @@ export async function exploreScenarios(
       ...settings,
       shard: shardOption?.shard,
       signal: abortController.signal,
+      isInterrupted: () => interrupts.isInterrupted,
       onOutput: (text) => terminal.log(text.trimEnd()),
       onShrinkStatus: ({ elements, runs }) => {
         progress.setShrinkStatus(elements, runs);
@@ -125,6 +128,8 @@ export async function exploreScenarios(
       listener: {
         onStart: (all) => subjects.push(...all),
         onShrinkStart: (waiting) => progress.setWaiting(waiting),
+        onRunStart: (run) => progress.startRun(runName(run, subjects)),
+        onRunEnd: (run) => progress.endRun(runName(run, subjects)),
         onRun: ({ result }) => {
           if (reporters.has('ndjson')) output.append(runsFileName(shardOption?.shard), runLine(result));
           progress.addRun(result);
@@ -136,7 +141,7 @@ export async function exploreScenarios(
           const file = caughtFileName(caught, subject);
           saveFailure(output, file, caught.failure);
           progress.addFailure(file);
-          if (!found.has(caught.group)) terminal.log(foundLine(caught, subject));
+          if (!found.has(caught.group)) terminal.log(foundText(caught, subject));
           found.add(caught.group);
         },
       },
@@ -146,6 +151,11 @@ export async function exploreScenarios(
     clearInterval(clock);
     interrupts.stop();
   }
+}
+
+function runName({ subject, seed }: RunRequest, subjects: readonly Subject[]): string {
+  const { name, isRegression } = subjects[subject]!;
+  return isRegression ? name : `${name} seed ${seed}`;
 }
 
 type ExploreSettings = Omit<ExplorationOptions, 'signal' | 'listener' | 'onOutput' | 'onShrinkStatus' | 'shard'> & {

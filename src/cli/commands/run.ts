@@ -50,7 +50,7 @@ import {
   writePictures,
 } from '../pictures.ts';
 import { batchUnit, type PlannedRun, planRuns, runLabel, type ScenarioRuns, scenarioOf } from '../run-plan.ts';
-import { type Interrupts, stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { type Interrupts, type Terminal, tool, watchInterruptsDuringRuns } from '../terminal.ts';
 import { openTrace } from '../trace-file.ts';
 
 const runOptions = {
@@ -83,7 +83,7 @@ export const runCommand = defineCommand({
   3    too little happened to mean anything
   4    the first of several seeds was run twice, and the runs differ
   70   a bug in tutti
-  130  interrupted`,
+  130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,
   action: (files, request, terminal) => runScenarios(files, request, terminal, rerunWithMoreHeap),
 });
 
@@ -137,7 +137,7 @@ export async function runScenarios(
   checkOutputs(scenarios, runs, options, output);
   const trace = options.trace === undefined ? undefined : openTrace(options.trace);
   if (plan.skippedNote !== undefined && options.json !== true) terminal.log(plan.skippedNote);
-  const interrupts = watchInterrupts(stopSignals);
+  const interrupts = await watchInterruptsDuringRuns(['SIGTERM']);
   const startedMs = performance.now();
   const print = options.json ? undefined : batchPrinter(scenarios, options, terminal);
   const isDrawing = options.reporter !== undefined || pictureFiles(options).length > 0;
@@ -177,7 +177,7 @@ export async function runScenarios(
   }
   const made = batches.reduce((total, batch) => total + batch.runs.length, 0);
   if (isInterrupted) {
-    const within = reachedUs === undefined ? '' : `, ${shortDuration(reachedUs)} of virtual time into the next`;
+    const within = reachedUs ? `; the next run had reached ${shortDuration(reachedUs)} of virtual time` : '';
     terminal.print(`interrupted after ${made} of ${pluralize(runs, 'run')}${within}`);
   }
   if (scenarios.length > 1 && batches.length > 0)

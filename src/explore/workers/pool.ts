@@ -25,6 +25,8 @@ export interface PoolOptions {
   readonly heartbeatTimeoutMs: number;
   /** Heap of each thread. Undefined: an equal share of the available memory. */
   readonly memoryMb: number | undefined;
+  /** Without threads, a task blocks the caller of `stop`. So tasks poll this too. */
+  readonly isInterrupted?: (() => boolean) | undefined;
   readonly onShrinkStatus: (status: ShrinkStatus) => void;
   /** Called with the output of protocol code. */
   readonly onOutput: (text: string) => void;
@@ -55,14 +57,16 @@ export function openPool(sources: readonly SubjectSource[], options: PoolOptions
   return options.workers === 0 ? singleThreadPool(sources, options) : new ThreadPool(sources, options);
 }
 
-function singleThreadPool(sources: readonly SubjectSource[], { onShrinkStatus }: PoolOptions): Pool {
+function singleThreadPool(sources: readonly SubjectSource[], { onShrinkStatus, isInterrupted }: PoolOptions): Pool {
   let isStopped = false;
-  const taskRunner = openTaskRunner(sources, () => isStopped);
+  let hasGivenUp = false;
+  const taskRunner = openTaskRunner(sources, () => isStopped || isInterrupted?.() === true);
   return {
     size: 1,
     async run(task) {
       // Lets the process handle signals between tasks.
       await nextTurn();
+      if (hasGivenUp) return { kind: 'given-up' };
       return taskRunner.run(task, (status) => {
         if (status.kind === 'progress') onShrinkStatus(status);
       });
@@ -70,8 +74,9 @@ function singleThreadPool(sources: readonly SubjectSource[], { onShrinkStatus }:
     stop() {
       isStopped = true;
     },
-    // While a task runs in this thread, nothing can call this.
-    giveUp: () => undefined,
+    giveUp() {
+      hasGivenUp = true;
+    },
     close: async () => undefined,
   };
 }

@@ -196,6 +196,23 @@ describe('progress', () => {
     expect(progress.text()).toBe('shrinking: 40 runs, 12 elements left  2 failures');
   });
 
+  it('names a run that takes long, in place of estimates', () => {
+    let nowMs = 0;
+    const progress = new ExplorationProgress({ seeds: 10, forMs: undefined }, 1, () => nowMs);
+    progress.startRun('chat seed 1');
+    nowMs = 6_000;
+    progress.endRun('chat seed 1');
+    progress.addRun(resultWith({ scenario: 'chat' }));
+    progress.startRun('chat seed 2');
+    nowMs += 17_000;
+    expect(progress.text()).toMatch(/ left {2}chat seed 1$/);
+    progress.startRun('chat seed 3');
+    nowMs += 48_000;
+    expect(progress.text()).toBe('1 of 10 runs  chat seed 2 is still running after 65s');
+    progress.endRun('chat seed 2');
+    expect(progress.text()).toMatch(/ left {2}chat seed 1$/);
+  });
+
   it('shows the remaining time of --for', () => {
     let nowMs = 0;
     const progress = new ExplorationProgress({ seeds: undefined, forMs: 30_000 }, 2, () => nowMs);

@@ -46,6 +46,7 @@ describe('tutti explore', () => {
     // Each kind of failure is printed when it is found.
     const found = logged.map((line) => /^found .+? in a with seed (\d): \w/.exec(line)?.[1]);
     expect(found.length).toBeGreaterThan(0);
+    expect(logged[0]).toContain(`timeline now: npx tutti run ${join(folder, 'a.yaml')} --seed ${found[0]}`);
     for (const seed of found) expect(printed[0]).toMatch(new RegExp(`a  newsfeed  fails with .*[( ]${seed}[,)]`));
     for (const name of names) expect(printed[0]).toContain(`npx tutti replay ${join(folder, 'out', name)}`);
   });
@@ -123,8 +124,8 @@ describe('tutti explore', () => {
     expect((await explored(small, {}, { JOB_COMPLETION_INDEX: '0' })).logged[0]).toContain('TUTTI_SHARDS is not');
   });
 
-  it('says that nothing ran if a shard has no seeds', async () => {
-    const { code, printed } = await explored(small, { seeds: '2', shard: '3/3' });
+  it.each([{}, { for: '1h' }])('passes, and says that nothing ran, if a shard has no seeds: %o', async (request) => {
+    const { code, printed } = await explored(small, { seeds: '2', shard: '3/3', ...request });
     expect(code).toBe(0);
     expect(printed[0]).toMatch(/^ {2}explored {4}0 runs of 0 scenarios: shard 3 of 3\n/);
   });

@@ -137,7 +137,7 @@ describe('tutti run', () => {
   });
 
   it.each(['SIGINT', 'SIGTERM'] as const)(
-    'stops at an interrupt after the current run, and reports the results so far (%s)',
+    'stops at an interrupt, and reports the results so far (%s)',
     async (signal) => {
       const interrupt = (progress: string) => {
         if (progress.endsWith('3 of 9')) process.emit(signal);
@@ -146,10 +146,10 @@ describe('tutti run', () => {
       expect(await runScenarios([fileWith(small)], { json: true, seeds: '9' }, terminal)).toBe(130);
       const report: Report = JSON.parse(printed[0] ?? '');
       expect(report).toMatchObject({ interrupted: true, asExpected: false, exitCode: 130 });
-      expect(report.runs).toHaveLength(3);
+      expect(report.runs).toHaveLength(2);
       const text = fakeTerminal(interrupt);
       await runScenarios([fileWith(small)], { seeds: '9' }, text.terminal);
-      expect(text.printed.at(-1)).toBe('interrupted after 3 of 9 runs');
+      expect(text.printed.at(-1)).toMatch(/^interrupted after 2 of 9 runs/);
       expect(process.listenerCount(signal)).toBe(0);
     },
   );
@@ -160,7 +160,7 @@ describe('tutti run', () => {
     });
     expect(await runScenarios([fileWith(small)], {}, terminal)).toBe(130);
     expect(printed).toHaveLength(1);
-    expect(printed[0]).toMatch(/^interrupted after 0 of 1 run, \S+s of virtual time into the next$/);
+    expect(printed[0]).toMatch(/^interrupted after 0 of 1 run; the next run had reached \S+s of virtual time$/);
   });
 
   it.runIf(isMainThread)('reports a violation even if interrupted before its causes are known', async () => {
@@ -175,9 +175,10 @@ describe('tutti run', () => {
   });
 
   it('begins no other scenario after an interrupt', async () => {
-    const folder = temporaryFolder({ 'a.yaml': small, 'b.yaml': small });
+    const folder = temporaryFolder({ 'a.yaml': small, 'b.yaml': small, 'c.yaml': small });
     const { terminal, printed } = fakeTerminal((progress) => {
-      if (progress.startsWith('a ')) process.emit('SIGINT');
+      expect(progress).not.toMatch(/^c /);
+      if (progress.startsWith('b ')) process.emit('SIGINT');
     });
     expect(await runScenarios([folder], { json: true }, terminal)).toBe(130);
     expect((JSON.parse(printed[0] ?? '') as Report).runs.map(({ scenario }) => scenario)).toEqual(['a']);
