@@ -402,7 +402,7 @@ function findBaseFolder(file: string, path: string): string | undefined {
   for (let folder = resolve(dirname(file)); folder !== dirname(folder); folder = dirname(folder)) {
     folders.push(relative('.', folder) || '.');
   }
-  return folders.find((folder) => existsSync(join(folder, path)));
+  return [...folders, relative('.', '/') || '.'].find((folder) => existsSync(join(folder, path)));
 }
 
 /** Turns errors about the options `--protocol` and `--mutant` into errors about values of the file. */

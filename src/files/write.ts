@@ -3,6 +3,7 @@
  * temporary file, which is synced and renamed. A stream, which others may read while it grows, throws at the first
  * error.
  */
+import { randomBytes } from 'node:crypto';
 import {
   accessSync,
   appendFileSync,
@@ -49,14 +50,14 @@ export function requireWritableFolder(path: string): void {
   });
 }
 
-/** Writes the complete file or nothing. @throws FileError */
+/** Writes the complete file or nothing. Without `mode`, a replaced file keeps its permissions. @throws FileError */
 export function writeWhole(path: string, chunks: Iterable<string>, mode?: number): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);
     if (target === undefined) return writeChunks(path, chunks);
     const temp = tempPathOf(target);
     try {
-      writeChunks(temp, chunks, mode);
+      writeChunks(temp, chunks, mode ?? statSync(target, { throwIfNoEntry: false })?.mode);
       renameSync(temp, target);
     } catch (error) {
       removeIfPossible(temp);
@@ -70,8 +71,9 @@ export function requireWritable(path: string): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);
     if (target === undefined) return closeSync(openSync(path, 'r+'));
-    writeChunks(tempPathOf(target), []);
-    removeIfPossible(tempPathOf(target));
+    const temp = tempPathOf(target);
+    writeChunks(temp, []);
+    removeIfPossible(temp);
   });
 }
 
@@ -112,8 +114,9 @@ function replaceableFile(path: string): string | undefined {
   return stats.isFile() ? realpathSync(path) : undefined;
 }
 
+/** Unique, because several processes may write the same file. */
 function tempPathOf(target: string): string {
-  return `${target}.part`;
+  return `${target}.${randomBytes(4).toString('hex')}.part`;
 }
 
 /** `writeFileSync` continues after a short write, which is the first sign of a full disk. `writeSync` does not. */

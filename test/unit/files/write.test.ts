@@ -23,6 +23,24 @@ describe('writing a whole file', () => {
     expect(readFileSync(join(folder, 'f'), 'utf8')).toBe('old');
   });
 
+  it('keeps the permissions of the old one', () => {
+    const file = join(temporaryFolder({ f: 'old' }), 'f');
+    chmodSync(file, 0o600);
+    writeWhole(file, ['new']);
+    expect(lstatSync(file).mode & 0o777).toBe(0o600);
+  });
+
+  it('does not mix its text with that of a concurrent writer', () => {
+    const file = join(temporaryFolder({}), 'f');
+    function* chunks() {
+      yield 'a';
+      writeWhole(file, ['other']);
+      yield 'b';
+    }
+    writeWhole(file, chunks());
+    expect(readFileSync(file, 'utf8')).toBe('ab');
+  });
+
   it('writes to where a link leads, and keeps the link', () => {
     const folder = temporaryFolder({ f: 'old' });
     symlinkSync('f', join(folder, 'link'));

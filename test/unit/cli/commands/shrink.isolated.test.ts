@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ShrinkRequest, shrinkFailure } from '../../../../src/cli/commands/shrink.ts';
@@ -98,14 +98,15 @@ describe('tutti shrink', () => {
     const { terminal, printed, logged } = fakeTerminal();
     const out = join(folder, 'x.json');
     vi.mocked(shrinkInWorker).mockImplementation(() => {
-      mkdirSync(`${out}.part`);
+      rmSync(out);
+      mkdirSync(out);
       return { text: Promise.resolve(failureText(minimal)), stop: () => undefined };
     });
     expect(await shrinkFailure(join(folder, 'f.json'), { out }, terminal)).toBe(2);
     expect(printed.join('\n')).toContain(', and each one is needed');
     expect(printed.join('\n')).not.toContain('x.json');
     expect(logged.join('\n')).toContain(`${out}: cannot be written: expected a file, found a folder`);
-    expect(readFileSync(out, 'utf8')).toBe('of before');
+    expect(readdirSync(folder)).toEqual(['f.json', 'x.json']);
   });
 
   it('runs it with the protocol of --protocol', async () => {
