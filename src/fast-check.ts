@@ -244,7 +244,7 @@ const counterNames = {
   misdirect: 'misdirected-write',
 };
 
-/** `atLeast:` with 0 for every random fault, so that a run may lack them. */
+/** `atLeast:` says how often each random fault must happen. It is 0 for all of them, so that a run may lack them. */
 function withoutMinimums(rates: ScenarioData): ScenarioData {
   const set = Object.entries(counterNames).filter(([key]) => key in rates);
   return Object.fromEntries(set.map(([, counter]) => [counter, 0]));
@@ -257,6 +257,7 @@ function workloads(maxBroadcasts: number): fc.Arbitrary<ScenarioData> {
       every: milliseconds(1, 30),
       senders: fc.constantFrom('even', 'skewed'),
       reads: fc.integer({ min: 0, max: 10 }),
+      // The number of joins and leaves.
       membership: fc.integer({ min: 0, max: 6 }),
     },
     { requiredKeys: ['broadcasts'] },

@@ -1,7 +1,7 @@
 /**
- * The public API for protocols, properties and tests. Importing it installs a guard, which reports nondeterministic
- * calls (such as `Math.random`) in protocol code that is loaded later. Services import `tutti/contract` and
- * `tutti/bytes` instead, which change nothing.
+ * The public API for tests, protocols (systems written against tutti's own interfaces) and properties (checks of
+ * guarantees). Importing it installs a guard, which reports nondeterministic calls (such as `Math.random`) in protocol
+ * code that is loaded later. Services import `tutti/contract` and `tutti/bytes` instead, which change nothing.
  */
 import { installGuard } from './simulator/sandbox/guard.ts';
 

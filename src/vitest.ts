@@ -1,13 +1,13 @@
 /**
  * `import 'tutti/vitest'` adds a matcher to vitest: `expect(simulate(…)).toHold()`. A run *holds* if it violates no
- * guarantee. A pass prints what it exercised. If the run fails, the matcher shrinks the failure, prints it, and writes a
- * failure file for `tutti replay`. `explore()` and the matcher stop before the timeout of the test, and print what they
- * have found.
+ * guarantee. A pass prints what it exercised. If the run fails, the matcher shrinks the failure, prints it, and writes
+ * a failure file for `tutti replay`. `explore()` and the matcher stop before the timeout of the test, and print what
+ * they have found.
  */
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { type Exploration, type Run, replay, shrink, writeFailureFile } from './api/index.ts';
 import { rejectUnknownOptions } from './api/inputs.ts';
-import { currentTimeLimit, exploreShare, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
+import { currentTimeLimit, exploreShareOfTimeout, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
 import { checkedText, counterexampleText, passText, runText } from './report/index.ts';
 import type { RunResult } from './run/index.ts';
 
@@ -100,7 +100,7 @@ provideTimeLimit((): TimeLimit | undefined => {
 function timeoutNote(received: RunOrExploration): string {
   const limit = currentTimeLimit();
   const wasInterrupted = 'isInterrupted' in received && received.isInterrupted;
-  if (limit === undefined || limit.usedShare() < (wasInterrupted ? exploreShare : 1)) return '';
+  if (limit === undefined || limit.usedShare() < (wasInterrupted ? exploreShareOfTimeout : 1)) return '';
   const moreMs = Math.max(60_000, 2 * limit.timeoutMs);
   return `
 
@@ -119,12 +119,12 @@ function isRunOrExploration(received: unknown): received is RunOrExploration {
  */
 function verdictOf(received: RunOrExploration): Run['verdict'] | 'unknown' {
   if ('verdict' in received) return received.verdict;
-  const { batches, lost, isInterrupted } = received;
+  const { batches, lost: runsWithoutResult, isInterrupted } = received;
   const verdicts = batches.map(({ verdict }) => verdict);
   const failed = (['violated', 'stuck'] as const).find((verdict) => verdicts.includes(verdict));
   if (failed !== undefined) return failed;
   const isDiverged = batches.some(({ problems }) => problems.some(({ kind }) => kind === 'diverged'));
-  if (isDiverged || isInterrupted || lost.length > 0) return 'unknown';
+  if (isDiverged || isInterrupted || runsWithoutResult.length > 0) return 'unknown';
   return verdicts.includes('vacuous') ? 'vacuous' : 'held';
 }
 
@@ -168,10 +168,12 @@ function failureText(run: Run, { shrinkRuns, failures }: FailureTextOptions): st
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
   const isStopped = () => (currentTimeLimit()?.usedShare() ?? 0) >= 1;
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;
-  const replayed = shouldShrink ? replay(failure, { protocol: run.prepared.chosen }) : { failure, result: run };
+  const loadedProtocol = run.prepared.chosen;
+  const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run };
   if (failures === false) return counterexampleText(replayed);
   try {
     const { name } = run.prepared.protocol;
+    // The file is named after the original failure, not the shrunk one.
     return counterexampleText(replayed, {
       file: writeFailureFile(failure, { folder: failures, protocol: name, as: failureFound }),
     });

@@ -1,4 +1,7 @@
-/** `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. */
+/**
+ * `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. A *batch* is all runs of one
+ * scenario. Worker threads and `SeedLoop` call a scenario a *subject*.
+ */
 
 import { batchOf } from '../batch/records.ts';
 import { SeedLoop } from '../batch/seed-loop.ts';
@@ -17,7 +20,7 @@ import {
   type ScenarioSource,
 } from './inputs.ts';
 import { asRun, type Run } from './simulate.ts';
-import { currentTimeLimit, exploreShare } from './time-limit.ts';
+import { currentTimeLimit, exploreShareOfTimeout } from './time-limit.ts';
 
 export interface ExploreOptions extends LoadOptions {
   /** A variant of the protocol with a known bug. */
@@ -94,15 +97,16 @@ export async function explore(
     onShrinkStatus: ignore,
     onOutput: ignore,
   });
+  // A regression would be the failure file of a fixed bug.
   const subjects = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
   const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
     tool,
     // The share of runs that are repeated and compared. The smallest share repeats only the first seed.
     selfCheckPpm: seedList.length > 1 ? 1 : 0,
     stopOnFirst: false,
-    explainsRuns: true,
+    buildsTimelines: true,
     failuresOf: () => [],
-    isInterrupted: () => signal?.aborted === true || (timeLimit?.usedShare() ?? 0) >= exploreShare,
+    isInterrupted: () => signal?.aborted === true || (timeLimit?.usedShare() ?? 0) >= exploreShareOfTimeout,
     listener: {},
   });
   try {
@@ -111,6 +115,7 @@ export async function explore(
     await pool.close();
   }
   if (loop.setupErrors.size > 0) throw new InputError([...loop.setupErrors.values()]);
+  // A bug in tutti itself.
   if (loop.bug !== undefined) throw Object.assign(new Error(loop.bug.message), loop.bug);
   return explorationOf(prepared, loop, seedList.length);
 }

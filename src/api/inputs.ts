@@ -113,6 +113,7 @@ export function prepareScenario(
   options: PrepareOptions,
 ): PreparedScenario & { readonly input: ScenarioInput } {
   const { input: given, protocol } = combineInputs(scenario, options);
+  // A scenario's own protocol is the file that its `protocol:` names.
   const { input, chosen } =
     protocol === undefined ? loadOwnProtocol(given) : { input: given, chosen: resolveProtocol(protocol) };
   const prepared = prepare(input, chosen);

@@ -10,7 +10,7 @@ export interface TimeLimit {
 }
 
 /** The share of the timeout after which `explore()` stops. The remaining time is for shrinking a failure. */
-export const exploreShare = 0.8;
+export const exploreShareOfTimeout = 0.8;
 
 let provider: () => TimeLimit | undefined = () => undefined;
 

@@ -54,7 +54,10 @@ export interface CaughtFailure {
   readonly report?: FailureReport | undefined;
 }
 
-/** Evaluates all runs of one subject (a batch) against its expectation. `records` has at least one. */
+/**
+ * Evaluates all runs of one subject (a batch) against its expectation. `records` has at least one. `unit`
+ * says whether the runs differ by seed, or by the disk sync at which the power fails.
+ */
 export function batchOf(
   subject: Pick<BatchSubject, 'expect' | 'seed'>,
   records: readonly RunRecord[],

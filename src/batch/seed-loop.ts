@@ -50,7 +50,7 @@ export interface SeedLoopOptions {
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
   /** Whether every failing run gets its timeline. Regressions and recorded failures always do. */
-  readonly explainsRuns: boolean;
+  readonly buildsTimelines: boolean;
   /** The failures of a run that are worth a failure file. */
   readonly failuresOf: (ran: RunRecord) => readonly FailedRun[];
   /** Whether to start no more runs. */
@@ -69,6 +69,7 @@ export class SeedLoop {
   readonly #workers: SeedWorkers;
   readonly #options: SeedLoopOptions;
   #runs: RunRecord[] = [];
+  /** Runs without a result, because their worker died. */
   readonly #lost: LostRun[] = [];
   /** The place of the first failure in the order of runs (by seed, then subject), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
@@ -151,10 +152,10 @@ export class SeedLoop {
 
   async #run(worker: number, request: RunRequest): Promise<void> {
     const { subject, seedIndex, seed } = request;
-    const { selfCheckPpm, explainsRuns, listener } = this.#options;
+    const { selfCheckPpm, buildsTimelines, listener } = this.#options;
     const isRegression = this.#subjects[subject]?.isRegression === true;
-    const isChecked = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
-    const task = { kind: 'run', ...request, isChecked, isExplained: explainsRuns || isRegression } as const;
+    const hasSelfCheck = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
+    const task = { kind: 'run', ...request, hasSelfCheck, isExplained: buildsTimelines || isRegression } as const;
     listener.onRunStart?.(request);
     const reply = await this.#workers.run(task, worker);
     listener.onRunEnd?.(request);

@@ -1,6 +1,7 @@
 /**
- * The two tasks of the seed loop: run a seed, and record its failure. Tasks and replies are data, so they can cross
- * threads.
+ * The two tasks of the loop over many seeds: run a seed, and record its failure in a file for replay. Tasks and replies
+ * are data, so they can cross threads. A *prepared* scenario is loaded and ready to run. *Checkpoints* are hashes taken
+ * along a run.
  */
 
 import {
@@ -34,6 +35,7 @@ import type { ScenarioError } from '../scenario/index.ts';
 export interface RunRequest {
   /** An index into the subjects of the loop: its scenarios and regressions (failure files of fixed bugs). */
   readonly subject: number;
+  /** The number of this seed among those of the subject. */
   readonly seedIndex: number;
   /** Ignored for a regression, which has its own recorded random choices (schedule). */
   readonly seed: string;
@@ -44,8 +46,8 @@ export interface RunRequest {
 interface RunTask extends RunRequest {
   readonly kind: 'run';
   /** Whether the run is repeated as a self-check: both runs must be identical. */
-  readonly isChecked: boolean;
-  /** Whether a failure gets its timeline, which takes another execution. */
+  readonly hasSelfCheck: boolean;
+  /** Whether a failure gets its timeline (the events that caused it), which takes another execution. */
   readonly isExplained?: boolean;
 }
 
@@ -54,10 +56,10 @@ export interface RecordTask extends Pick<RunRequest, 'subject' | 'seedIndex'> {
   readonly kind: 'record';
   /** The result of the original run. */
   readonly found: CheckedResult;
-  /** The name of the violated rule: `property/clause`. */
+  /** The name of the violated rule: a property and one of its clauses, such as `contract/endless`. */
   readonly signature: string;
   readonly tool: string;
-  /** Hashes taken during the original run, to find where a repetition differs. */
+  /** Those of the original run, to find where a repetition differs. */
   readonly checkpoints: CompactCheckpoints | undefined;
 }
 
@@ -127,7 +129,7 @@ export function setupErrorOf(subject: LoadedSubject, error: SetupError): Scenari
 }
 
 function run(
-  { seed, untilMs = Infinity, isChecked, isExplained }: RunTask,
+  { seed, untilMs = Infinity, hasSelfCheck, isExplained }: RunTask,
   subject: LoadedSubject,
   hooks: TaskHooks,
 ): SeedReply {
@@ -135,7 +137,7 @@ function run(
   const { tracer, keepGoing, onResult } = hooks;
   const regression = 'failureFile' in subject ? subject : undefined;
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
-  const named = (result: RunResult) => (regression ? asRegressionResult(result, regression.name) : result);
+  const withRegressionName = (result: RunResult) => (regression ? asRegressionResult(result, regression.name) : result);
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
     if (hooks.isStopped?.() || Date.now() >= untilMs) throw new GivenUp();
@@ -144,17 +146,17 @@ function run(
     tracer,
     keepGoing,
     onProgress,
-    onResult: onResult && ((early) => onResult(named(early), 'explain')),
+    onResult: onResult && ((early) => onResult(withRegressionName(early), 'explain')),
     skipsCauses: !isExplained,
   });
   const repeat = () => {
-    onResult?.(named(result), 'self-check');
+    onResult?.(withRegressionName(result), 'self-check');
     return selfCheck({ ...runOptionsOf(prepared, schedule), keepGoing, onProgress }, result);
   };
   return {
     kind: 'ran',
-    result: named(result),
-    selfCheck: isChecked ? unlessGivenUp(repeat) : undefined,
+    result: withRegressionName(result),
+    selfCheck: hasSelfCheck ? unlessGivenUp(repeat) : undefined,
     ...(signatureOf(result) !== undefined && { checkpoints: compressCheckpoints(checkpoints) }),
   };
 }
@@ -167,6 +169,7 @@ function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keep
   if (signature === 'contract/endless') return { kind: 'recorded', failure: undefined };
   const check = selfCheck({ ...runOptionsOf(prepared, scheduleOfSeed(found.seed)), keepGoing }, found);
   // The recording differed from the original run, so the code is not deterministic even if this third run is equal.
+  // `unrepeatable`: even identical executions differ.
   const { divergence = { cause: 'unrepeatable', firstDifference: undefined } as const } = check;
   const difference = divergence.firstDifference === undefined ? differenceFromFound(task, prepared) : undefined;
   return {
@@ -176,7 +179,7 @@ function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keep
   };
 }
 
-/** The events between which the original run differs from a new run of its seed. */
+/** Where the original run (`found`) differs from a new run of its seed: later than event `after`, and by event `by`. */
 function differenceFromFound({ found, checkpoints }: RecordTask, prepared: PreparedScenario): NonDeterminism['window'] {
   const [violation] = found.violations;
   if (checkpoints === undefined || violation === undefined) return undefined;

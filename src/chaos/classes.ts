@@ -10,7 +10,7 @@ import { Draws } from './draws.ts';
 /**
  * The faults of each class, by their names in scenario files and reports. A `straggler` is a late copy of a packet.
  * `clog`, `hold` and `swizzle` keep packets and deliver them later. A `grey` link is slow and lossy. In a `storm` many
- * clients reconnect at once. `rot` flips bits on a disk.
+ * clients reconnect at once. A `queued` packet waits for bandwidth. `rot` flips bits on a disk, and `wipe` erases it.
  */
 const faultsOfClass: Readonly<Record<FaultClass, readonly string[]>> = {
   network: [
@@ -82,7 +82,7 @@ export function classesOfSeed(seed: string): SeedClasses {
   const name = roundPlan[slot]!;
   const countIn = (slots: typeof roundPlan) => slots.filter((each) => each === name).length;
   const seedsBefore = roundIndex * countIn(roundPlan) + countIn(roundPlan.slice(0, slot));
-  const classes = name === 'none' ? [] : name === 'mixed' ? mixOf(seedsBefore, Draws.ofSeed(seed).part('mix')) : [name];
+  const classes = name === 'none' ? [] : name === 'mixed' ? mixOf(seedsBefore, Draws.ofSeed(seed).fork('mix')) : [name];
   return { classes, round: roundIndex, seedsBefore };
 }
 
@@ -103,5 +103,5 @@ export function allowedClassesOfSeed(seed: string, allowed: readonly FaultClass[
   const own = classesOfSeed(seed);
   const classes = own.classes.filter((name) => allowed.includes(name));
   const needsSubstitute = classes.length === 0 && own.classes.length > 0 && allowed.length > 0;
-  return { ...own, classes: needsSubstitute ? [Draws.ofSeed(seed).part('class').oneOf(allowed)] : classes };
+  return { ...own, classes: needsSubstitute ? [Draws.ofSeed(seed).fork('class').oneOf(allowed)] : classes };
 }

@@ -21,7 +21,7 @@ export class Draws {
   }
 
   /** An independent stream. It depends on the name, and not on the values drawn so far. */
-  part(name: string): Draws {
+  fork(name: string): Draws {
     return new Draws(mix32(this.#key ^ hashText(name)));
   }
 

@@ -178,6 +178,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
       history: this.#history,
       event: () => this.#options.event(),
       findingsById,
+      // The client must still get a skipped message, even if it leaves the room later.
       onSkipped: (client, message) => this.messages?.keepRequired(client, message),
     });
   }
@@ -190,7 +191,8 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
 
   /**
    * Most properties ignore the most frequent events, so each of these events has a list of its own. An event takes the
-   * *fast path* if it is in order, in time, and not the first for its message. The built-in properties skip those.
+   * *fast path* if it is in order, in time, and not the first for its message. The built-in properties
+   * (`CommonProperty`) skip those.
    */
   #updateListeners(): void {
     const listeners = (name: keyof Property) => this.#properties.filter((property) => property[name] !== undefined);
@@ -336,6 +338,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     for (const property of this.#properties) property.resumed?.(node, room, cursor);
   }
 
+  /** Retention has removed these positions, so the client will not get them. */
   truncated(node: NodeId, room: RoomId, from: number, to: number): void {
     this.#history.truncated(node, room, from, to);
     for (const property of this.#properties) property.truncated?.(node, room, from, to);
@@ -374,6 +377,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     for (const property of this.#properties) property.readReturned?.(node, read, from, items, head, oldest);
   }
 
+  /** The replica has loaded the room up to `position` from a snapshot or its disk. */
   restored(node: NodeId, room: RoomId, position: number): void {
     this.#history.restored(node, room, position);
     for (const property of this.#properties) property.restored?.(node, room, position);
@@ -404,6 +408,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
 
   printed(): void {}
 
+  /** The node has reached a coverage point: rare code that some runs should reach. */
   sometimes(node: NodeId, name: string): void {
     for (const property of this.#properties) property.sometimes?.(node, name);
   }
@@ -430,6 +435,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     for (const property of this.#properties) property.unpaused?.(node);
   }
 
+  /** The node runs, but too slowly or with a faulty disk or clock. */
   degraded(node: NodeId): void {
     for (const property of this.#properties) property.degraded?.(node);
   }

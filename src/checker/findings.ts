@@ -57,6 +57,7 @@ export function kindOfClause(name: ClauseName): FindingKind | undefined {
   const { property, clause } = name;
   const kind = kindOfDeliveryClause(name) ?? replicaClauses[`${property}/${clause}`];
   if (kind !== undefined || (property !== 'liveness' && property !== 'bounded-latency')) return kind;
+  // `connected-late`: a client takes too long to connect.
   return clause === 'late' || clause === 'connected-late' ? 'late' : 'stuck';
 }
 

@@ -14,7 +14,7 @@ import { durableConfirmations, persisted } from './properties/persisted.ts';
 
 export { PropertyChecker, type PropertyCheckerOptions } from './checker.ts';
 export { HistoryRecorder } from './history/history.ts';
-export { type Blocker, ClusterStatus, type MissingItem } from './status.ts';
+export { type Blocker, ClusterStatus, type MissingStep } from './status.ts';
 
 export { allOrNothing, boundedLatency, contract, exactlyOnce, liveness, noStaleReads, oneLeader, ordered, persisted };
 
@@ -28,7 +28,7 @@ export const commonProperties: readonly PropertyFactory[] = [
   liveness,
   boundedLatency,
   oneLeader,
-  contract,
+  contract, // Protocol code follows the rules of `src/contract`, such as determinism.
 ];
 export type { RunFindings } from './findings.ts';
 export type * from './messages/events.ts';

@@ -5,7 +5,7 @@
  * the message checker get their finding from the deliveries of the one client.
  *
  * The clause `gap` means that the client skipped a position, and `differs` that two clients got different messages at
- * one position.
+ * one position. A finding's `related` message is the one that overtook or replaced the missing one.
  */
 import { messageIdOf } from '../bytes/index.ts';
 import type { FindingKind, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';

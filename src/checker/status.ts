@@ -1,9 +1,10 @@
 /**
  * The current state of the cluster: the *gateway* of each client (the server that it talks to), the leaders, which
  * replicas are healthy, whether some replicas are a quorum, and why a room makes no progress. Derived from events of
- * the simulator and from disks. Nothing here is checked. A *slot* is the epoch and index of a log entry, and the *head*
- * is the last slot on a disk. A *position* is the sequence number of a message in its room. A *retired* node never
- * restarts.
+ * the simulator and from disks. Nothing here is checked. A *slot* is the epoch (in Raft, the term) and index of a log
+ * entry, and the *head* is the last slot on a disk. A *position* is the sequence number of a message in its room. A
+ * *retired* node never restarts. The *voters* of a shard are the replicas that count for its quorums; during a change
+ * of membership there are several sets of them.
  */
 import type { DiskReader, MessageId, NodeId, NodeInfo, Outcome, RoomId, Slot } from '../contract/index.ts';
 import { holdsRooms } from '../contract/values.ts';
@@ -26,15 +27,15 @@ export type Blocker = { readonly sinceUs: number } & (
 );
 
 /**
- * The missing step of a stuck room: the next position, at one client or at all; or the acceptance of a message that was
- * delivered or refused.
+ * The missing step of a stuck room: the next position, at one client or at all; or the acceptance (confirmation to the
+ * sender) of a message that was delivered or refused.
  */
-export type MissingItem =
+export type MissingStep =
   | { readonly client: NodeId | undefined; readonly position: number; readonly message?: MessageId | undefined }
   | { readonly messageId: MessageId; readonly outcome: Outcome | undefined };
 
-/** This many clients are searched for the lowest missing position. */
-const maxMissing = 64;
+/** This many clients that lack a message are searched for the lowest missing position. */
+const maxSearchedClients = 64;
 
 export class ClusterStatus {
   readonly #servers: readonly NodeInfo[];
@@ -62,6 +63,7 @@ export class ClusterStatus {
   /** Whether a replica runs, is not degraded, and reaches a majority of its shard both ways. */
   isHealthy(replica: NodeId): boolean {
     const { connectivity } = this.#history.health;
+    // Infinity: the replica is down, paused or degraded.
     if (connectivity.runningSinceUs(replica) === Number.POSITIVE_INFINITY) return false;
     return this.#cutOffSinceUs(replica, this.#votersOfShard(this.#shardOf(replica))) === undefined;
   }
@@ -79,7 +81,8 @@ export class ClusterStatus {
 
   /**
    * Whether these replicas are a quorum of the shard: they have a majority of each set of voters at the end of each
-   * log, and include any leader that no election replaces. If no disk shows the voters, all replicas vote.
+   * log, and include any fixed leader (in a protocol without elections). If no disk shows the voters, all replicas
+   * vote.
    */
   isQuorum(replicas: readonly NodeId[], shard: number): boolean {
     return this.#quorums.isQuorum(replicas, this.#voterSetsOfLogs(shard));
@@ -93,7 +96,10 @@ export class ClusterStatus {
     return newest.disk.votersAt(newest.head);
   }
 
-  /** The sets of voters that the shard may need: those that a quorum agreed on last, and those of newer logs. */
+  /**
+   * The sets of voters that the shard may need: those at the newest slot that a quorum has stored (the *agreement*),
+   * and those of newer logs.
+   */
   decidingVoterSets(shard: number): readonly (readonly NodeId[])[] {
     const agreed = this.#history.durability.agreementOf(shard);
     if (agreed === undefined) return this.#voterSetsOfLogs(shard);
@@ -112,9 +118,9 @@ export class ClusterStatus {
     return [...new Set(replicas.map((id) => this.#shardOf(id)))];
   }
 
-  /** When a message last reached the log of another shard. */
-  get lastCopyUs(): number {
-    return this.#history.durability.lastCopyUs;
+  /** When a message was last copied to the log of another shard, because its room is moving there. */
+  get lastCopyToNewShardUs(): number {
+    return this.#history.durability.lastCopyToNewShardUs;
   }
 
   /** The last index of the node's log; 0 without one. */
@@ -123,7 +129,7 @@ export class ClusterStatus {
   }
 
   /** Whether something was requested in a room that does not exist. The request may wait for the room. */
-  get isRoomAwaited(): boolean {
+  get isAbsentRoomRequested(): boolean {
     return [...this.#history.rooms].some(({ exists }) => !exists);
   }
 
@@ -138,7 +144,7 @@ export class ClusterStatus {
     return slots;
   }
 
-  /** The replicas whose logs end before the slot of their shard. */
+  /** The replicas whose logs end before the slot that `slots` gives for their shard. */
   logsBehind(slots: ReadonlyMap<number, Slot>): readonly { readonly id: NodeId; readonly head: Slot | undefined }[] {
     return this.#servers.flatMap(({ id, role, shard = 1, disk }) => {
       const slot = slots.get(shard);
@@ -180,15 +186,15 @@ export class ClusterStatus {
   }
 
   /** The room's missing step, if any. `awaited` are messages that it has not accepted yet. */
-  missingItemIn(name: RoomId, awaited: readonly MessageId[]): MissingItem | undefined {
+  missingStepIn(name: RoomId, awaited: readonly MessageId[]): MissingStep | undefined {
     const room = this.#history.room(name);
-    const broadcasts = awaited.flatMap((messageId) => this.#history.broadcasts.find(messageId) ?? []);
+    const sentMessages = awaited.flatMap((messageId) => this.#history.broadcasts.find(messageId) ?? []);
     // This explains more than a client that lacks something: the room delivers a message without
     // accepting it.
-    const unaccepted = broadcasts.find(({ delivered, outcome }) => delivered || outcome === 'refused');
+    const unaccepted = sentMessages.find(({ delivered, outcome }) => delivered || outcome === 'refused');
     if (unaccepted !== undefined) return { messageId: unaccepted.messageId, outcome: unaccepted.outcome };
     const messageIdAt = (position: number) => room.log[position]?.broadcast.messageId;
-    const { first } = room.members.missing(maxMissing, messageIdAt, room.length);
+    const { first } = room.members.missing(maxSearchedClients, messageIdAt, room.length);
     const [missing] = first.sort((a, b) => a.position - b.position);
     if (missing !== undefined) return { ...missing, message: messageIdAt(missing.position) };
     if (awaited.length === 0) return undefined;

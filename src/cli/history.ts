@@ -8,19 +8,20 @@ import type { Terminal } from './terminal.ts';
 
 /** @throws InputError if the run is too large to record each delivery. */
 export function historyLines({ checker, scenario, phases, simulator, budget }: Execution): Iterable<string> {
-  if (checker.messages === undefined) {
+  const history = checker.messages;
+  if (history === undefined) {
     throw InputError.of('--history', 'this run has too many clients to keep each delivery', 'lower topology.clients');
   }
   // Marks the messages that a client need not get, such as those from before it joined.
-  checker.messages.exemptUnrequiredDeliveries();
-  // More damage than the protocol claims to survive (its `budget`) may keep messages in flight forever. A finding
-  // without `at` is about the end of the run.
-  const { findings } = checker.messages.checker.verdict(phases.isFinished);
-  const isBlocked = findings.some((finding) => finding.at === undefined && budget.excuses(finding));
+  history.exemptUnrequiredDeliveries();
+  // A finding is a broken guarantee. `at` is the event that broke it, and undefined for the end of the run.
+  const { findings } = history.checker.verdict(phases.isFinished);
+  // More damage than the protocol claims to survive (its `budget`) may keep messages in flight forever.
+  const isBlockedByDamage = findings.some((finding) => finding.at === undefined && budget.excuses(finding));
   return exportHistory({
-    events: checker.messages.events,
+    events: history.events,
     scenario,
-    isFinished: phases.isFinished && !isBlocked,
+    isFinished: phases.isFinished && !isBlockedByDamage,
     nameOf: (node) => simulator.node(node).name,
   });
 }

@@ -29,7 +29,7 @@ import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';
 import { OutputFolder, saveFailure } from './output-folder.ts';
-import { tool } from './terminal.ts';
+import { tool as nameAndVersion } from './terminal.ts';
 
 /** Scenario files and regressions. Paths are relative if those on the command line are. */
 export interface ScenarioFiles {
@@ -182,6 +182,7 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
     // Neither a protocol nor its mutant (a variant with a deliberate bug) can replace programs.
     const needsProtocol = chosenProtocol !== undefined || request.mutant !== undefined;
     if (needsProtocol && found.inFolders.has(file) && hasPrograms(given)) continue;
+    // Without `--protocol`, the scenario may name its own protocol file.
     const { input, chosen } = chosenProtocol ? { input: given, chosen: chosenProtocol } : loadOwnProtocol(given);
     const prepared = prepare(input, chosen);
     if ('errors' in prepared) errors.push(...prepared.errors);
@@ -230,7 +231,7 @@ export interface PreparedFailure extends FailureFile {
 }
 
 /** The syntax of a run on the command line, for `--help`. */
-export const runSyntax = 'SCENARIO.yaml[+MUTANT][:SEED]';
+export const scenarioRunSyntax = 'SCENARIO.yaml[+MUTANT][:SEED]';
 
 /** The parts of a run's name. Undefined if it names no scenario. */
 export function parseRunName(
@@ -255,7 +256,7 @@ function recordFailure(given: string, protocol: string | undefined): string {
   const chosenSeed = seed ?? prepared.scenario.seed;
   const problem = seedError(chosenSeed);
   if (problem !== undefined) throw InputError.of(given, problem);
-  const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, tool));
+  const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, nameAndVersion));
   if (failure !== undefined) return writeFailure(failure, prepared);
   throw new NoFailureError([
     usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail'),

@@ -6,7 +6,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SeedWorkers } from '../batch/seed-loop.ts';
 import { catchErrors, runSeedTask, type SeedReply, type SeedTask, setupErrorOf } from '../batch/tasks.ts';
-import { isInAddedFault } from '../failures/sync-points.ts';
+import { isInAddedPowerLoss } from '../failures/sync-points.ts';
 import { scheduleOfSeed } from '../random/index.ts';
 import { RunProgress } from '../report/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -39,7 +39,7 @@ export class MainThreadWorker implements SeedWorkers {
     const reply = catchErrors(
       () => this.#runTask(task),
       (error) =>
-        isInAddedFault(prepared, error.path)
+        isInAddedPowerLoss(prepared, error.path)
           ? usageError('--at-sync', error.message)
           : setupErrorOf(regression ?? { prepared }, error),
     );
@@ -89,6 +89,7 @@ export class MainThreadWorker implements SeedWorkers {
       ),
     );
     let reply: SeedReply = completed ?? { kind: 'given-up' };
+    // An interrupted repetition keeps the first result. `selfCheck` would say whether the repetition was identical.
     if (reply.kind === 'given-up' && resultSoFar) reply = { kind: 'ran', result: resultSoFar, selfCheck: undefined };
     if (reply.kind === 'ran') trace?.end(reply.result);
     return reply;

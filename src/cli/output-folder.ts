@@ -162,7 +162,7 @@ function hasSameFailure(file: string, shrunk: Failure): boolean {
   );
 }
 
-/** Equal for failures with the same code, random choices (`schedule`) and violation. */
+/** Equal for failures with the same code, deliberate bug (`mutant`), random choices (`schedule`) and violation. */
 function reproductionKey({ scenario, protocol, mutant, fingerprint, schedule, violation }: Failure): string {
   return JSON.stringify([scenario, protocol, mutant, fingerprint, schedule, violation]);
 }

@@ -25,7 +25,7 @@ export const pictureOptions = {
 type PictureRequest = OptionValues<typeof pictureOptions>;
 type Format = keyof typeof pictureOptions;
 
-/** A page of this size has about 1 MB. */
+/** The most trace entries (two or three per event) and nodes to draw. A page of this size has about 1 MB. */
 const pageLimits: TimelineLimits = { entries: 50_000, nodes: 40 };
 
 const formats: Readonly<
@@ -42,8 +42,8 @@ export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command
   /** The names of the nodes of its violation. */
   readonly involved: readonly string[];
   /**
-   * The name of the violated rule; undefined if the run passes. The run is executed again for the picture, and has to
-   * end in the same way.
+   * The name of the violated rule, such as `persisted/accepted-lost`; undefined if the run passes (`held`). The run is
+   * executed again for the picture, and has to end in the same way.
    */
   readonly signature: string | undefined;
 }
@@ -134,7 +134,7 @@ export function reportPage(runs: readonly RunToDraw[], { notes, ...overview }: O
 
 export function failureToDraw(failure: Failure, options: RunOptions, command: string): RunToDraw {
   const { violation, counterexample, expect } = failure;
-  // `held` marks the failure file of a fixed bug, whose run must pass.
+  // A saved failure expects `held` (no violation) once its bug is fixed.
   const signature = expect === 'held' ? undefined : violation.signature;
   return {
     options,

@@ -1,12 +1,12 @@
 /**
  * Writes the reports of an exploration: text or JSON to stdout, annotations for GitHub, and other reports as files in
  * the folder of the failure files. Also finds out which shard (part of the seeds) this machine runs. A *subject* is one
- * scenario or regression, and a *batch* is all its runs. A *canary* is a deliberate bug (mutant) that the checks must
- * catch. `survival` has the tables of findings by class of faults.
+ * scenario or regression (the failure file of a fixed bug), and a *batch* is all its runs. A *canary* is a deliberate
+ * bug (mutant) that the checks must catch. `survival` has the tables of findings by class of faults.
  */
 import { InputError } from '../api/inputs.ts';
 import { isMissed } from '../explore/canary.ts';
-import { type Findings, type Shard, wholeShard } from '../explore/findings.ts';
+import { type Findings, type Shard, unsharded } from '../explore/findings.ts';
 import { blobLines, blobName } from '../explore/shards.ts';
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
@@ -73,6 +73,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
   const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
   output.removeOthers(names);
   for (const { file } of failures) if (file !== undefined) saveFailure(output, file.name, file.caught.failure);
+  // `findings.bug` is a bug in tutti itself.
   const bug = findings.bug === undefined ? [] : [usageError('tutti', bugReport(findings.bug))];
   const errors = () => [...knownErrors, ...[...findings.errors, ...output.problems, ...bug].map(errorJson)];
   const report = () => explorationReport(exploration, { exitCode: exitCode(), errors: errors(), out: output.path });
@@ -120,7 +121,7 @@ function writeFiles(
 ): void {
   const { findings } = exploration;
   const { shard } = findings;
-  if (wanted.has('blob')) output.writeChunks(blobName(shard ?? wholeShard), joinLines(blobLines(findings)));
+  if (wanted.has('blob')) output.writeChunks(blobName(shard ?? unsharded), joinLines(blobLines(findings)));
   if (wanted.has('ndjson')) output.writeChunks(runsFileName(shard), joinLines(runLines(exploration)));
   if (wanted.has('junit'))
     output.write(reportFileName('junit', 'xml', shard), junitText(exploration, errors(), output.path));
@@ -194,12 +195,13 @@ function isOutOfTime({ seeds, ended, subjects, runs, lost, errors, bug, canaries
 
 function explorationExitCode({ findings, batches, coverage }: ExplorationSummary, problems: number): ExitCode {
   const { errors, bug, ended, lost, canaries, wantsCoverage } = findings;
-  const isIncomplete = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
+  const hasUnreachedEvents = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
   return mostSevere([
     batchExitCode({ batches: batches.map(({ batch }) => batch), errors, bug }, ended === 'interrupted'),
     problems > 0 ? ExitCode.usage : ExitCode.asExpected,
     lost.length > 0 || canaries.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
-    (wantsCoverage && isIncomplete) || isOutOfTime(findings) ? ExitCode.vacuous : ExitCode.asExpected,
+    // Vacuous: too little happened to prove anything.
+    (wantsCoverage && hasUnreachedEvents) || isOutOfTime(findings) ? ExitCode.vacuous : ExitCode.asExpected,
   ]);
 }
 

@@ -122,7 +122,7 @@ export interface StepTerminal {
   };
 }
 
-/** Undefined if the process has no interactive terminal. */
+/** The terminal of this process: its stdin and stdout. Undefined unless both are interactive. */
 export function processStepTerminal(): StepTerminal | undefined {
   const { stdin: input, stdout: output } = process;
   return input.isTTY && output.isTTY ? { input, output } : undefined;

@@ -7,7 +7,7 @@ import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { fileProblem } from './errors.ts';
-import { tool } from './terminal.ts';
+import { tool as nameAndVersion } from './terminal.ts';
 
 /** Characters to collect before writing. */
 const maxPendingCharacters = 1 << 18;
@@ -62,7 +62,8 @@ export function openTrace(path: string): TraceFile {
       const { scenario, protocol } = run;
       const nodes = nodeNamesOf(run);
       const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
-      write(traceHeaderLine({ tool, scenario: scenario.name, protocol: protocol.name, mutant, seed, nodes }));
+      const header = { tool: nameAndVersion, scenario: scenario.name, protocol: protocol.name, mutant, seed, nodes };
+      write(traceHeaderLine(header));
       return { record: (entry: TraceEntry) => write(traceLine(entry, nameOf, describeEvent)) };
     },
     end(result) {

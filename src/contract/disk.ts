@@ -47,7 +47,7 @@ export interface Disk {
 export interface DurableMessage {
   readonly room: RoomId;
   readonly messageId: MessageId;
-  /** Its location in the log: epoch and index. */
+  /** Its location in the replicated log: epoch (in Raft, the term) and index. */
   readonly slot: Slot;
   readonly digest: number;
 }

@@ -49,7 +49,7 @@ export interface Observer {
   restored(room: RoomId, position: number): void;
   /**
    * The join takes effect after `position`: the last message before the join in the log, which some
-   * replica has applied. Joins and leaves are reported in the order of the log.
+   * replica has applied. Joins and leaves are reported in the order of the log. `request` is the id of the join.
    */
   memberJoined(room: RoomId, client: NodeId, request: MessageId, position: number): void;
   /** The leave takes effect after `position`. */

@@ -1,4 +1,5 @@
 // A property checks one guarantee during a run. This file has the events that it gets and the findings that it reports.
+// A *position* is the sequence number of a message in its room.
 
 import type { DiskReader } from './disk.ts';
 import type { FindingKind } from './guarantees.ts';

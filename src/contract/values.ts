@@ -1,12 +1,12 @@
 // The basic values of a run: nodes, roles, rooms, messages and operations.
 
-/** A node's position in the protocol's list of nodes (its layout), from 1. */
+/** A node's number in the protocol's list of nodes, from 1. */
 export type NodeId = number;
 
 /**
  * The role of a node. Clients are the users' programs, which rely on the guarantees. Replicas store the rooms; the only
  * server of a small protocol is a replica. Gateways connect the two. A `server` is an unchanged program, such as Redis:
- * it has no shard, and tutti does not know what it stores.
+ * it belongs to no group of replicas (shard), and tutti does not know what it stores.
  */
 export type Role = (typeof roles)[number] | 'server';
 
@@ -41,12 +41,13 @@ export interface RoomSpec {
   readonly members: readonly number[];
 }
 
-/** Identifies a message, a join or a leave. Chosen by the workload, unique in a run. */
+/** Identifies a message, a join or a leave. Chosen by the simulated users, unique in a run. */
 export type MessageId = string;
 
 /**
  * The location of an entry in a replicated log. `epoch` is the protocol's leadership number (Raft: term; 0 if there is
- * none), and `index` counts from 1. Only the protocol's `DiskReader` can tell whether a log contains a slot.
+ * none), and `index` counts from 1. Only the protocol's parser of its own files (`DiskReader`) can tell whether a log
+ * contains a slot.
  */
 export interface Slot {
   readonly log: string;
@@ -90,16 +91,17 @@ export function isProbe(messageId: MessageId): boolean {
  * A request of the application, or of an operator, to one node.
  *
  * A client connects by itself when it boots. `disconnect` and `connect` are requests of its user. `read` asks for
- * at most `limit` messages from position `from` on; the client reports `readStarted` and `readReturned` with the
- * same `read` number. `typing` shows the other members that the user types, `presence` asks who is online. A
- * protocol may ignore these two.
+ * at most `limit` messages from position `from` (a sequence number in the room) on; the client reports `readStarted`
+ * and `readReturned` to tutti with the same `read` number. `typing` shows the other members that the user types,
+ * `presence` asks who is online. A protocol may ignore these two. `request` is the id of a join or a leave. A `command`
+ * comes from an operator, and the protocol defines its meaning.
  */
 export type Operation =
   | { readonly kind: 'broadcast'; readonly room: RoomId; readonly message: Message }
   | { readonly kind: 'join'; readonly room: RoomId; readonly request: MessageId }
   | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId }
   | { readonly kind: 'connect' }
-  /** `isSilent`: the machine loses every packet, and the process is not notified. Not used for a `Protocol`. */
+  /** `isSilent`: the machine loses every packet, and the process is not notified. Only for unchanged programs. */
   | { readonly kind: 'disconnect'; readonly isSilent?: true }
   | {
       readonly kind: 'read';

@@ -15,7 +15,7 @@ import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { fingerprintOf } from '../loader/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
 import { evaluateCanary, isMissed, type PlannedCanary, planCanaries } from './canary.ts';
-import { type Canary, type Findings, isInShard, type Shard, type Subject, subjectOf, wholeShard } from './findings.ts';
+import { type Canary, type Findings, isInShard, type Shard, type Subject, subjectOf, unsharded } from './findings.ts';
 import { batchEndAfter, SeedOrder } from './seed-order.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredSubjects } from './summary.ts';
@@ -72,7 +72,7 @@ const shrinkMs = 60_000;
 /** Errors in scenarios and protocols are returned in the findings, not thrown. */
 export async function explore(plan: ExplorePlan, options: ExplorationOptions): Promise<Findings> {
   const startedMs = performance.now();
-  const { shard = wholeShard, signal, tool, forMs = Number.POSITIVE_INFINITY } = options;
+  const { shard = unsharded, signal, tool, forMs = Number.POSITIVE_INFINITY } = options;
   const endMs = startedMs + forMs;
   const subjects = subjectsOf(plan);
   options.listener.onStart?.(subjects);
@@ -97,7 +97,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
   signal?.addEventListener('abort', stop);
   const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
     ...options,
-    explainsRuns: false,
+    buildsTimelines: false,
     failuresOf: (ran) => failedRunsOf(ran, subjects[ran.subject]),
     isInterrupted: () => signal?.aborted === true || options.isInterrupted?.() === true,
   });
@@ -113,6 +113,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     clearTimeout(grace);
     await pool.close();
   }
+  // `lost`: runs whose worker died. `bug`: an error in tutti itself.
   const { runs, lost, bug, setupErrors } = loop;
   const seedsOfShard = Math.ceil(((options.seeds ?? 0) - shard.index + 1) / shard.of);
   const made = [...runs, ...lost].filter(({ subject }) => subject >= plan.regressions.length).length;
@@ -180,7 +181,7 @@ async function runCanaries(
       continue;
     }
     const reply = await pool.run(
-      { kind: 'run', subject: next++, seedIndex: 0, seed: canary.seed, isChecked: false },
+      { kind: 'run', subject: next++, seedIndex: 0, seed: canary.seed, hasSelfCheck: false },
       0,
     );
     if (reply.kind === 'ran') results.push(evaluateCanary(plannedCanary, reply.result));
@@ -196,7 +197,7 @@ async function runCanaries(
 type TimedOptions = ExplorationOptions & { readonly endMs: number };
 
 async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: TimedOptions): Promise<void> {
-  const { seeds = Number.POSITIVE_INFINITY, firstSeed = 1, shard = wholeShard, forMs, endMs, shrinkRuns } = options;
+  const { seeds = Number.POSITIVE_INFINITY, firstSeed = 1, shard = unsharded, forMs, endMs, shrinkRuns } = options;
   const orders = subjects.map((subject) => new SeedOrder(subject, firstSeed, shard));
   // Reserves time for shrinking the failures found so far.
   const leftMs = () =>

@@ -19,9 +19,9 @@ export interface Subject extends BatchSubject {
   readonly sets: readonly string[];
   /** A hash of the scenario's data and the protocol's file. Distinguishes subjects of the same name. */
   readonly inputHash: string;
-  /** The events that the scenario expects to happen with some seed. */
+  /** The coverage points (named rare events) that the scenario expects some seed to reach. */
   readonly sometimes: readonly string[];
-  /** All such events that the protocol can report. */
+  /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
   /**
    * The fault classes that `chaos` may draw for its programs: the rows of the table of results. Null for a protocol,
@@ -102,7 +102,7 @@ export interface Shard {
   readonly of: number;
 }
 
-export const wholeShard: Shard = { index: 1, of: 1 };
+export const unsharded: Shard = { index: 1, of: 1 };
 
 export function isInShard(seedIndex: number, { index, of }: Shard): boolean {
   return seedIndex % of === index - 1;

@@ -71,10 +71,12 @@ function joinFindings(
     shard: undefined,
     wantsCoverage,
     runs: all.flatMap(({ runs }) => runs).sort(bySubjectAndSeed),
+    // Runs whose worker died.
     lost: all.flatMap(({ lost }) => lost).sort(bySubjectAndSeed),
     caught: shortestFailures(all.flatMap(({ caught }) => caught)),
     canaries: all.flatMap(({ canaries }): readonly Canary[] => canaries),
     errors: [...errors.values()],
+    // A bug in tutti itself.
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
     ended: isPartial && ended === 'done' ? 'partial' : ended,
     timing: {
@@ -107,6 +109,7 @@ function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): Sha
   return files.reduce((best, one) => (sameExploration(one) > sameExploration(best) ? one : best), files[0]);
 }
 
+/** `tool` is the version of tutti, and `plan` a hash of scenarios, code and options. */
 function explorationKey({ findings: { plan, tool, shard } }: ShardFile): string {
   return `${tool} ${plan} ${shard?.of ?? 1}`;
 }

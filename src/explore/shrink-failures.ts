@@ -41,6 +41,7 @@ export async function shrinkFailures(
     const share = Math.min(1, pool.size / (queue.length + 1));
     const untilMs = Date.now() + (endMs - performance.now()) * share;
     const reply = await pool.run({ kind: 'shrink', subject, failure, runs, untilMs }, worker);
+    // A `bug` is an error in tutti itself.
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'recorded' && reply.failure !== undefined)
       loop.store({ ...caught, failure: reply.failure, report: reply.report });

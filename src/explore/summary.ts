@@ -1,9 +1,10 @@
 /**
  * Summarizes findings: results by scenario, distinct failures, and coverage.
  *
- * A *subject* is one scenario or regression, and a *batch* is all its runs. A failure's *signature* is the name of the
- * violated rule. For programs under `chaos`, the *survival table* has a row for each class of faults and a column for
- * each kind of finding.
+ * A *subject* is one scenario or regression (the failure file of a fixed bug), and a *batch* is all its runs. A
+ * failure's *signature* is the name of the violated rule. It is *caught* once its seed has failed again and is
+ * recorded. For programs under `chaos`, the *survival table* has a row for each class of faults and a column for each
+ * kind of finding.
  */
 
 import type { CaughtFailure, RunRecord } from '../batch/records.ts';
@@ -11,7 +12,7 @@ import { batchOf, eventsToFailure, unexpectedSignature } from '../batch/records.
 import type { FailedRun } from '../batch/seed-loop.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import { failureFileName } from '../failures/failure.ts';
-import { counterNames } from '../faults/index.ts';
+import { countedFaultNames } from '../faults/index.ts';
 import { type Batch, type FailureReport, signatureOf } from '../run/index.ts';
 import { elementsOf } from '../shrink/elements.ts';
 import type { Findings, Subject } from './findings.ts';
@@ -192,7 +193,7 @@ function neededKindsOf({ failure }: CaughtFailure, only?: 'fault'): string {
 
 /** For a fault, its kind (`crash`) at the start of its label. Otherwise the label without numbers. */
 function elementKindOf(label: string): string {
-  const faultKinds = counterNames.filter((name) => label === name || label.startsWith(`${name}-`));
+  const faultKinds = countedFaultNames.filter((name) => label === name || label.startsWith(`${name}-`));
   return (
     faultKinds.reduce((longest, name) => (name.length > longest.length ? name : longest), '') ||
     label.replace(/\b\d+\b/g, 'n')

@@ -1,5 +1,5 @@
 /** Finds the first difference between two runs, by running them or by comparing their traces. */
-import { divergenceView, type EventDescriptions, type Execute } from '../run/self-check.ts';
+import { type EventDescriptions, type Execute, firstDivergence } from '../run/self-check.ts';
 
 export interface EventText {
   readonly event: number;
@@ -27,7 +27,7 @@ const contextLines = 6;
 
 /** Each argument executes one of the runs. Undefined if the runs are the same. */
 export function differenceOf(one: Execute, other: Execute): Difference | undefined {
-  const view = divergenceView(one, other, contextLines);
+  const view = firstDivergence(one, other, contextLines);
   if (view === undefined) return undefined;
   const { event } = view;
   const first = eventTextsOf(view.first);

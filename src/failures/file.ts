@@ -72,7 +72,7 @@ const violationSchema = z.strictObject({
   atUs: countSchema,
   nodes: z.array(z.string()),
   room: z.string().optional(),
-  position: countSchema.optional(),
+  position: countSchema.optional().describe('the sequence number of the message in its room'),
   messageId: z.string().optional().describe('the message that the finding is about'),
   related: z.string().optional().describe('the message that overtook or replaced it'),
   affected: z.array(z.string()).optional().describe('all messages with the same violation'),

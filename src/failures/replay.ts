@@ -1,11 +1,13 @@
 /**
  * Replays a failure: runs its schedule (faults, operations and *decisions*, which are named random choices) up to the
- * first finding and compares the run with the recorded one. If they differ, the recorded checkpoints tell where: they
- * are samples of the digest, a running hash of all events.
+ * first finding (a violation of a guarantee) and compares the run with the recorded one. If they differ, the recorded
+ * checkpoints tell where: they are samples of the digest, a running hash of all events. An *override* in the schedule
+ * fixes the value of one decision; the others come from its `base`, a seed or the defaults. The *signature* of a
+ * violation is the violated property and its rule (`clause`), without nodes or times.
  */
 
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, runOptionsOf, withLeadingFinding } from '../loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, withFindingFirst } from '../loader/prepare.ts';
 import { type Decisions, patternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
@@ -55,8 +57,9 @@ export interface ReplayDivergence {
   readonly steps: readonly PathStep[];
 }
 
+/** If the run has several kinds of findings, the recorded kind leads (comes first). */
 export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(withLeadingFinding(prepared, violation), schedule), keepGoing: false };
+  return { ...runOptionsOf(withFindingFirst(prepared, violation), schedule), keepGoing: false };
 }
 
 /** @throws SetupError if scenario, protocol and schedule no longer fit each other. */
@@ -91,7 +94,10 @@ export function replay(failure: Failure, prepared: PreparedScenario): Replay {
   };
 }
 
-/** False for a protocol that was passed as a value, whose code is unknown. */
+/**
+ * Compares the hashes of the code under test. False for a protocol that was passed as an object instead of a file: its
+ * code is unknown, and its hash is empty.
+ */
 export function isProtocolChanged(
   { fingerprint: recorded }: Failure,
   { fingerprint: current }: PreparedScenario,
@@ -103,11 +109,12 @@ export function changedBinariesOf(
   { binaries = {} }: Failure,
   { scenario, folder }: PreparedScenario,
 ): readonly string[] {
-  const builds = binaryBuilds(scenario.programs ?? [], folder);
-  return Object.keys(binaries).filter((name) => binaries[name] !== builds.get(name));
+  const hashesByName = binaryBuilds(scenario.programs ?? [], folder);
+  return Object.keys(binaries).filter((name) => binaries[name] !== hashesByName.get(name));
 }
 
 function outcomeOf({ expect, violation }: Failure, found: Replay['violation'], isExpectedRun: boolean): ReplayOutcome {
+  // `held` marks a regression test.
   if (expect === 'held') return found === undefined ? 'holds' : 'fails';
   if (found?.signature !== violation.signature) return 'not-reproduced';
   return isExpectedRun ? 'reproduced' : 'diverged';
@@ -149,7 +156,7 @@ function divergenceRangeOf(
   return after < by ? { after, by, hadEnded: false } : undefined;
 }
 
-/** The digest after this event. */
+/** The digest after this event. A checkpoint has it as two 32-bit halves, `a` and `b`. */
 function digestAt(options: RunOptions, event: number): string {
   const { digest } = execute(options, { checkpoints: { every: event, until: event } }).simulator;
   const [checkpoint] = digest.checkpoints().items;
@@ -159,7 +166,7 @@ function digestAt(options: RunOptions, event: number): string {
 function stepsAt(
   options: RunOptions,
   { after, by }: DivergenceRange,
-  violating: number | undefined,
+  violatingEvent: number | undefined,
 ): readonly PathStep[] {
   if (by - after > 1) return [];
   const entries: TraceEntry[] = [];
@@ -167,7 +174,7 @@ function stepsAt(
     if (entry.event === by) entries.push(entry);
   };
   const { nodes } = execute(options, { tracer: { record } }).simulator;
-  return entries.map((entry) => stepOf(entry, (id) => nodes[id]?.name ?? 'the environment', violating));
+  return entries.map((entry) => stepOf(entry, (id) => nodes[id]?.name ?? 'the environment', violatingEvent));
 }
 
 /**
@@ -195,7 +202,11 @@ function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Executio
   ];
 }
 
-/** Ids, and the wildcard patterns that match them, of all decisions that did not have their default value. */
+/**
+ * Ids, and the wildcard patterns that match them, of all decisions that did not have their default value. `recorded`
+ * ones were drawn or overridden; `determined` ones followed from the state of the run, such as which node "crash the
+ * leader" hit.
+ */
 function recordedDecisionIds({ recorded = [], determined = [] }: Decisions): ReadonlySet<string> {
   return new Set([...recorded, ...determined].flatMap(({ decisionId }) => [decisionId, patternOf(decisionId)]));
 }

@@ -58,7 +58,7 @@ export function withPowerLossAt(prepared: PreparedScenario, { node, nth }: SyncP
 }
 
 /** Whether a path points to the added power loss, which has no line in the scenario file. */
-export function isInAddedFault(prepared: PreparedScenario, [section, rule]: readonly (string | number)[]): boolean {
+export function isInAddedPowerLoss(prepared: PreparedScenario, [section, rule]: readonly (string | number)[]): boolean {
   return section === 'faults' && rule === faultsOf(prepared).length;
 }
 

@@ -12,11 +12,12 @@ export interface CatalogueEntry {
   readonly summary: string;
   /** How a scenario file turns it on. */
   readonly setting: string;
-  /** The value without that setting, as the scenario parser fills it in. */
+  /** The value without that setting, as the scenario parser fills it in. A `rule` is an item of `faults:`. */
   readonly default: string;
   /**
    * Patterns of the IDs of its random decisions; undefined if it follows from other faults. In them `happens` is
-   * whether the fault is injected, `gap` the time since the previous one, and `lasts` its duration.
+   * whether the fault is injected, `gap` the time since the previous one, and `lasts` its duration. `KEY` is a
+   * protocol's own label for a packet, and `BOOT` counts the boots of a node.
    */
   readonly decisionId: string | undefined;
   /** Whether runs count it. */
@@ -258,6 +259,7 @@ const diskFaults = entriesOf('disk', [
     scenario: 'disk-errors',
   },
   {
+    // `spares` names the data that never rots: that of the last sync (`last-batch`), or also any beyond the `budget`.
     name: 'rot',
     summary: 'Bits of one stored byte flip, in any file.',
     setting: 'faults: [{ every: 1s..2s, rot: replica, spares: last-batch }]',
@@ -320,6 +322,7 @@ const networkFaults = entriesOf('network', [
     scenario: 'flaky-network',
   },
   {
+    // `heal` is the point of a run at which all faults end.
     name: 'straggler',
     summary: 'Another copy of a packet arrives seconds or minutes later, even after heal.',
     setting: 'network: { straggle: 0.1%, straggler: 10s..10m }',
@@ -445,6 +448,7 @@ const linkFaults = entriesOf('network', [
 
 const nodeFaults = entriesOf('node', [
   {
+    // `drawn` is random order; `entry` is first in, first out.
     name: 'order',
     summary: 'Events that are due in the same microsecond happen in a random order.',
     setting: 'order: drawn',
@@ -541,7 +545,9 @@ export const catalogue: readonly CatalogueEntry[] = [
 ];
 
 /** The names that a scenario's `atLeast` may use. */
-export const counterNames: readonly string[] = catalogue.filter(({ isCounted }) => isCounted).map(({ name }) => name);
+export const countedFaultNames: readonly string[] = catalogue
+  .filter(({ isCounted }) => isCounted)
+  .map(({ name }) => name);
 
 const allPpm = 1_000_000;
 

@@ -55,13 +55,13 @@ export class Triggers {
   }
 
   /** Whether the rule may inject a fault now. */
-  isOpen(rule: number): boolean {
+  isInActiveWindow(rule: number): boolean {
     const { timing } = this.#rules[rule] as FaultRule;
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
   }
 
-  /** The times of rules count from `originUs`. */
-  onEvent(entry: TraceEntry, onTrigger: OnTrigger, originUs = 0): void {
+  /** The times of rules count from `workloadStartUs`. */
+  onEvent(entry: TraceEntry, onTrigger: OnTrigger, workloadStartUs = 0): void {
     const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
     if (waiting === undefined) return;
     for (const rule of waiting) {
@@ -71,7 +71,7 @@ export class Triggers {
         if (matchesEvent(since, entry, this.#matchesTarget)) this.#openWindows.add(rule);
         else if (matchesEvent(until, entry, this.#matchesTarget)) this.#openWindows.delete(rule);
       } else if (timing.kind === 'after' && matchesEvent(timing.event, entry, this.#matchesTarget)) {
-        if (entry.atUs < originUs + (timing.fromUs ?? 0)) continue;
+        if (entry.atUs < workloadStartUs + (timing.fromUs ?? 0)) continue;
         this.#matchCounts[rule] = (this.#matchCounts[rule] as number) + 1;
         const nth = (this.#matchCounts[rule] as number) - timing.nth + 1;
         if (nth >= timing.times) waiting.delete(rule);

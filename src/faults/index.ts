@@ -1,4 +1,4 @@
-export { catalogue, counterNames, randomFaultRates } from './catalogue.ts';
+export { catalogue, countedFaultNames, randomFaultRates } from './catalogue.ts';
 export { EventNames, needsEvents } from './events.ts';
 export type { SimulatorControl } from './kinds/context.ts';
 export { type InjectedFault, Nemesis, ruleLabels, ScheduledFaults } from './nemesis.ts';

@@ -22,6 +22,7 @@ import { ProgramInjector } from './kinds/program.ts';
 export interface FaultInjectorOptions {
   readonly simulator: SimulatorControl;
   readonly cluster: ClusterView;
+  /** Limits disk corruption to as many copies of the data as the protocol claims to survive. */
   readonly badCopies: BadCopyBudget;
   readonly sendMessage?: SendMessage | undefined;
   /** By region name. */

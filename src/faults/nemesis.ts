@@ -2,6 +2,9 @@
  * The nemesis (Jepsen's name for the fault injector) decides when each rule injects its fault. A rule is one entry of a
  * scenario's `faults:`, and `rule` below is its index. Faults of different rules may overlap. Random faults of packets,
  * disks and clocks are decided elsewhere.
+ *
+ * A rule's `verb` is its kind of fault, such as `crash`. Its `timing` is `at` a time, `every` so often, or `after` an
+ * event. A *decision* is a random choice with an ID, which a replay can set.
  */
 
 import type { NodeId } from '../contract/index.ts';
@@ -27,9 +30,9 @@ export interface NemesisOptions {
   readonly leaderOf: ClusterView['leaderOf'];
   /** Undefined if the protocol does not report connections. */
   readonly gatewayOf?: ClusterView['gatewayOf'];
-  /** Default: all replicas of the shard. */
+  /** The replicas of a shard that count for its quorums. Default: all. */
   readonly votersOf?: ClusterView['votersOf'];
-  /** The corrupted copies that the protocol tolerates. Default: none. */
+  /** How many corrupted copies of data on the replicas' disks the protocol tolerates. Default: none. */
   readonly badCopies?: BadCopyBudget;
   /** By region name, for partitions by zone. */
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
@@ -39,7 +42,10 @@ export interface NemesisOptions {
   readonly chaosEndUs: number;
   /** If given, exactly these faults happen, whatever the rules say about times. */
   readonly scheduledFaults?: readonly ScheduledFault[] | undefined;
-  /** Needed if `scheduledFaults` wait for events, or if `injectedFaults` has to name the events. */
+  /**
+   * Gives each event a stable name, such as `r2 receives append from r1 #7`. Needed if `scheduledFaults` wait for
+   * events, or if `injectedFaults` has to name the events.
+   */
   readonly eventNames?: EventNames | undefined;
 }
 
@@ -49,7 +55,8 @@ export interface NemesisOptions {
  * - `gap`: the time since the previous fault
  * - `delay`: the time since the event that triggered it
  * - `happens`: whether it is injected; 1 with every seed, 0 without one
- * - `target`; also `target led` or `target connected` if the target is a leader or a gateway
+ * - `target`: the node that it hits
+ * - `target led`, `target connected`: the node that was the leader, or the client's gateway, if the rule targets that
  * - `lasts`: the duration
  *
  * So without a seed no fault happens, and removing one fault changes no other.
@@ -69,7 +76,7 @@ export class Nemesis {
   /** Injections that run after all other events of this microsecond. */
   #waitingForIdle: (() => void)[] = [];
   #isFrozen = false;
-  #originUs = 0;
+  #workloadStartUs = 0;
 
   constructor(options: NemesisOptions) {
     this.#simulator = options.simulator;
@@ -118,15 +125,15 @@ export class Nemesis {
 
   /**
    * Schedules the first fault of every rule. Call it once. The times of rules and of `scheduledFaults` count from
-   * `originUs`.
+   * `workloadStartUs`, when the clients begin their operations.
    */
-  start(originUs = 0): void {
-    this.#originUs = originUs;
+  start(workloadStartUs = 0): void {
+    this.#workloadStartUs = workloadStartUs;
     if (this.#scheduled !== undefined) {
       this.#scheduled.start((atUs, rule, nth) => {
         const inject = () => this.#inject(rule, nth, 0, { atUs });
         this.#simulator.schedule(
-          originUs + atUs,
+          workloadStartUs + atUs,
           this.#rules[rule]?.timing.kind === 'every' ? () => this.#runLastInMicrosecond(inject) : inject,
         );
       });
@@ -134,15 +141,15 @@ export class Nemesis {
     }
     for (const [rule, { timing }] of this.#rules.entries()) {
       if (timing.kind === 'at')
-        this.#simulator.schedule(Math.max(originUs + timing.atUs, this.#simulator.nowUs), () =>
+        this.#simulator.schedule(Math.max(workloadStartUs + timing.atUs, this.#simulator.nowUs), () =>
           this.#injectIfDecided(rule, 1),
         );
       else if (timing.kind === 'every')
-        this.#scheduleNext(rule, 1, Math.max(originUs + timing.fromUs, this.#simulator.nowUs));
+        this.#scheduleNext(rule, 1, Math.max(workloadStartUs + timing.fromUs, this.#simulator.nowUs));
     }
   }
 
-  /** Needed only if a rule waits for events, or events need names. Events of the startup trigger no fault. */
+  /** Needed only if a rule waits for events, or events need names. Events before the workload trigger no fault. */
   onEvent(entry: TraceEntry, isStartup = false): void {
     if (this.#isFrozen) return;
     this.#eventNames?.onEvent(entry);
@@ -151,7 +158,7 @@ export class Nemesis {
     const event = this.#eventNames?.latest ?? '';
     this.#injector.onEvent(entry);
     if (this.#scheduled === undefined) {
-      this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), this.#originUs);
+      this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), this.#workloadStartUs);
     } else {
       this.#scheduled.onEvent(event, entry.node, (...due) => this.#onFaultDue(event, ...due));
     }
@@ -168,11 +175,11 @@ export class Nemesis {
     if (timing.kind !== 'every') return;
     const gapUs = drawInRange(this.#simulator, `${this.#decisionId(rule, nth)} gap`, timing.everyUs);
     const atUs = sinceUs + Math.max(1, gapUs);
-    if (atUs > this.#originUs + Math.min(this.#chaosEndUs, timing.untilUs ?? this.#chaosEndUs)) return;
+    if (atUs > this.#workloadStartUs + Math.min(this.#chaosEndUs, timing.untilUs ?? this.#chaosEndUs)) return;
     this.#simulator.schedule(atUs, () => {
       this.#runLastInMicrosecond(() => {
         if (this.#isFrozen) return;
-        if (this.#triggers.isOpen(rule)) this.#injectIfDecided(rule, nth);
+        if (this.#triggers.isInActiveWindow(rule)) this.#injectIfDecided(rule, nth);
         this.#scheduleNext(rule, nth + 1, atUs);
       });
     });
@@ -188,8 +195,8 @@ export class Nemesis {
   }
 
   #deferUntilIdle(): void {
-    const { nowUs, hasMoreNow } = this.#simulator;
-    if (hasMoreNow) {
+    const { nowUs, hasMoreEventsNow } = this.#simulator;
+    if (hasMoreEventsNow) {
       this.#simulator.schedule(nowUs, () => this.#deferUntilIdle());
       return;
     }
@@ -221,12 +228,12 @@ export class Nemesis {
 
   #injectIfDecided(rule: number, nth: number): void {
     if (this.#simulator.decisions.decide(`${this.#decisionId(rule, nth)} happens`, 0, () => 1) === 0) return;
-    this.#inject(rule, nth, 0, { atUs: this.#simulator.nowUs - this.#originUs });
+    this.#inject(rule, nth, 0, { atUs: this.#simulator.nowUs - this.#workloadStartUs });
   }
 
   #inject(rule: number, nth: number, eventNode: NodeId, when: FaultTime): void {
     if (this.#isFrozen) return;
-    const after = this.#simulator.events;
+    const eventCountBefore = this.#simulator.events;
     const onInjected = () => {
       this.#faultCounts[rule] = (this.#faultCounts[rule] as number) + 1;
     };
@@ -236,7 +243,7 @@ export class Nemesis {
       fault: `${this.#labels[rule]} #${nth}`,
       when,
       atUs: this.#simulator.nowUs,
-      after,
+      after: eventCountBefore,
       until: this.#simulator.events,
     });
   }
@@ -264,6 +271,10 @@ function ruleLabel(rule: FaultAction): string {
   return `${rule.verb}-${'cut' in rule ? cutLabel(rule.cut) : targetLabel(rule.target)}`;
 }
 
+/**
+ * A `cut` is the shape of a partition. `bridge`: only the target reaches both halves. `ring`: each node reaches a
+ * different majority. `split`: each node is on a random side. `zone`: one region against the rest.
+ */
 function cutLabel(cut: CutShape): string {
   switch (cut.kind) {
     case 'isolate':
@@ -288,8 +299,10 @@ function targetLabel(target: Target): string {
     // `it` is the node of the triggering event.
     case 'it':
       return 'it';
+    // A random node of a role.
     case 'one':
       return target.role;
+    // A random one of the nodes that run a program.
     case 'copy':
       return target.program;
     case 'all':

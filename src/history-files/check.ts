@@ -54,7 +54,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
   const guarantees = completeGuarantees(options.guarantees ?? logged ?? {});
   const checksLatency = latencyMs !== undefined;
   const isOneFile = files.length === 1;
-  // Several files of an unfinished recording may each begin at another time.
+  // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.
   const coversStart = isOneFile || !isUnfinished;
   const checker = new MessageChecker({
     guarantees,

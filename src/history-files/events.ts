@@ -99,7 +99,7 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
       return { type: 'outcome', message, outcome: type, at, atUs };
     case 'restarted':
       return { type, node, isDurable: recording.detailsOf<typeof type>(at).durable, at, atUs };
-    case 'fault':
+    case 'fault': // `scope` is the part that the fault hits, such as a client or the network.
     case 'recovered':
       return { type, scope: recording.detailsOf<typeof type>(at).scope, node: node < 0 ? undefined : node, at, atUs };
     case 'exempt': // The node need not get the message.
@@ -112,7 +112,10 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
   }
 }
 
-/** `extent` says which part of the history was read. `baseline` is the result of the same read without faults. */
+/**
+ * `extent` says which part of the room's history was read: `final` is all of it, after the test. `baseline` is the
+ * result of the same read without faults.
+ */
 function readAt(recording: Recording, at: number) {
   const { extent, baseline, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(at);
   const items = recording

@@ -14,7 +14,8 @@ const maxFaultLines = 3;
 /**
  * Returns the indices of the events that show a finding, in recording order: those of its messages, and the faults
  * between the first of them and the violation. Deliveries are shown only for the nodes of the finding, and for one
- * other node to compare with.
+ * other node to compare with. `at` is the violating event, and `related` a second message, such as one that overtook
+ * the first.
  */
 export function findEvidence(
   recording: Recording,

@@ -30,13 +30,13 @@ function format(line: HistoryLine): string {
 function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine {
   switch (event.type) {
     case 'sent':
-      return { event: 'broadcast', node: nameOf(event.node!), room: event.room, ...itemOf(event) };
+      return { event: 'broadcast', node: nameOf(event.node!), room: event.room, ...idAndBodyOf(event) };
     case 'delivered':
       return {
         event: event.type,
         node: nameOf(event.node),
         room: event.room,
-        ...itemOf(event),
+        ...idAndBodyOf(event),
         position: event.position,
       };
     case 'outcome':
@@ -54,7 +54,8 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
         event: event.type,
         node: nameOf(event.node),
         room: event.room,
-        messages: event.items.map(itemOf),
+        messages: event.items.map(idAndBodyOf),
+        // How much of the room's history the read must return.
         extent: event.extent,
         startLine: firstEventLine + event.startedAt,
         // The result of the same read in a run without faults.
@@ -66,6 +67,6 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
 }
 
 /** A client may deliver bytes that have no id. */
-function itemOf({ message, digest }: MessageCopy) {
+function idAndBodyOf({ message, digest }: MessageCopy) {
   return { message: message || '(empty)', body: digest?.toString(36) };
 }

@@ -68,7 +68,9 @@ const lineSchema = z.discriminatedUnion('event', [
     to: z.enum(guaranteeValues.to).optional(),
     persisted: z.boolean().optional(),
     latencyMs: z.number().positive().optional(),
+    // The log has every broadcast, join and fault.
     complete: z.boolean().optional(),
+    // Messages are under way when the recording begins or ends.
     unfinished: z.boolean().optional(),
   }),
 ]);

@@ -6,6 +6,7 @@ import type { Recording } from './recording.ts';
 interface Settings {
   readonly guarantees: Guarantees;
   readonly checksLatency: boolean;
+  /** The log has every broadcast, join and fault. */
   readonly isComplete: boolean;
 }
 
@@ -13,12 +14,13 @@ export function findNotChecked(
   recording: Recording,
   { guarantees, checksLatency, isComplete }: Settings,
 ): readonly string[] {
-  const { delivery, order, to, persisted } = guarantees;
+  const { delivery, order, to: recipients, persisted } = guarantees;
   const hasSeveralFiles = recording.files.length > 1;
   const noOrder = 'several files have no common order';
   const lacksFaults = !isComplete || hasSeveralFiles;
-  const excusesEveryLoss = lacksFaults && !persisted && (to !== 'connected' || delivery === 'at-most-once');
-  const isPubSub = to === 'connected' && !excusesEveryLoss;
+  const excusesEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
+  const isPubSub = recipients === 'connected' && !excusesEveryLoss;
+  // Messages and nodes are numbers. `texts` has the string that each number stands for.
   const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
   const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
@@ -53,12 +55,12 @@ export function findNotChecked(
       noOrder,
     ],
     [
-      hasSeveralFiles && to === 'members' && order !== 'total' && recording.countOf('joined') > 0,
+      hasSeveralFiles && recipients === 'members' && order !== 'total' && recording.countOf('joined') > 0,
       'clients get every message after `joined`',
       noOrder,
     ],
     [
-      hasSeveralFiles && to === 'members' && idleNodes.length > 0,
+      hasSeveralFiles && recipients === 'members' && idleNodes.length > 0,
       `${listNames(idleNodes)} missed anything after joining`,
       noOrder,
     ],

@@ -1,4 +1,8 @@
-/** Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. */
+/**
+ * Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. A
+ * *protocol* is a system written against tutti's own API (the contract); *programs* are unchanged services. A
+ * scenario's `data` is its file as plain JSON values. A *schedule* fixes all random choices of a run.
+ */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import { drawScenario } from '../chaos/index.ts';
@@ -27,6 +31,7 @@ export interface ChosenProtocol {
   /** The name or path as the user wrote it. */
   readonly protocolSpecifier: string;
   readonly protocol: Protocol;
+  /** Evaluates its modules again, which resets their variables. */
   readonly reload?: () => Protocol;
   /** Calls of banned APIs (such as `Math.random`) while its module was loaded. */
   readonly contractViolations: readonly ContractViolation[];
@@ -51,6 +56,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly file: string;
   /** The base folder for paths of programs. */
   readonly folder: string;
+  /** The protocol, or the programs behind the same interface. */
   readonly protocol: SystemUnderTest;
   /** Undefined if the scenario names its protocol, or has programs. */
   readonly chosen: ChosenProtocol | undefined;
@@ -66,10 +72,10 @@ export interface PreparedScenario extends ParsedScenario {
    * run without it.
    */
   readonly handlerMs?: number;
-  /** The kind of finding that a failure is about, if its run has several. */
+  /** The kind of finding (`lost`, `duplicated`, `stuck`, …) to report first, if a run has several. */
   readonly leadingKind?: FindingKind | undefined;
   /** Whether `chaos` generated this scenario from a seed. */
-  readonly isDrawn?: true;
+  readonly isGenerated?: true;
 }
 
 /**
@@ -106,7 +112,8 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   const protocols = new Map(registry);
   if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
   const options = { protocol: chosen?.protocol.name, set: input.set };
-  const parsed = parseScenario(input.text, file, knownNamesOf(protocols.values()), options);
+  const namesAllowedInScenario = knownNamesOf(protocols.values());
+  const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
   if ('errors' in parsed) return parsed;
   const { scenario } = parsed;
   const system =
@@ -175,8 +182,9 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
 }
 
 /**
- * The scenario that a schedule (a seed, or explicit random values) runs in. With `chaos` it is generated from the
- * seed; any other scenario stays as it is. A mutant gets the same scenario as its protocol.
+ * The scenario that a schedule runs in. With `chaos` it is generated (*drawn*) from the seed; any other scenario stays
+ * as it is. A mutant gets the same scenario as its protocol. `base` is the source of the random choices that the
+ * schedule does not list: a seed, or fault-free defaults.
  *
  * @throws SetupError if the scenario does not fit its protocol.
  */
@@ -188,20 +196,20 @@ export function scenarioForSchedule(
   const { scenario, protocol, reload, contractViolations, data, file } = prepared;
   if (scenario.chaos === undefined) return prepared;
   const seed = base === 'defaults' ? scenario.seed : base.seed;
-  const names = knownNamesOf([...registry.values(), protocol]);
+  const namesAllowedInScenario = knownNamesOf([...registry.values(), protocol]);
   const options = { protocol: prepared.chosen?.protocol.name };
-  const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, names, options);
+  const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, namesAllowedInScenario, options);
   const parse = (changed: unknown) => {
     const parsed = read(changed);
     return 'errors' in parsed ? undefined : parsed.scenario;
   };
   const drawn = read(drawScenario({ scenario, protocol, reload, contractViolations, data, parse, onProgress }, seed));
   if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
-  return { ...prepared, scenario: drawn.scenario, data: drawn.data, isDrawn: true };
+  return { ...prepared, scenario: drawn.scenario, data: drawn.data, isGenerated: true };
 }
 
 /** Makes runs report this kind of finding first. A run of programs may have several, and a failure is about one. */
-export function withLeadingFinding(
+export function withFindingFirst(
   prepared: PreparedScenario,
   finding: { readonly kind?: FindingKind | undefined } = {},
 ): PreparedScenario {
@@ -245,7 +253,7 @@ function unknownProtocolError(protocolSpecifier: string): ScenarioError {
   );
 }
 
-/** Replaces a protocol whose module threw after a banned call. The run then reports that call. */
+/** Replaces a protocol whose module threw after a banned call. It has no nodes; the run reports that call. */
 function placeholderProtocol(file: string): Protocol {
   const name = basename(file, extname(file))
     .toLowerCase()
@@ -265,7 +273,7 @@ function unknownMutantErrors(
   return [errorAt(location, message, `mutants are ${known.join(', ')}`)];
 }
 
-/** The error with its position: in the scenario file, or in the protocol's code. */
+/** The error with its position: a `path` of keys in the scenario file, or `where` in the protocol's code. */
 export function asScenarioError(
   { path, where, message }: SetupError,
   { errorAt, file, protocolSpecifier }: Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>,
@@ -293,7 +301,7 @@ export function runPrepared(
   // Generating a scenario for programs takes one fault-free run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, given.scenario.programs && extraOptions.onProgress);
   const { ignored, protocol } = prepared;
-  const drawn = prepared.isDrawn ? prepared.data : null;
+  const drawn = prepared.isGenerated ? prepared.data : null;
   const unused = ignored.map((name) => `${protocol.name} ignores ${name}`);
   const withNotes = (result: RunResult) => ({ ...result, drawn, notes: [...result.notes, ...unused] });
   const onResult = extraOptions.onResult && ((result: RunResult) => extraOptions.onResult?.(withNotes(result)));

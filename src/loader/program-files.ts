@@ -1,7 +1,7 @@
 /** Checks that the files and binaries of a program exist. */
 import { basename, dirname, resolve } from 'node:path';
 import { kindOf, readFolder } from '../files/read.ts';
-import { findBinary, installationRemedy, linuxObstacle } from '../programs/index.ts';
+import { findBinary, installationRemedy, whyLinuxIsUnavailable } from '../programs/index.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { didYouMean } from '../scenario/wording.ts';
 
@@ -11,7 +11,10 @@ interface MissingPart {
   readonly remedy: string;
 }
 
-/** The first that is missing. `run` is a Node module; `exec` and `setup` are command lines of Linux binaries. */
+/**
+ * The first that is missing. `run` is a Node module. `exec` and `setup` are command lines of Linux binaries; `setup`
+ * runs once beforehand, and may build the binary of `exec`.
+ */
 export function missingPartOf({ run, exec, setup, cwd = '.' }: ProgramPlan, folder: string): MissingPart | undefined {
   const remedy = `paths start in the folder of the scenario, ${folder}`;
   const directory = resolve(folder, cwd);
@@ -21,10 +24,10 @@ export function missingPartOf({ run, exec, setup, cwd = '.' }: ProgramPlan, fold
   }
   if (exec === undefined) return undefined;
   // The reason why this machine cannot run Linux binaries in the simulator, if any.
-  const obstacle = linuxObstacle();
+  const obstacle = whyLinuxIsUnavailable();
   if (obstacle !== undefined) return { key: 'exec', ...obstacle };
-  const mayBeBuilt = setup !== undefined && exec[0].startsWith('./');
-  const missing = mayBeBuilt ? undefined : missingBinary('exec', exec[0], directory);
+  const mayBeBuiltBySetup = setup !== undefined && exec[0].startsWith('./');
+  const missing = mayBeBuiltBySetup ? undefined : missingBinary('exec', exec[0], directory);
   return missing ?? (setup && missingBinary('setup', setup[0], directory));
 }
 

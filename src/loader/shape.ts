@@ -14,6 +14,7 @@ const lines = z.array(line);
 const count = z.int().nonnegative();
 const bounds = z.object({ min: z.int(), max: z.int() });
 
+/** `chaos` is a narrower range for generated scenarios. */
 const setting = bounds
   .extend({ summary: line, default: z.int(), chaos: bounds.optional() })
   .refine(({ min, max, default: value }) => min <= value && value <= max)
@@ -47,6 +48,7 @@ const protocolSchema = z.object({
     z.record(z.string(), setting),
     'settings by name, each { summary, default, min, max, chaos? } with integers in order',
   ),
+  // `key` tells packets of one kind apart, for replays.
   codec: optional(
     z.object({ encode: callable, decode: callable, key: callable.optional() }),
     '{ encode, decode, key? } with functions',
@@ -65,6 +67,7 @@ const protocolSchema = z.object({
     z.partialRecord(z.enum(roles), commands),
     `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values or one of ${commandArgumentKinds.join(', ')}`,
   ),
+  // Whether the sequence numbers of delivered messages may have holes.
   positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
   heartbeats: optional(lines, 'a list of kinds of packets'),
   neverQuiescent: optional(z.boolean(), 'true or false'),

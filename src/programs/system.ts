@@ -88,7 +88,7 @@ function imageOf(program: Program, hostName: string, id: NodeId): MachineOptions
   for (const [name, value] of Object.entries(program.env)) env[name] = withHostName(value, hostName);
   return {
     file,
-    fileFromExec: program.cwd === undefined ? program.run : posix.relative(cwd, file),
+    fileInExecAdvice: program.cwd === undefined ? program.run : posix.relative(cwd, file),
     args,
     env,
     cwd,
@@ -141,6 +141,7 @@ function nodeOf(
     name,
     role,
     isSpare,
+    // Exempt from `chaos` and from random disk faults.
     isReliable: program.isReliable,
     program: diagnostics,
     after: isSpare ? [] : after.map(idsOf),

@@ -36,7 +36,10 @@ export function patternOf(decisionId: string): string {
   return decisionId.replaceAll(/#\d+/g, '#*').replace(/ sector \d+ /, ' sector * ');
 }
 
-/** The id of a packet, and the prefix of its decision ids: `send s1>s3 append 3/17 #1`. */
+/**
+ * The id of a packet, and the prefix of its decision ids: `send s1>s3 append 3/17 #1`. The protocol's `key` (`3/17`)
+ * tells packets of one kind apart.
+ */
 export function packetId(from: string, to: string, kind: string, key: string | undefined, occurrence: number): string {
   return key === undefined
     ? `send ${from}>${to} ${kind} #${occurrence}`

@@ -7,8 +7,8 @@ import type { Schedule } from './schedule.ts';
 
 /**
  * The only source of randomness in a run. A decision is an integer, looked up by its id. Its value depends only on the
- * schedule (a seed, and overrides that fix single values) and the id, never on earlier decisions. So when the shrinker
- * removes one fault, all other decisions keep their values.
+ * schedule (a seed, and overrides that fix values by id or by wildcard pattern) and the id, never on earlier decisions.
+ * So when the shrinker removes one fault, all other decisions keep their values.
  */
 export class Decisions {
   /** Decisions about packets: a fast path that builds no id strings. */
@@ -59,7 +59,7 @@ export class Decisions {
    */
   decide(decisionId: string, defaultValue: number, draw: (word: number) => number): number {
     const value = this.#valueAt(decisionId, defaultValue, draw);
-    if (this.#record !== undefined && (value !== defaultValue || this.#overrides.isException(decisionId))) {
+    if (this.#record !== undefined && (value !== defaultValue || this.#overrides.isExceptionToPattern(decisionId))) {
       this.#record({ decisionId, pattern: this.#overrides.patternFor(decisionId), value, defaultValue });
     }
     return value;

@@ -51,7 +51,7 @@ export class Overrides {
   }
 
   /** Whether the override for an id replaces one for its pattern. If so, even a default value is recorded. */
-  isException(decisionId: string): boolean {
+  isExceptionToPattern(decisionId: string): boolean {
     return (
       this.#byPattern.size > 0 &&
       this.#valueOfId(decisionId) !== undefined &&

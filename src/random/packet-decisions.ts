@@ -92,9 +92,10 @@ const aspectWords = packetAspects.map((aspect) => hashText(aspect) | 1);
 export class PacketDecisions {
   readonly #counts = new OccurrenceCounter();
   readonly #kinds = new Map<string, number>();
-  readonly #key: RandomKey | undefined;
-  readonly #keyA: number;
-  readonly #keyB: number;
+  /** Two words derived from the seed; undefined without a seed. */
+  readonly #seedKey: RandomKey | undefined;
+  readonly #seedA: number;
+  readonly #seedB: number;
   readonly #nameOf: NodeNameLookup;
   readonly #overrides: Overrides;
   readonly #record: DecisionRecorder | undefined;
@@ -127,9 +128,9 @@ export class PacketDecisions {
     this.#nameOf = nameOf;
     this.#record = record;
     this.#overrides = overrides;
-    this.#key = key;
-    this.#keyA = key?.a ?? 0;
-    this.#keyB = key?.b ?? 0;
+    this.#seedKey = key;
+    this.#seedA = key?.a ?? 0;
+    this.#seedB = key?.b ?? 0;
     this.#needsLookup = key === undefined || overrides.hasAny || record !== undefined;
   }
 
@@ -148,7 +149,7 @@ export class PacketDecisions {
       what = mix32(what ^ this.#keyHash);
     }
     const occurrence = this.#counts.next(from, to, what);
-    this.#word = mix32(mix32(mix32(this.#keyA ^ Math.imul(from, 0x9e3779b1)) ^ to ^ what) ^ this.#keyB ^ occurrence);
+    this.#word = mix32(mix32(mix32(this.#seedA ^ Math.imul(from, 0x9e3779b1)) ^ to ^ what) ^ this.#seedB ^ occurrence);
     this.occurrence = occurrence;
     this.#from = from;
     this.#to = to;
@@ -187,11 +188,11 @@ export class PacketDecisions {
   }
 
   #resolveWithLookup(aspect: number, defaultValue: number, drawn: number): number {
-    let value = this.#key === undefined ? defaultValue : drawn;
+    let value = this.#seedKey === undefined ? defaultValue : drawn;
     if (this.#overrides.hasAny || (value !== defaultValue && this.#record !== undefined)) {
       const decisionId = `${this.packetId()} ${packetAspects[aspect]}`;
       value = this.#overrides.get(decisionId) ?? value;
-      if (this.#record !== undefined && (value !== defaultValue || this.#overrides.isException(decisionId))) {
+      if (this.#record !== undefined && (value !== defaultValue || this.#overrides.isExceptionToPattern(decisionId))) {
         this.#record({ decisionId, pattern: this.#overrides.patternFor(decisionId), value, defaultValue });
       }
     }

@@ -55,6 +55,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
     '|---|---|---|---|---|---|',
     ...rows,
     '',
+    // The tables of which classes of faults a system survives.
     ...exploration.survival.flatMap((survival) => survivalMarkdown(survival, out)),
     ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
     ...problems.flatMap(problemMarkdown),
@@ -214,11 +215,12 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
   for (const { subject, batch } of batches) {
     const { file, name } = subject;
     const of = { file, scenario: name, protocol: protocolLabel(subject) };
+    // A repeat violates the same rule as an earlier failure, and needs no other kinds of faults.
     const own = failures.filter((failure) => failure.subject === subject && !failure.isRepeat);
-    for (const { report, description, seeds, file: found } of own) {
-      const replayLines = found === undefined ? [] : [replayLine(pathInFolder(out, found.name))];
+    for (const { report, description, seeds, file: failureFile } of own) {
+      const replayLines = failureFile === undefined ? [] : [replayLine(pathInFolder(out, failureFile.name))];
       const [_headline, ...timeline] = violationLines(report, noColors);
-      const shrunk = counterexampleSection(found?.caught.failure ?? {}, noColors);
+      const shrunk = counterexampleSection(failureFile?.caught.failure ?? {}, noColors);
       const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
       const failing = `fails with ${seeds.length} of ${batch.runs.length} seeds`;
       problems.push({
@@ -236,6 +238,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
       problems.push({ ...of, title, description, details: replayLines });
     }
   }
+  // A run is lost if its worker died.
   for (const { subject: index, seed, why } of findings.lost) {
     const subject = findings.subjects[index];
     if (subject === undefined) continue;

@@ -29,7 +29,7 @@ export interface ExhaustiveReport {
 /** `command` repeats the search. */
 export function exhaustiveText(searched: ExhaustiveReport, colors: Colors, command: CommandCall): string {
   const { result, scenario, found, notes, wallMs, workers } = searched;
-  const { runs, states, hasMoreStates, lost } = result;
+  const { runs, states, hasMoreStates, lost: workerDeaths } = result;
   const { runsPerS, eventsPerS } = searchTiming(searched);
   const protocolLabel = searched.mutant === null ? searched.protocol : `${searched.protocol}+${searched.mutant}`;
   const ofEach = runs.map((count, deviations) => `${formatCount(count)} with ${describeDeviations(deviations)}`);
@@ -47,7 +47,7 @@ export function exhaustiveText(searched: ExhaustiveReport, colors: Colors, comma
     ...section('states', [`${hasMoreStates ? 'more than ' : ''}${formatCount(states)} distinct ones`], colors.strong),
     ...section('bound', describeBound(searched), result.isComplete ? colors.strong : colors.warn),
     ...section('speed', [`${speed}, ${by}, in ${shortDuration(wallMs * 1000)}`], colors.strong),
-    ...section('lost', lost, colors.bad),
+    ...section('lost', workerDeaths, colors.bad),
     ...section('note', notes, colors.warn),
     ...section('repeat', found.length > 0 ? [] : [commandLine(command)], colors.strong),
   ].join('\n');

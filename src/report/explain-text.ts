@@ -1,6 +1,7 @@
 /**
- * Explanations of failures, and differences between runs, as text. An *element* is one fault, operation or random value
- * that a failure needs. The *contrast* compares the failing run with one that passes (holds) without one element.
+ * Explanations of failures, and differences between runs, as text. An *element* is one fault, client operation or
+ * random value that a failure needs. The *contrast* compares the failing run with one that passes (holds) without one
+ * element. The `counterexample` of a shrunk failure lists its elements. A `PathStep` is one event, in words.
  */
 import type { Contrast, Explanation } from '../explore/explain/index.ts';
 import type { Difference, EventText } from '../failures/difference.ts';
@@ -14,7 +15,9 @@ import { violationLines } from './violation.ts';
 export interface ExplainTextOptions {
   readonly colors: Colors;
   readonly file: string;
+  /** The value of `--protocol`. */
   readonly protocol?: string | undefined;
+  /** The changes to the code since the failure file was written. */
   readonly changes: FailureFileChanges;
 }
 
@@ -132,6 +135,7 @@ function describeDivergence({ event, isHidden }: Difference): string {
   return `the runs differ from event ${formatCount(event)}${isHidden ? ', in data that is not shown' : ''}`;
 }
 
+/** `before` has the last common events. `first` and `second` have the next events of runs A and B. */
 function eventLines({ event, before, first, second }: Difference, colors: Colors): string[] {
   if (event === null) return [];
   const cells = ({ atUs, event }: EventText) => [formatTimestamp(atUs), formatCount(event)];
@@ -152,8 +156,8 @@ const maxHeadColumns = 18;
 const contextColumns = 8;
 
 /**
- * Shortens a line to `columns`. Keeps its start, its end after the packet's fields, and the first difference from
- * the most similar of the `others`.
+ * Shortens a line to `columns`. Keeps its start, its end after the packet's fields (in parentheses), and the first
+ * difference from the most similar of the `others`.
  */
 export function excerpt(text: string, others: Iterable<string>, columns: number): string {
   if (text.length <= columns) return text;

@@ -2,7 +2,7 @@
  * The result of an exploration as text: scenarios, failures, and what was covered. A *subject* is a scenario or a saved
  * failure (regression) that was explored. `sometimes` names are coverage points. A *canary* is a protocol with a
  * deliberate bug (a mutant) that the checks must catch. A *batch* is all runs of a subject, and a *self-check* repeats
- * a run to test determinism.
+ * a run to test determinism. A *shard* is the part of the seeds that one machine runs.
  */
 
 import type { CaughtFailure } from '../batch/records.ts';

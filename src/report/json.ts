@@ -33,6 +33,7 @@ const failureSchema = z.strictObject({
         z.strictObject({
           kind: z.enum(['fault', 'operation', 'random']),
           description: z.string(),
+          // The verdict or signature of the run without this element.
           resultWithout: z.string().optional(),
         }),
       ),
@@ -57,6 +58,7 @@ const coverageSchema = z.strictObject({
     .describe('scenarios whose `sometimes` was not reached by any seed'),
 });
 
+/** A canary is a mutant with a scenario and a seed that are known to expose its bug. */
 const canarySchema = z.strictObject({
   protocol: z.string(),
   mutant: z.string().nullable().describe('null if the protocol has no canary'),
@@ -66,6 +68,7 @@ const canarySchema = z.strictObject({
   description: z.string(),
 });
 
+/** The table at the end of `explore`: for each class of faults, how many runs had each kind of finding. */
 const survivalSchema = z.strictObject({
   scenario: z.string(),
   rows: z.array(
@@ -88,7 +91,7 @@ const survivalSchema = z.strictObject({
     .describe('the settings under which these runs pass; null if there are none'),
 });
 
-/** Only in reports of `explore` and `merge`. `run` has `failures` too. */
+/** Only in reports of `explore`, and of `merge`, which joins explorations. `run` has `failures` too. */
 const explorationFields = {
   failures: z
     .array(failureSchema)
@@ -101,11 +104,13 @@ const explorationFields = {
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
     .optional()
     .describe('seeds without a result, because their worker died'),
+  // The part of the seeds that this exploration ran, if several share the work.
   shard: z
     .strictObject({ index: countSchema, of: countSchema })
     .nullable()
     .optional()
     .describe('null if all seeds were run'),
+  // A deviation is a lost or late packet, a crash or a power loss.
   search: z
     .strictObject({
       ...scenarioFields,
@@ -143,6 +148,7 @@ const violationSchema = z.strictObject({
   affected: z.array(z.string()).describe('all messages with the same violation'),
 });
 
+/** The last fault that could have lost the message, and where its copies were just before. */
 const decisiveMomentSchema = z.strictObject({
   atUs: countSchema,
   event: countSchema,
@@ -170,6 +176,7 @@ const runSchema = z.strictObject({
     .strictObject({
       delivery: z.enum(guaranteeValues.delivery),
       order: z.enum(guaranteeValues.order),
+      // Which members of a room must get a message.
       to: z.enum(guaranteeValues.to),
       persisted: z.boolean(),
     })
@@ -181,6 +188,8 @@ const runSchema = z.strictObject({
     violated: countsSchema.describe('messages, by kind of finding'),
     tolerated: countsSchema.describe('anomalies that the guarantees allow, by kind'),
   }),
+  // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could
+  // show whether messages survived.
   persistence: z.enum(['not-claimed', 'not-exercised', 'tested', 'untestable']),
   reason: z.string().nullable().describe('why the run is stuck or vacuous'),
   asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
@@ -204,11 +213,13 @@ const runSchema = z.strictObject({
   wallMs: z.number().nonnegative().describe('real time, which differs between executions'),
   broadcasts: countSchema,
   deliveries: countSchema,
+  // The results of broadcasts, as their senders know them.
   outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
   faults: countsSchema,
   sometimes: countsSchema,
   neverReached: z.array(z.string()),
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
+  // Checks that were not possible, and why.
   notChecked: z.array(z.string()),
   drawn: z.record(z.string(), z.unknown()).nullable().describe('the scenario that `chaos` drew for this seed'),
   notes: z.array(z.string()),
@@ -217,6 +228,7 @@ const runSchema = z.strictObject({
     .strictObject({
       cause: z.string(),
       nodes: z.array(z.string()),
+      // The message that a client waited for while later ones got through, and the end of that wait.
       stranded: z.strictObject({ messageId: z.string(), event: countSchema, atUs: countSchema }).optional(),
       output: z.array(z.strictObject({ node: z.string(), lines: z.array(z.string()) })),
     })
@@ -302,6 +314,7 @@ export function reportOf(outcome: {
     exitCode,
     interrupted,
     errors: [...errors],
+    // `unit` (whether the runs differ by seed or by the point of a power loss) is internal.
     scenarios: batches.map(({ runs: _, unit: __, problems, selfChecks, ...rest }) => ({
       ...rest,
       problems: problems.map(({ description }) => description),
@@ -317,6 +330,7 @@ export function runLine(result: RunResult): string {
 }
 
 function runJson(result: RunResult): Report['runs'][number] {
+  // Internal fields: the clause that a stuck run could not check, unmet expectations, and whether a violation ended it.
   const { violations, undecidedClause: _, unmet: __, endedEarly: ___, ...run } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
@@ -332,6 +346,7 @@ function runJson(result: RunResult): Report['runs'][number] {
 
 function selfCheckJson({ seed, divergence }: SelfCheck): z.infer<typeof selfCheckSchema> {
   if (divergence === undefined) return { seed, divergence: null };
+  // The runs begin to differ after event `window.after`, and at the latest in event `window.by`.
   const { firstDifference, window } = divergence;
   const {
     event = window && window.by - window.after === 1 ? window.by : null,
@@ -370,16 +385,16 @@ export function reportChunks(report: Report): Generator<string> {
 function* reportLines({ runs, ...rest }: Report): Generator<string> {
   // Strings in JSON have no line ends, so this text can only be the outermost `runs`.
   const member = '\n  "runs": []';
-  const frame = JSON.stringify({ ...rest, runs: [] }, undefined, 2);
-  const at = frame.lastIndexOf(member);
-  if (runs.length === 0) yield frame;
+  const withoutRuns = JSON.stringify({ ...rest, runs: [] }, undefined, 2);
+  const at = withoutRuns.lastIndexOf(member);
+  if (runs.length === 0) yield withoutRuns;
   else {
-    yield `${frame.slice(0, at)}\n  "runs": [`;
+    yield `${withoutRuns.slice(0, at)}\n  "runs": [`;
     for (const [index, run] of runs.entries()) {
       const text = JSON.stringify(run, undefined, 2).replace(/^/gm, '    ');
       yield index < runs.length - 1 ? `${text},` : text;
     }
-    yield `  ]${frame.slice(at + member.length)}`;
+    yield `  ]${withoutRuns.slice(at + member.length)}`;
   }
 }
 
@@ -443,8 +458,8 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       passing: passing ? { ...passing, chaos: [...passing.chaos], guarantees: { ...passing.guarantees } } : null,
     })),
     coverage: {
-      protocols: coverage.protocols.map(({ reached, never, ...of }) => {
-        return { ...of, reached: Object.fromEntries([...reached].sort()), notReached: [...never] };
+      protocols: coverage.protocols.map(({ reached, never, ...names }) => {
+        return { ...names, reached: Object.fromEntries([...reached].sort()), notReached: [...never] };
       }),
       scenarios: coverage.scenarios.map(({ subject, never }) => ({
         ...scenarioFieldsOf(subject),

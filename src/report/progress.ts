@@ -22,7 +22,7 @@ export class ExplorationProgress {
   readonly #startsMs = new Map<string, number>();
   readonly #ended = { runs: 0, totalMs: 0 };
 
-  /** `seeds` is per scenario; `nowMs` is a clock. */
+  /** `seeds` is per scenario; `forMs` is the time limit (`--for`); `nowMs` is a clock. */
   constructor(
     { seeds, forMs }: { readonly seeds: number | undefined; readonly forMs: number | undefined },
     scenarios: number,

@@ -1,6 +1,8 @@
 /**
  * Replays and shrunk failures as text. The *digest* is a hash of all events of a run, and *checkpoints* are its values
  * along the way. A run *holds* if it has no violation. A *decision* is a random choice that the failure file records.
+ * The *signature* of a violation names the broken rule. The `path` of a result lists the events (steps) that led to the
+ * violation. A `counterexample` is the remainder of a failure after shrinking.
  */
 import type { Replay } from '../failures/replay.ts';
 import type { PathStep } from '../run/index.ts';
@@ -77,6 +79,7 @@ function describeOutcome(replay: Replay): string {
   }
 }
 
+/** The runs are the same up to event `after`, and have diverged by event `by`. */
 function describeRange({ after, by }: NonNullable<Replay['divergence']>): string {
   return by - after === 1 ? `event ${formatCount(by)}` : `between events ${formatCount(after)} and ${formatCount(by)}`;
 }
@@ -123,13 +126,13 @@ function divergenceLines(replay: Replay): string[] {
   if (result.digest === failure.digest) return ['the run is the same, but the checks report something else'];
   if (divergence === undefined)
     return [`at an unknown event: the file has ${failure.checkpoints === undefined ? 'no' : 'wrong'} checkpoints`];
-  const { after, by, hadEnded, steps: now } = divergence;
+  const { after, by, hadEnded, steps: nextSteps } = divergence;
   const sameUpTo = after === 0 ? '' : `; both runs are the same up to event ${formatCount(after)}`;
   if (by - after > 1) return [`between events ${formatCount(after)} and ${formatCount(by)}${sameUpTo}`];
   if (hadEnded) return [`at event ${formatCount(by)}: the recorded run had ended, and this run continues with`];
   return [
     `at event ${formatCount(by)}${sameUpTo}`,
-    now.length === 0 ? 'this run has ended by then' : 'this run continues with',
+    nextSteps.length === 0 ? 'this run has ended by then' : 'this run continues with',
   ];
 }
 
@@ -173,14 +176,14 @@ export function shrinkText(
   { colors, out, file, isInterrupted, changes }: ShrinkTextOptions,
 ): string {
   const { counterexample } = failure;
-  const sizes = counterexample === undefined ? '' : `shrunk in ${pluralize(counterexample.runs, 'run')}`;
+  const effort = counterexample === undefined ? '' : `shrunk in ${pluralize(counterexample.runs, 'run')}`;
   const fileSections = [
     ...section('file', [file === 'new' ? out : `${out} had the same result already`], colors.strong),
     ...section('repeat', [commandLine({ command: 'replay', file: out })], colors.strong),
   ];
   const state = isInterrupted ? 'interrupted: ' : '';
   return [
-    `${colors.strong(result.scenario)}  ${state}${sizes}`,
+    `${colors.strong(result.scenario)}  ${state}${effort}`,
     '',
     ...violationLines(result, colors),
     '',

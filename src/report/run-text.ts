@@ -32,6 +32,7 @@ export interface BatchOutline {
   readonly protocol: string;
   readonly mutant: string | null;
   readonly seeds: readonly string[];
+  /** How its runs differ: by `seed`, or by the disk `sync` after which a node loses power. */
   readonly unit?: BatchUnit;
 }
 

@@ -148,7 +148,7 @@ function unexpectedVerdicts(expect: Expectation, runs: readonly RunResult[], uni
   }));
 }
 
-/** Some run must show each expected finding. */
+/** Some run must show each expected finding (violated rule). */
 function missingViolations(
   names: readonly string[],
   runs: readonly RunResult[],
@@ -176,7 +176,7 @@ function unexpectedViolations(expect: Expectation, runs: readonly RunResult[], u
 
 /** The properties that a run violates, or leaves undecided because it is stuck. */
 export function violatedPropertiesOf({ violations, undecidedClause }: RunResult): readonly string[] {
-  const violated = violations.flatMap(({ property, consequences = [] }) => [property, ...consequences]);
+  const violated = violations.flatMap(({ property, consequences: alsoViolated = [] }) => [property, ...alsoViolated]);
   return undecidedClause === null ? violated : [...violated, undecidedClause.property];
 }
 

@@ -28,7 +28,7 @@ import type { SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown } from '../simulator/index.ts';
 import { SafeDiskReader } from './disk-readers.ts';
 import { FaultBudgetTracker } from './fault-budget.ts';
-import { type Layout, requireUserValue, SetupError, UserCodeError } from './layout.ts';
+import { callUserCodeOrThrow, type Layout, SetupError, UserCodeError } from './layout.ts';
 
 /** An *observation* is a kind of event that nodes report to the checker. Every protocol must report these. */
 const requiredObservations: readonly ObservationName[] = ['broadcast', 'outcome', 'delivered'];
@@ -40,6 +40,7 @@ export function observationsOf({ observes = [] }: SystemUnderTest): ReadonlySet<
 
 export interface CheckerOptions {
   readonly protocol: SystemUnderTest;
+  /** The protocol's nodes for this topology. */
   readonly layout: Layout;
   readonly topology: Topology;
   readonly deadlines: Deadlines;
@@ -51,6 +52,7 @@ export interface CheckerOptions {
   readonly checksLatency: boolean;
   /** After its end, a fault excuses late deliveries for at most this long. */
   readonly recoveryLimitUs?: number;
+  /** `event` gives the number of the simulator's current event. */
   readonly clock: { nowUs(): number; event(): number };
 }
 
@@ -172,7 +174,7 @@ function createProperty(factory: PropertyFactory, context: PropertyContext): Pro
 
 function callOrThrow<Answer>(name: string, call: () => Answer): Answer {
   try {
-    return requireUserValue(call, timeLimitMs);
+    return callUserCodeOrThrow(call, timeLimitMs);
   } catch (error) {
     throw error instanceof UserCodeError ? SetupError.of(`the property ${name} cannot be made`, error) : error;
   }

@@ -159,6 +159,7 @@ function copyOn(
   const { files, inFlight } = disk.unsyncedChanges();
   if (reader === undefined || room === undefined) return [];
   // A retired node never restarts. Its disk may be wiped, and the reader would still give its old answers.
-  const onDisk = !retired && reader.slotOf(room, messageId) !== undefined;
+  const logSlot = retired ? undefined : reader.slotOf(room, messageId);
+  const onDisk = logSlot !== undefined;
   return [{ node: name, onDisk, inMemory: isKnown && state !== 'down', unsynced: files, pendingOperations: inFlight }];
 }

@@ -1,5 +1,5 @@
 /** Describes events, and the reasons why a room makes no progress, in words. */
-import type { Blocker, ClusterStatus, MissingItem } from '../checker/index.ts';
+import type { Blocker, ClusterStatus, MissingStep } from '../checker/index.ts';
 import {
   type AnyPacket,
   type ContractViolation,
@@ -14,12 +14,12 @@ import {
 import { formatDuration, formatShare } from '../scenario/index.ts';
 import type { ClockChange, DiskEvent, TraceEntry } from '../simulator/index.ts';
 
-/** Names a node. Node 0 stands for the environment. */
+/** Names a node. Node 0 stands for no node, in events that concern no single one. */
 export type NameOf = (node: NodeId) => string;
 
 /**
- * Describes one trace entry, without its time. Kinds and names of entries are data of traces: the texts here say what
- * each means.
+ * Describes one trace entry, without its time. Its kind (`what`) and `name` are data of traces: the texts here say what
+ * each means. `other` is the node at the other end of a packet.
  */
 export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
   const node = nameOf(entry.node);
@@ -79,14 +79,17 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     // All faults end.
     case 'heal':
       return 'everything is healed, except retired nodes';
+    // Protocol code breaks a rule of the simulator (the contract), for example by calling `Date.now`.
     case 'violation':
       return (entry.detail as ContractViolation).description;
+    // An observation: a node prints, or reports to the checker what it did, such as `delivered`.
     case 'observe':
       if (entry.name === 'printed') return `${node} ${describeOutput(entry.detail)}`;
       return `${node} reports ${entry.name}${describeReport(entry, nameOf)}`;
   }
 }
 
+/** `inputs` are the arguments of the operation, and `detail` is its error. */
 function describeDiskOperation({ name, detail, inputs: [file] = [] }: TraceEntry, node: string): string {
   const operation = file === undefined ? name : `${name} of ${file}`;
   return `${node}: the disk ${detail === undefined ? `completes a ${operation}` : `fails a ${operation} (${detail})`}`;
@@ -138,6 +141,7 @@ function describeLoss({ name, detail }: TraceEntry, from: string, to: string): s
   const packet = `${describePacket(detail)} from ${from}`;
   if (name === 'drop') return `the network loses ${packet} to ${to}`;
   if (name === 'cut') return `${packet} is lost to a partition on its way to ${to}`;
+  // A grey link is slow and lossy.
   if (name === 'grey-drop') return `the grey link loses ${packet} to ${to}`;
   if (name === 'tail-drop') return `${packet} does not fit into the buffer to ${to}`;
   return `${packet} is lost, because ${to} is down`;
@@ -152,10 +156,11 @@ function describeOutput(detail: unknown): string {
   const [text, kind] = detail as readonly [string, 'note'?];
   const [line = ''] = text.trim().split('\n', 1);
   const shown = truncateText(printable(line), 120);
+  // A note is tutti's own remark about the program.
   return kind === 'note' ? shown : `prints: ${shown}`;
 }
 
-/** A packet's kind and its short fields: `append {room: general, position: 3}`. */
+/** A packet's own `summary` if it has one; otherwise its kind and its fields: `append (room general, term 3)`. */
 function describePacket(packet: unknown): string {
   const { kind, summary, ...rest } = packet as AnyPacket & Record<string, unknown>;
   if (typeof summary === 'string') return summary;
@@ -225,12 +230,13 @@ function truncateText(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
-/** The longest list of names in a message. */
+/** The most node names that one text lists. */
 const maxNamed = 6;
 
 /**
- * Why a room makes no progress: `r2 and r3 are down since 1.2s; c7 lacks general#41`. `awaited` are
- * messages that the room has not accepted yet.
+ * Why a room makes no progress: `r2 and r3 are down since 1.2s; c7 lacks general#41`. `general#41` is the 41st message
+ * of the room. `awaited` are messages that the room has not accepted yet. A blocker is a failure of servers, or a
+ * missing leader.
  */
 export function describeStuckReason(
   room: RoomId,
@@ -239,21 +245,21 @@ export function describeStuckReason(
   nameOf: NameOf,
 ): string {
   const blockers = status.blockersOf(room).map((blocker) => describeBlocker(blocker, nameOf));
-  const missingItem = status.missingItemIn(room, awaited);
-  const missing = missingItem === undefined ? [] : [describeMissing(room, missingItem, nameOf)];
+  const missingStep = status.missingStepIn(room, awaited);
+  const missing = missingStep === undefined ? [] : [describeMissing(room, missingStep, nameOf)];
   if (blockers.length > 0) return [...blockers, ...missing].join('; ');
   const voters = status.votersOf(room);
   const condition = voters.length === 1 ? 'runs' : 'run, and packets pass between them';
   return [`${joinNames(voters, nameOf)} ${condition}`, ...missing].join('; ');
 }
 
-function describeMissing(room: RoomId, missingItem: MissingItem, nameOf: NameOf): string {
-  if ('messageId' in missingItem) {
-    const { messageId, outcome } = missingItem;
+function describeMissing(room: RoomId, missingStep: MissingStep, nameOf: NameOf): string {
+  if ('messageId' in missingStep) {
+    const { messageId, outcome } = missingStep;
     if (outcome === 'refused') return `${messageId} is refused`;
     return `${messageId} is delivered and has no ${outcome === undefined ? '' : 'known '}outcome`;
   }
-  const { client, position, message } = missingItem;
+  const { client, position, message } = missingStep;
   const missing = message === undefined ? `${room}#${position}` : `${message} (${room}#${position})`;
   return client === undefined ? `nobody gets ${missing}` : `${nameOf(client)} lacks ${missing}`;
 }
@@ -263,6 +269,7 @@ function describeBlocker(blocker: Blocker, nameOf: NameOf): string {
   const since = `since ${formatDuration(blocker.sinceUs - (blocker.sinceUs % 1_000))}`;
   if (blocker.kind === 'leaderless') return `shard ${blocker.shard} has no leader ${since}`;
   const { kind, nodes } = blocker;
+  // A late node is paused or slow, or has a faulty disk or clock.
   const how = { down: 'down', late: 'held up', 'cut-off': 'cut off' }[kind];
   return `${joinNames(nodes, nameOf)} ${nodes.length === 1 ? 'is' : 'are'} ${how} ${since}`;
 }

@@ -37,6 +37,7 @@ import { checkDiskReaders } from './disk-readers.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { FinalReadPlan } from './final-read.ts';
 import {
+  callUserCodeOrThrow,
   checkCommands,
   checkNodeNames,
   checkScheduledFaults,
@@ -46,7 +47,6 @@ import {
   layOut,
   nodesByRegionOf,
   type ProtocolUnderTest,
-  requireUserValue,
   resolveOperations,
   SetupError,
   UserCodeError,
@@ -128,7 +128,7 @@ export interface ExecutionOptions {
   /** Called before the first event. */
   readonly onStart?: ((execution: Pick<Execution, 'simulator' | 'diskReaders'>) => void) | undefined;
   /** Keeps the inputs of each process, so that an exhaustive search can recognize equal states. */
-  readonly histories?: boolean;
+  readonly hashesStates?: boolean;
   /** Evaluates the protocol's code again for every process, unless there are too many. */
   readonly isolateProcesses?: boolean;
 }
@@ -230,7 +230,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     reportsReads: observationsOf(protocol).has('readReturned'),
   });
 
-  tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.originUs === undefined) });
+  tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });
   phases.start();
   for (const { description, ...violation } of layout.contractViolations) {
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
@@ -299,7 +299,8 @@ function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): Run
   }
   const protocol = instantiateProtocol(options);
   const topology = topologyOf(scenario, protocol);
-  const layout = layOut(protocol, topology, { atLoad: options.contractViolations ?? [], timeLimitMs: setupMs });
+  const violationsAtLoad = options.contractViolations ?? [];
+  const layout = layOut(protocol, topology, { violationsAtLoad, timeLimitMs: setupMs });
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs });
   checkNodeNames(scenario, layout);
@@ -375,7 +376,7 @@ function checkFaultCounts(faults: readonly FaultRule[], endUs: number): void {
 /** @throws SetupError if a disk reader hangs, throws or violates the contract on the initial files. */
 function createSimulator(
   options: RunOptions,
-  { checkpoints, histories, isolateProcesses = false }: ExecutionOptions,
+  { checkpoints, hashesStates, isolateProcesses = false }: ExecutionOptions,
   parts: {
     readonly plan: RunPlan;
     readonly checking: CheckerWithReaders;
@@ -394,6 +395,7 @@ function createSimulator(
       layout: isIsolated ? instantiatePerProcess(layout.nodes, options, plan.topology) : layout.nodes,
       initialFiles: layout.initialFiles,
       codec: protocol.codec,
+      // Whether the sequence numbers of a room may have gaps.
       positions: protocol.positions,
       observes: observationsOf(protocol),
       // The names of the protocol's coverage points.
@@ -414,12 +416,12 @@ function createSimulator(
       betweenBatches: onProgress && (() => onProgress(parts.onProgress())),
       tracer,
       checkpoints,
-      keepsHistories: histories,
+      keepsHistories: hashesStates,
       order: scenario.order,
       keepGoing,
     });
   try {
-    return requireUserValue(create, setupMs);
+    return callUserCodeOrThrow(create, setupMs);
   } catch (error) {
     if (!(error instanceof UserCodeError)) throw error;
     throw SetupError.of(`a disk reader of ${protocol.name} fails on the initial files`, error);

@@ -1,4 +1,7 @@
-/** Compares the findings of a run with `expect`, which names kinds of findings and properties. */
+/**
+ * Compares the findings of a run (what went wrong) with a scenario's `expect`. That names kinds of findings, such as
+ * `lost`, and the properties that they violate, such as `persisted`.
+ */
 import type { Violation } from '../contract/index.ts';
 import type { Expectation } from '../scenario/index.ts';
 import type { RunResult } from './result.ts';

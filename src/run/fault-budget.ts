@@ -119,7 +119,7 @@ export class FaultBudgetTracker implements Property {
     return this.#inShard(bad, shard).length <= this.#badCopies && this.#votersSurvive(shard, bad);
   }
 
-  holdsBadCopy(node: NodeId): boolean {
+  hasDamagedDisk(node: NodeId): boolean {
     return this.#badReplicas.has(node);
   }
 

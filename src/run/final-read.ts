@@ -35,7 +35,8 @@ export class FinalRead implements Property {
   plan: FinalReadPlan | undefined;
   readonly #context: PostHealContext;
   /**
-   * Includes the reads of the workload: no property waits for them, unless deliveries are checked by sequence number.
+   * Includes the reads of the workload: no property waits for them, unless deliveries are checked by sequence number
+   * (`checksByPosition`).
    */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
   #nextRead = firstReadNumber;
@@ -54,7 +55,7 @@ export class FinalRead implements Property {
   chooseReaders(stuckNodes: readonly NodeId[]): FinalReadPlan['readers'] {
     const { simulator, checker, membership, guarantees, requests } = this.#context;
     const canRead = (node: NodeId) =>
-      !stuckNodes.includes(node) && (simulator.node(node).spec.program?.handles.has('read') ?? true);
+      !stuckNodes.includes(node) && (simulator.node(node).spec.program?.handledRequests.has('read') ?? true);
     const members = finalReads({
       ...membership,
       isNextMessageDue: (room, node) => canRead(node) && membership.isNextMessageDue(room, node),
@@ -90,22 +91,23 @@ export class FinalRead implements Property {
     if (replay === undefined) return false;
     const { simulator, checker, heal } = this.#context;
     const { readers } = this.plan!;
-    const { shown, handles } = simulator.node(replay.node).spec.program!;
+    const { deliveredIds, handledRequests } = simulator.node(replay.node).spec.program!;
     const expected = readers.flatMap(({ room }) =>
       checker.messages!.checker.committed(room).map((id) => ({ room, id })),
     );
-    const deliveredCount = expected.filter(({ room, id }) => shown.get(room)?.has(id)).length;
+    const deliveredCount = expected.filter(({ room, id }) => deliveredIds.get(room)?.has(id)).length;
     if (deliveredCount > replay.deliveredCount) Object.assign(replay, { deliveredCount, advancedUs: simulator.nowUs });
     const isQuiet = simulator.nowUs - replay.advancedUs >= Math.min(replayQuietUs, heal.withinUs);
     if (deliveredCount < expected.length && !isQuiet) return true;
     this.#replay = undefined;
     // The silence of a stuck system says nothing about its history.
-    this.#read(readers.filter(({ room }) => !this.#isStuck || shown.has(room) || handles.has('read')));
+    this.#read(readers.filter(({ room }) => !this.#isStuck || deliveredIds.has(room) || handledRequests.has('read')));
     return true;
   }
 
   /**
-   * Stops waiting. Describes an unanswered read, unless the run had more damage than the protocol claims to survive.
+   * Stops waiting. Describes an unanswered read, unless the run had more damage than the protocol claims to survive
+   * (its `budget`).
    */
   giveUp(): Symptom | undefined {
     const { simulator, requests, budget } = this.#context;
@@ -154,6 +156,7 @@ export class FinalRead implements Property {
     if (this.plan === undefined) this.#forget((read) => read.node === node);
   }
 
+  /** The node is removed for good. */
   retired(node: NodeId): void {
     this.crashed(node);
   }
@@ -169,7 +172,7 @@ export class FinalRead implements Property {
   /** Prefers a program whose other copies have delivered messages. */
   #chooseSpare(): NodeId | undefined {
     const { nodes } = this.#context.simulator;
-    const receiving = nodes.find((node) => node?.spec.program?.shown.size)?.spec.program?.name;
+    const receiving = nodes.find((node) => node?.spec.program?.deliveredIds.size)?.spec.program?.name;
     const spares = nodes.filter((node) => node?.spec.isSpare);
     return (spares.find((node) => node?.spec.program?.name === receiving) ?? spares[0])?.id;
   }

@@ -59,7 +59,7 @@ export interface Layout {
 const emptyLayout = { nodes: [], initialFiles: [], readers: [] };
 
 /**
- * If the protocol broke its contract, the layout has no nodes. `atLoad` are contract violations by its module,
+ * If the protocol broke its contract, the layout has no nodes. `violationsAtLoad` are those of its module code,
  * `timeLimitMs` is the limit of processor time.
  *
  * @throws SetupError when the protocol rejects the topology, or the layout is invalid.
@@ -68,12 +68,14 @@ export function layOut(
   protocol: SystemUnderTest,
   topology: Topology,
   {
-    atLoad = [],
+    violationsAtLoad = [],
     timeLimitMs = 10_000,
-  }: { readonly atLoad?: readonly ContractViolation[]; readonly timeLimitMs?: number } = {},
+  }: { readonly violationsAtLoad?: readonly ContractViolation[]; readonly timeLimitMs?: number } = {},
 ): Layout {
   const raw =
-    atLoad.length > 0 ? { ...emptyLayout, contractViolations: atLoad } : callLayout(protocol, topology, timeLimitMs);
+    violationsAtLoad.length > 0
+      ? { ...emptyLayout, contractViolations: violationsAtLoad }
+      : callLayout(protocol, topology, timeLimitMs);
   const { nodes, contractViolations } = raw;
   if (contractViolations.length > 0)
     return { ...emptyLayout, clients: [], nodeId: () => undefined, contractViolations };
@@ -211,7 +213,7 @@ export function callUserCode<Value>(
 }
 
 /** Like `callUserCode`, but a contract violation is an error too. */
-export function requireUserValue<Value>(code: () => Value, timeLimitMs: number): Value {
+export function callUserCodeOrThrow<Value>(code: () => Value, timeLimitMs: number): Value {
   const { value, contractViolations } = callUserCode(code, timeLimitMs);
   const [violation] = contractViolations;
   if (violation !== undefined) throw new UserCodeError(`it ${violation.description}`, violation.where);
@@ -322,7 +324,7 @@ export function instantiateProtocol(underTest: ProtocolUnderTest): SystemUnderTe
       ? `${protocol.name} cannot be evaluated again`
       : `${protocol.name}'s mutant "${mutant}" cannot be made`;
   try {
-    return requireUserValue(() => instantiate(underTest), timeLimitMs);
+    return callUserCodeOrThrow(() => instantiate(underTest), timeLimitMs);
   } catch (error) {
     throw error instanceof UserCodeError ? SetupError.of(what, error) : error;
   }

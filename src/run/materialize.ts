@@ -21,8 +21,9 @@ export function materialize(options: RunOptions): Schedule {
 
 /** Like `materialize`, for an execution that has recorded its decisions. */
 export function materializeExecution({ simulator, nemesis, operations, chaosEndUs }: Execution): Schedule {
+  // `determined`: choices that followed from the state of the run, such as which node "crash the leader" hit.
   const { recorded = [], determined = [] } = simulator.decisions;
-  // An override with a pattern is recorded once for each decision that it matches. Keep one.
+  // An override fixes a decision. One with a wildcard (`pattern`) is recorded for each match. Keep one.
   const values = new Map(
     [...recorded, ...determined].map(({ decisionId, pattern = decisionId, value }) => [pattern, value]),
   );

@@ -1,6 +1,6 @@
 /** The names that protocols define, for parsing scenarios and for reports. */
 import { commonProperties } from '../checker/index.ts';
-import { counterNames } from '../faults/index.ts';
+import { countedFaultNames } from '../faults/index.ts';
 import type { KnownNames, ProtocolNames } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { topologyOf } from './config.ts';
@@ -14,7 +14,7 @@ export function knownNamesOf(protocols: Iterable<SystemUnderTest>): KnownNames {
   return {
     protocols: new Map(known.map((protocol) => [protocol.name, protocolNamesOf(protocol)])),
     properties: [...new Set(properties.map(({ name }) => name))],
-    counters: counterNames,
+    counters: countedFaultNames,
   };
 }
 

@@ -29,6 +29,7 @@ export function recordPersistence(run: EndedRun, runBaseline: RunBaseline): void
   const baseline = lacksMessages ? baselineOf(run, runBaseline) : undefined;
   for (const [room, read] of messages.finalReads)
     messages.add({ ...read, baseline: baseline && partialRead(baseline, room) });
+  // `pending`: a delivery or a confirmation is still missing.
   if (hasPrograms && messages.checker.pending() !== undefined) recordStored(run);
 }
 
@@ -57,7 +58,7 @@ function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonl
  * the faults: their number decides which ones a bounded history keeps.
  */
 function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
-  const { originUs = 0 } = phases;
+  const { workloadStartUs = 0 } = phases;
   const arrived = new Set(
     [...messages.finalReads].flatMap(([room, { items }]) =>
       messages.checker.committed(room).concat(items.map(({ message }) => message)),
@@ -67,9 +68,9 @@ function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
     operation.kind === 'broadcast' && messages.finalReads.has(operation.room) && !arrived.has(operation.message.id);
   const operations = phases.performedOperations
     .filter(({ operation }) => operation.kind !== 'read' && operation.kind !== 'disconnect' && !isDropped(operation))
-    .map((timed) => ({ ...timed, atUs: timed.atUs - originUs, node: simulator.node(timed.node).name }));
+    .map((timed) => ({ ...timed, atUs: timed.atUs - workloadStartUs, node: simulator.node(timed.node).name }));
   // `defaults`: no seed, so every random choice takes its default value.
-  return { base: 'defaults', overrides: [], operations, healAtUs: phases.finalReadPlan!.atUs - originUs };
+  return { base: 'defaults', overrides: [], operations, healAtUs: phases.finalReadPlan!.atUs - workloadStartUs };
 }
 
 /** Finds only messages that are stored as plain text. */

@@ -128,8 +128,9 @@ export function describeStall(context: PostHealContext, room: RoomId, awaited: r
   const within = `within ${formatDuration(heal.withinUs)} after heal`;
   if (!checker.checksByPosition) return within;
   const state = describeStuckReason(room, awaited, status, (id) => simulator.node(id).name);
-  const item = status.missingItemIn(room, awaited);
-  const namesClient = item !== undefined && 'client' in item && item.client !== undefined;
+  // If `state` already names a client that lacks a message, the pending delivery would repeat that.
+  const step = status.missingStepIn(room, awaited);
+  const namesClient = step !== undefined && 'client' in step && step.client !== undefined;
   const due = namesClient ? undefined : checker.pending();
   return `${within}; ${state}${due === undefined ? '' : `; ${due}`}`;
 }

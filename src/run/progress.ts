@@ -40,8 +40,10 @@ export class ProgressWatch implements Property {
 
   /** The time of the latest progress, rounded up to a call of this method. */
   poll(): number {
-    // The copying of a room to another shard is progress, unless test messages repeat: these are copied too.
-    const isNew = this.#hasNewReport || (this.#checker.checksByPosition && this.#status.lastCopyUs > this.#latestUs);
+    // The copying of a room to another shard is progress. But without checks by position, the run sends test messages
+    // again and again after heal, and these are copied too.
+    const isNew =
+      this.#hasNewReport || (this.#checker.checksByPosition && this.#status.lastCopyToNewShardUs > this.#latestUs);
     this.#hasNewReport = false;
     if (isNew) this.#targetSlots = this.#status.newestSlots();
     if (isNew || this.#isAnyCatchingUp()) this.#latestUs = this.#simulator.nowUs;
@@ -61,6 +63,7 @@ export class ProgressWatch implements Property {
     this.delivered(node, room, position, message);
   }
 
+  /** A replica has recovered the room up to `position`, from a snapshot or its disk. */
   restored(node: NodeId, room: RoomId, position: number): void {
     this.#countOnce(`restored ${node} ${room} ${position}`);
   }

@@ -25,7 +25,7 @@ const finalSilenceUs = 100_000;
 
 export interface QuiescenceOptions {
   readonly simulator: Simulator;
-  /** Kinds of packets; undefined: every kind may be a heartbeat. */
+  /** The kinds of packets that count as heartbeats; undefined: every kind may be a heartbeat. */
   readonly heartbeats: readonly string[] | undefined;
   readonly maxQuietPeriodUs: number;
   /** The last index of a node's log. It grows even if compaction keeps the disk small. */
@@ -37,7 +37,8 @@ export class QuiescenceWatch {
   readonly quietPeriodUs: number;
   readonly #options: QuiescenceOptions;
   readonly #servers: { readonly id: NodeId; sizeBytes: number; logLength: number }[];
-  readonly #firstEvent: number;
+  /** The number of events in the run before this watch began. */
+  readonly #eventsBeforeWatch: number;
   #activity: Activity | undefined;
   #quietSince: { readonly atUs: number; readonly event: number };
   #areTimersStopped = false;
@@ -51,7 +52,7 @@ export class QuiescenceWatch {
         : [{ id: node.id, sizeBytes: node.disk.sizeBytes, logLength: logLengthOf(node.id) }],
     );
     this.quietPeriodUs = Math.min(maxQuietPeriodUs, 2 * simulator.longestTimerUs);
-    this.#firstEvent = simulator.events;
+    this.#eventsBeforeWatch = simulator.events;
     this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
     simulator.watchPackets((from, to, kind) => this.#onPacket(from, to, kind));
   }
@@ -70,8 +71,9 @@ export class QuiescenceWatch {
   get isQuiet(): boolean {
     const { nowUs, events } = this.#options.simulator;
     const { atUs, event } = this.#quietSince;
-    const share = Math.max(minEvents, Math.floor(this.#firstEvent / eventsDivisor));
-    return nowUs - atUs > this.quietPeriodUs || events - event >= Math.min(maxEvents, share + event - this.#firstEvent);
+    const baseEvents = Math.max(minEvents, Math.floor(this.#eventsBeforeWatch / eventsDivisor));
+    const requiredEvents = Math.min(maxEvents, baseEvents + event - this.#eventsBeforeWatch);
+    return nowUs - atUs > this.quietPeriodUs || events - event >= requiredEvents;
   }
 
   stopTimers(): void {
@@ -83,6 +85,7 @@ export class QuiescenceWatch {
     return this.#areTimersStopped;
   }
 
+  /** Whether the traffic has died out. `lastArrivalUs` is when the last packet in flight arrives. */
   get isQuiescent(): boolean {
     const { nowUs, lastArrivalUs } = this.#options.simulator;
     return this.#areTimersStopped && nowUs > Math.max(lastArrivalUs, this.#quietSince.atUs + finalSilenceUs);

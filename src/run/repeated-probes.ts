@@ -62,7 +62,7 @@ export class RepeatedProbes implements Probes {
 
   start(): void {
     const { simulator, membership, checker, heal } = this.#context;
-    const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handles.has('broadcast') ?? true;
+    const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handledRequests.has('broadcast') ?? true;
     for (const [room, nodes] of currentMembers(membership)) {
       // A fault may have lost a request to join.
       const members = nodes
@@ -99,6 +99,7 @@ export class RepeatedProbes implements Probes {
         : messages?.hasFaults
           ? [...state.cannotSend, ...state.cannotReceive]
           : [];
+      // The checker of messages expects no deliveries to a client that is leaving.
       for (const { node, room } of new Set(stuck)) messages?.add({ type: 'leaving', node, room });
     }
     return rooms[0] && this.#symptomOf(rooms[0]);
@@ -156,6 +157,7 @@ export class RepeatedProbes implements Probes {
   #pendingRooms(): readonly RoomState[] {
     const { checker, budget } = this.#context;
     return [...this.#rooms].flatMap(([room, all]) => {
+      // The fault `budget` excuses a client if more damage than the system claims to survive affects it.
       const members = all.filter(
         ({ node }) => checker.isNextMessageDue(room, node) && !budget.excuses({ nodes: [node], room }),
       );
@@ -204,6 +206,6 @@ function acceptsNothing({ senders, cannotSend }: RoomState): boolean {
 }
 
 /** The id of a message, without the round if it is a repeated probe. */
-export function withoutRound(messageId: MessageId): MessageId {
+export function withoutProbeRound(messageId: MessageId): MessageId {
   return messageId.replace(/^(probe-.*)\.\d+$/, '$1');
 }

@@ -11,12 +11,15 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
 /**
  * Something that the scenario requires and this seed did not show.
  *
- * - `fault`: a rule of the fault plan never happened.
+ * - `deliveries`: no message was delivered.
+ * - `persistence`: a server restarted, but nothing could show whether messages survived.
+ * - `fault`: an entry of the scenario's `faults` never happened.
  * - `random-fault`: a fault of another section never happened, such as `network.loss`.
  * - `trigger`: the event that ends a `hold` fault (which delays packets) never happened.
  * - `sometimes`: a coverage point of the protocol was never reached.
  * - `refused`: too many messages were refused.
- * - `at-least`: a count that each seed must reach, or a share of seeds if `ofPpm` is below 1,000,000.
+ * - `at-least`: a count that each seed must reach, or a share of seeds if `ofPpm` (parts per million) is below
+ *   1,000,000.
  *
  * All kinds except `at-least` count over all seeds of the scenario together.
  */
@@ -36,11 +39,12 @@ export interface UnmetExpectation {
   readonly ofPpm: number;
 }
 
-/** One event that led to a violation. */
+/** One event that led to a violation: a line of its timeline (`path`). */
 export interface PathStep {
   readonly atUs: number;
   readonly event: number;
   readonly text: string;
+  /** Why the line is highlighted. */
   readonly mark: 'fault' | 'violation' | undefined;
   /** In a timeline, the event as the trace describes it. */
   readonly detail?: string;
@@ -82,6 +86,7 @@ export type FailureReport = Pick<
   'verdict' | 'reason' | 'stuck' | 'violations' | 'path' | 'moment' | 'counts' | 'guarantees'
 >;
 
+/** Moves the first finding (a violation) of `leadingKind`, such as `not-delivered`, to the front. */
 export function withKindFirst<Finding extends Pick<Violation, 'kind'>>(
   findings: readonly Finding[],
   leadingKind: Violation['kind'],
@@ -109,7 +114,7 @@ export type StuckCause =
   // A room accepts no test message after all faults have ended.
   | 'probe-unaccepted'
   | 'read-unanswered'
-  // The read at the end of the run does not complete.
+  // The read-back, which reads the stored messages at the end of the run, does not complete.
   | 'read-back-short';
 
 export interface Stuck {
@@ -134,7 +139,9 @@ export interface RunResult {
   readonly guarantees: Guarantees;
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
   readonly deliveryDeadlineUs: number | null;
+  /** How many messages were sent and confirmed, and how many showed each anomaly, such as a loss. */
   readonly counts: MessageCounts;
+  /** Whether the run tested that messages survive a restart, or why not. */
   readonly persistence: Persistence;
   /** Why the run is stuck or vacuous; null otherwise. */
   readonly reason: string | null;
@@ -153,12 +160,14 @@ export interface RunResult {
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
-  /** Messages of the workload, without the test messages after the faults. */
+  /** How many messages the workload sent, without the test messages after the faults. */
   readonly broadcasts: number;
   readonly deliveries: number;
+  /** How many sends were confirmed, were rejected, or ended without the sender learning which. */
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
+  /** How often each coverage point (a marked place in the protocol's code) was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */
   readonly neverReached: readonly string[];
@@ -171,10 +180,11 @@ export interface RunResult {
   readonly latencyUs: Percentiles;
   /** How often clients were disconnected and missed something, and how long it took them to catch up. */
   readonly reconnects: Percentiles & { readonly count: number };
-  /** The scenario that `chaos` drew for this seed, as the data of a file. Null without `chaos`. */
+  /** The scenario that `chaos` generated for this seed, as the data of a file. Null without `chaos`. */
   readonly drawn: Readonly<Record<string, unknown>> | null;
   /** Checks that were not possible, and why. */
   readonly notChecked: readonly string[];
+  /** Remarks for the report that do not affect the verdict. */
   readonly notes: readonly string[];
   /** The timeline of the first violation, or of a stuck run. */
   readonly path: readonly PathStep[];

@@ -15,7 +15,7 @@ import { FinalRead, type FinalReadPlan } from './final-read.ts';
 import { type PostHealContext, type Probes, probeGapUs, SingleProbes } from './probes.ts';
 import { ProgressWatch } from './progress.ts';
 import { QuiescenceWatch } from './quiescence.ts';
-import { RepeatedProbes, withoutRound } from './repeated-probes.ts';
+import { RepeatedProbes, withoutProbeRound } from './repeated-probes.ts';
 import type { Requests } from './requests.ts';
 import { awaitStartup, waitingNodes } from './startup.ts';
 import { StuckDiagnosis, type StuckReason, type Symptom } from './stuck.ts';
@@ -58,7 +58,7 @@ export class RunPhases {
   /** Defined once the run is stuck. */
   stuck: StuckReason | undefined;
   /** The start of the workload. Times of scenarios and schedules count from it. Undefined while programs start up. */
-  originUs: number | undefined;
+  workloadStartUs: number | undefined;
   /** Whether all pending deliveries and answers have arrived or timed out. */
   isFinished = false;
   readonly #options: RunPhasesOptions;
@@ -83,10 +83,11 @@ export class RunPhases {
       isNextMessageDue: (room, client) => checker.isNextMessageDue(room, client),
     };
     const context = { ...options, membership };
+    // `checksByPosition`: the checker follows the sequence numbers of each room's messages, and not only their ids.
     const probes = checker.checksByPosition ? new SingleProbes(context) : new RepeatedProbes(context);
     // While probes repeat, they must not extend their own time limit.
     const identify = (messageId: string) =>
-      messageId !== withoutRound(messageId) && probes.isPending ? withoutRound(messageId) : messageId;
+      messageId !== withoutProbeRound(messageId) && probes.isPending ? withoutProbeRound(messageId) : messageId;
     this.#requests = requests;
     this.#probes = probes;
     this.#finalRead = new FinalRead(context);
@@ -140,24 +141,24 @@ export class RunPhases {
 
   #scheduleChaos(): void {
     const { simulator, nemesis, operations, chaosEndUs } = this.#options;
-    const originUs = simulator.nowUs;
-    this.originUs = originUs;
-    simulator.schedule(originUs, () => {
+    const workloadStartUs = simulator.nowUs;
+    this.workloadStartUs = workloadStartUs;
+    simulator.schedule(workloadStartUs, () => {
       this.#bootNewNodes();
-      nemesis.start(originUs);
-      this.#scheduleFrom(0, originUs);
+      nemesis.start(workloadStartUs);
+      this.#scheduleFrom(0, workloadStartUs);
     });
     const lastUs = operations.at(-1)?.atUs ?? 0;
-    simulator.schedule(originUs + Math.max(chaosEndUs, lastUs), () => this.#heal());
+    simulator.schedule(workloadStartUs + Math.max(chaosEndUs, lastUs), () => this.#heal());
   }
 
-  #scheduleFrom(first: number, originUs: number): void {
+  #scheduleFrom(first: number, workloadStartUs: number): void {
     const { operations, simulator } = this.#options;
     const timed = operations[first];
     if (timed === undefined) return;
-    simulator.schedule(originUs + timed.atUs, () => {
+    simulator.schedule(workloadStartUs + timed.atUs, () => {
       this.#requests.perform(timed.node, timed.operation);
-      this.#scheduleFrom(first + 1, originUs);
+      this.#scheduleFrom(first + 1, workloadStartUs);
     });
   }
 
@@ -237,6 +238,7 @@ export class RunPhases {
     const { checker, budget } = this.#options;
     if (checker.checksByPosition || budget.isExceeded || this.#stranded !== undefined) return undefined;
     const owed = checker.messages?.owed();
+    // `at` is the event that proves a violation. A message that may still arrive has none.
     const hasFailed = owed?.at !== undefined || checker.hasViolation || checker.messages?.checker.hasViolation;
     return hasFailed ? undefined : owed;
   }
@@ -245,6 +247,7 @@ export class RunPhases {
     const { simulator, heal } = this.#options;
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
       if (heal.mode === 'core') this.#crashPartlyCutOff();
+      // The replay: a spare client has booted, and receives the history of its rooms.
       if (this.#finalRead.pollReplay()) this.#markProgress(simulator.nowUs);
       if (!this.#isPending()) {
         this.#nextPhase();
@@ -363,7 +366,7 @@ export class RunPhases {
     this.#pollQuiescence(
       new QuiescenceWatch({
         simulator,
-        heartbeats: status.isRoomAwaited ? undefined : protocol.heartbeats,
+        heartbeats: status.isAbsentRoomRequested ? undefined : protocol.heartbeats,
         maxQuietPeriodUs: heal.withinUs,
         logLengthOf: (node) => status.logLengthOf(node),
       }),
@@ -404,7 +407,7 @@ export class RunPhases {
 export interface CoreOptions {
   readonly simulator: Pick<Simulator, 'nodes' | 'decisions' | 'disks'>;
   readonly status: Pick<ClusterStatus, 'isHealthy' | 'isQuorum'>;
-  readonly budget: Pick<FaultBudgetTracker, 'holdsBadCopy'>;
+  readonly budget: Pick<FaultBudgetTracker, 'hasDamagedDisk'>;
 }
 
 /**
@@ -435,7 +438,7 @@ function excludedFromShard(shard: number, options: CoreOptions): readonly NodeId
     node?.spec.role === 'replica' && (node.spec.shard ?? 1) === shard ? [node] : [],
   );
   const remaining = replicas.filter(({ retired }) => !retired).map(({ id }) => id);
-  let core = remaining.filter((id) => !budget.holdsBadCopy(id));
+  let core = remaining.filter((id) => !budget.hasDamagedDisk(id));
   if (!status.isQuorum(core, shard)) return [];
   const unhealthy = remaining.filter((id) => !isHealthy(id, options));
   const healthy = remaining.filter((id) => !unhealthy.includes(id)).reverse();

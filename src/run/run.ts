@@ -117,6 +117,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
     notChecked: checker.notChecked,
+    // The caller fills this in if the scenario was generated at random.
     drawn: null,
     notes: [
       ...unusedNotes(scenario, options.protocol, simulator.nodes),
@@ -136,6 +137,7 @@ function statedDeadlineOf({ scenario: { deadlines }, checker, protocol }: Execut
   return { checkedUs: null, notes: [note] };
 }
 
+/** `quantile` takes parts per million. */
 function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
@@ -172,6 +174,7 @@ export function causesOf(
     nodes: [],
     event: result.events,
     atUs: result.virtualUs,
+    // The message that a client waited for while later ones got through, and the end of that wait.
     ...result.stuck?.stranded,
   };
   const finding = violation ?? (result.undecidedClause === null ? undefined : end);
@@ -185,7 +188,8 @@ export function causesOf(
     finding: violation ?? { ...end, nodes: stuckNodes },
     entries,
     damage,
-    needsAllFaults: options.schedule.base === 'defaults' || options.schedule.faults !== undefined,
+    // A replayed list of faults is shown in full.
+    showsAllFaults: options.schedule.base === 'defaults' || options.schedule.faults !== undefined,
     nameOf: (id) => nodes[id]?.name ?? 'the environment',
     isClient: (id) => nodes[id]?.spec.role === 'client',
   });

@@ -80,7 +80,7 @@ function isEndless({ property, clause }: Violation): boolean {
 function findFirstDifference(options: RunOptions, isShared: boolean): FirstDifference | undefined {
   const executeWith = (isolateProcesses: boolean) => (executionOptions: ExecutionOptions) =>
     execute(options, { ...executionOptions, isolateProcesses });
-  const view = divergenceView(executeWith(false), executeWith(isShared));
+  const view = firstDivergence(executeWith(false), executeWith(isShared));
   if (view === undefined) return undefined;
   const { event } = view;
   const first = view.first.get(event) ?? [];
@@ -128,7 +128,7 @@ const maxTracedEvents = 4096;
  * equal, or the difference does not show again. `around` is how many events to describe on each
  * side.
  */
-export function divergenceView(one: Execute, other: Execute, around = 0): DivergenceView | undefined {
+export function firstDivergence(one: Execute, other: Execute, around = 0): DivergenceView | undefined {
   const both = (traced: (executed: Execute) => WindowTrace) => [traced(one), traced(other)] as const;
   let window: EventWindow | undefined = { after: 0, by: Number.POSITIVE_INFINITY };
   while (window !== undefined && window.by - window.after > maxTracedEvents) {

@@ -20,6 +20,7 @@ export function awaitStartup(
   // The incarnation of a node counts its boots.
   const waiting = waitingNodes(simulator).map((node) => ({ node, incarnation: node.incarnation }));
   const startUs = simulator.nowUs;
+  // `diagnosis` finds out why a run is stuck. Exits before this call do not count towards a crash loop.
   diagnosis.onProgress();
   const poll = () => {
     const waitedUs = simulator.nowUs - startUs;

@@ -1,4 +1,7 @@
-/** Observers that measure a run for its report. They check nothing. */
+/**
+ * Observers that measure a run for its report. They get its events through `Property`, the interface of the checks, but
+ * check nothing.
+ */
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../contract/index.ts';
 import { isProbe } from '../workload/index.ts';
 import { Histogram } from './result.ts';
@@ -9,6 +12,7 @@ export class Statistics implements Property {
   deliveries = 0;
   readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
   readonly latenciesUs = new Histogram();
+  /** How often each coverage point was reached. */
   readonly sometimesCounts = new Map<string, number>();
   readonly #requestedUs = new Map<MessageId, number>();
   readonly #outcomeOf = new Map<MessageId, Outcome>();

@@ -59,7 +59,10 @@ export class StuckDiagnosis {
     return looping && crashLoopOf(looping);
   }
 
-  /** `owed` has not arrived for `waitedUs`, in which no fault happened and no new message was sent. */
+  /**
+   * A message is *stranded* if only a later one gets it moving. The message of the finding, or its confirmation, has
+   * not arrived for `waitedUs`, in which no fault happened and no new message was sent.
+   */
   explainStranded({ messageId, clause, nodes: [node = 0] }: MessageFinding, waitedUs: number): StuckReason {
     const { events: event, nowUs: atUs } = this.#simulator;
     // `unresolved`: the node is the sender.
@@ -90,12 +93,13 @@ export class StuckDiagnosis {
     if (looping !== undefined) return crashLoopOf(looping);
     const clients = this.#programs.filter(({ id }) => nodes.includes(id));
     const suspects = [...clients, ...this.#programs.filter(({ isClient }) => !isClient)];
-    // If the clients have got messages (`shown`), the system works without the unknown host.
-    const hasWorked = clients.every(({ status }) => status.shown.size > 0);
+    // If the clients have got messages, the system works without the unknown host.
+    const hasWorked = clients.every(({ status }) => status.deliveredIds.size > 0);
     const misconfigured = hasWorked ? undefined : suspects.find(({ status }) => status.unknownHosts.size > 0);
     if (misconfigured !== undefined) {
       return { cause: 'unknown-host', nodes: [misconfigured.id], reason: unknownHostsOf([misconfigured]).join('; ') };
     }
+    // `not-resubscribed`: a client lost its subscription to a room, and did not subscribe again.
     return (cause === 'not-resubscribed' ? undefined : this.#findDeadConnection(suspects)) ?? findExit(suspects);
   }
 

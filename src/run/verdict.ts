@@ -14,6 +14,7 @@ interface VerdictInput {
   readonly limit?: string | undefined;
   /** The reason why the run is stuck, if it is. */
   readonly stuck: string | undefined;
+  /** The rule of a property that a stuck run could not check. */
   readonly undecidedClause?: RunResult['undecidedClause'];
   readonly unmet: readonly UnmetExpectation[];
   readonly expect: Expectation;
@@ -45,8 +46,9 @@ function isExpected(verdict: Verdict, run: VerdictInput): boolean {
   return findingsOf(run).length > 0 ? unexpectedFindings(expect, run).length === 0 : verdict === expect.kind;
 }
 
+/** `ofPpm` is the share of seeds that must meet an expectation, in parts per million. */
 const allSeedsPpm = 1_000_000;
-/** The share of seeds that must meet an expectation, if one seed is enough. */
+/** One seed is enough. */
 const anySeedPpm = 0;
 
 /** The counts of a run that are compared with the scenario's expectations. */

@@ -227,7 +227,7 @@ class SectionChecker {
 /** A target and its path in the entry. */
 export type LocatedTarget = readonly [target: Target, at: Path];
 
-/** The targets of a fault, and the clients of `gatewayOf`. */
+/** The targets of a fault, and the clients of `gatewayOf` (the server that a client is connected to). */
 export function targetsOf(action: FaultAction): readonly LocatedTarget[] {
   return directTargetsOf(action).flatMap(withClient);
 }

@@ -55,10 +55,11 @@ const quantiles: z.ZodType<LatencyPlan> = mapping({
 
 /** One of these names, or quantiles. */
 function latencyOf(names: readonly string[]): z.ZodType<LatencyPlan> {
-  const shape = keyword(names, ', or { p50, p90, p99, max }');
-  return oneOf<LatencyPlan>([shape, quantiles], (value) => (isMapping(value) ? quantiles : shape));
+  const preset = keyword(names, ', or { p50, p90, p99, max }');
+  return oneOf<LatencyPlan>([preset, quantiles], (value) => (isMapping(value) ? quantiles : preset));
 }
 
+/** `server` selects all nodes except clients, and `node` selects all. */
 const nodeGroups: ReadonlyMap<string, RegionMember> = new Map<string, RegionMember>([
   ['replicas', { kind: 'all', role: 'replica' }],
   ['gateways', { kind: 'all', role: 'gateway' }],
@@ -73,7 +74,7 @@ export const nodeGroupWords: readonly string[] = [...nodeGroups.keys()];
 export const regionRemedy = `nodes of a region are written r1, c1..c20 or ${nodeGroupWords.join(', ')} (all that no other region names)`;
 const maxNodesPerRange = 100_000;
 
-const member = scalar<RegionMember>(
+const regionMember = scalar<RegionMember>(
   (value) => {
     if (typeof value !== 'string')
       return { problem: `expected a node's name, found ${quoteValue(value)}`, remedy: regionRemedy };
@@ -91,7 +92,7 @@ const member = scalar<RegionMember>(
 /** `network.regions`: nodes of each region, and latencies between regions. */
 function regionsSchema(latency: z.ZodType<LatencyPlan>) {
   const region = mapping({
-    nodes: list("nodes' names", member).describe('Nodes in this region: r1, c1..c20, clients.'),
+    nodes: list("nodes' names", regionMember).describe('Nodes in this region: r1, c1..c20, clients.'),
     to: mapOf('regions', latency).prefault({}).describe('Latency to other regions. Default: wan.'),
   });
   return mapOf('regions', region).transform((input, context): readonly RegionPlan[] => {
@@ -298,7 +299,10 @@ export const clocksSchema = mapping({
     .describe('Largest drift of a clock, fast or slow.'),
 }).transform((input) => ({ skewUs: input.skew, driftPpm: input.drift }));
 
-/** `limits:` — the limits that end a run. */
+/**
+ * `limits:` — the limits that end a run. A `handler` is one call into the protocol's code, such as for a packet or a
+ * timer.
+ */
 export const limitsSchema = mapping({
   events: count(1, 1_000_000_000).prefault(20_000_000).describe('Largest number of events.'),
   virtual: quantity(duration).prefault('30m').describe('Longest virtual time.'),

@@ -1,6 +1,7 @@
 /**
  * The expectations of a scenario: rare events that must happen (`sometimes:`), minimum counts of faults (`atLeast:`)
- * and the verdict (`expect:`). Any name is accepted here, because the valid names depend on the protocol.
+ * and the verdict (`expect:`). Any name is accepted here, because the valid names depend on the protocol. A *property*
+ * is a guarantee that is checked, such as `persisted`. A *finding* is one way to break it, such as `lost`.
  */
 import type { z } from 'zod';
 import { findingKinds } from '../contract/index.ts';
@@ -9,6 +10,7 @@ import type { AtLeast, Expectation } from './types.ts';
 import { share } from './units.ts';
 import { quoteValue } from './wording.ts';
 
+/** `ofPpm` is the share of seeds that must reach the count, in parts per million. `share.max` is 100%. */
 const inEverySeed: z.ZodType<AtLeast> = count(0, 1_000_000_000).transform((least) => ({
   count: least,
   ofPpm: share.max,

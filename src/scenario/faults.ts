@@ -1,7 +1,8 @@
 /**
  * The `faults:` section of a scenario. Each verb (`crash`, `partition`, …) has one schema in the tables below. A
  * *target* is the nodes that a fault hits, and a *cut* is the shape of a partition. A run is vacuous if too little
- * happened in it to mean anything.
+ * happened in it to mean anything. The *chaos* is the phase of a run in which faults happen. A *handler* is the code
+ * that a process runs for one packet, timer or other event.
  */
 import { NEVER, z } from 'zod';
 import { atLeastSchema } from './expect.ts';
@@ -159,7 +160,7 @@ type FieldsOf<Verb, Action = FaultAction> = Action extends { readonly verb: infe
     : never
   : never;
 
-/** Defines one verb: the schema of its own key, the schemas of its other keys, and how they map to a fault. */
+/** Defines a verb. `own` is the schema of its value, `shape` has the other keys, and `read` builds the fault. */
 function fault<const Verb extends FaultAction['verb'], Own extends z.ZodType, Shape extends z.core.$ZodShape>(
   verb: Verb,
   own: Own,
@@ -230,6 +231,7 @@ const programFaults: VerbSchemas<FaultRule> = new Map([
   ),
 ]);
 
+/** A user is the simulated person who operates a client. "For programs": not for a protocol on tutti's own API. */
 const clientFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'disconnect',
@@ -390,6 +392,7 @@ const diskFaults: VerbSchemas<FaultRule> = new Map([
     'rot',
     targetSchema.describe('Bits flip in one byte of one stored file.'),
     {
+      // The fault budget is the damage that a protocol claims to survive. A batch is the data of one sync.
       spares: keyword<RotExemption>(['budget', 'last-batch', 'nothing'])
         .prefault('budget')
         .describe('Data that does not rot: what the fault budget protects, the last synced batch, or nothing.'),

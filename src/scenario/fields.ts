@@ -1,6 +1,7 @@
 /**
  * Building blocks of the scenario schema. zod provides structure, defaults and the JSON Schema for editors. Each block
- * has its own error messages, so that users never see zod's.
+ * has its own error messages, so that users never see zod's. An *issue* is one validation error: its `problem`, and
+ * advice on how to fix it (`remedy`).
  */
 import { z } from 'zod';
 import { type Issue, type QuantityKind, type ReadResult, readCountRange, readQuantity, readRange } from './units.ts';
@@ -78,7 +79,10 @@ export function sortedKeys(value: object): readonly string[] {
   return Object.keys(value).sort();
 }
 
-/** A value that can be written in several ways. `pick` chooses one by the value, and only its issues are reported. */
+/**
+ * A value that can be written in several ways. `pick` chooses one by the value, and only its issues are reported. If
+ * none fits, `pick` returns an issue, in which `at` names the wrong key.
+ */
 export function oneOf<Value>(
   schemas: readonly z.ZodType<Value>[],
   pick: (value: unknown) => z.ZodType<Value> | (Issue & { readonly at?: string }),
@@ -166,6 +170,7 @@ export function textMatching(noun: string, pattern: RegExp) {
   );
 }
 
+/** A number with a unit, such as `5ms` or `4KiB`. */
 export function quantity(kind: QuantityKind) {
   return scalar((value) => readQuantity(kind, value), unitJson(kind, false));
 }
@@ -183,7 +188,7 @@ export function countRange() {
   });
 }
 
-/** The JSON Schema of the input, without `$schema`. */
+/** The JSON Schema of a value as the user writes it, without `$schema`. */
 export function jsonSchemaOf(schema: z.ZodType): JsonSchema {
   const { $schema, $defs, ...rest } = z.toJSONSchema(schema, { io: 'input' });
   Object.assign(definitions, $defs);
@@ -211,12 +216,12 @@ function unitJson(kind: QuantityKind, range: boolean): JsonSchema {
   return { anyOf: [{ const: 0 }, { type: 'string', pattern: range ? `^${one}(\\.\\.${one})?$` : `^${one}$` }] };
 }
 
-/** Schemas of whole entries, by verb. */
+/** Schemas of whole list entries, by verb: the key that names the entry's action. */
 export type VerbSchemas<Entry> = ReadonlyMap<string, z.ZodType<Entry>>;
 
 /**
- * An entry of `faults` or `operations`: a mapping with exactly one verb, such as `crash`. `noun` includes its article:
- * `a fault`.
+ * An entry of `faults` or `operations` (actions of clients): a mapping with exactly one verb, such as `crash`. `noun`
+ * includes its article: `a fault`.
  */
 export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
   const words = [...verbs.keys()];

@@ -1,3 +1,5 @@
+/** Scenario files: the YAML that describes the programs, topology, workload and faults of a run. */
+
 export { allowedClasses, faultClasses } from './chaos.ts';
 export type { KnownNames, ParseOptions, ProtocolNames, SettingBounds } from './check-names.ts';
 export { targetsOf, triggerEventsOf, triggerTargetsOf } from './checks.ts';

@@ -7,7 +7,7 @@ import { checkSections } from './checks.ts';
 import { errorAt, type ScenarioError, sortErrors } from './errors.ts';
 import { faultSchema } from './faults.ts';
 import { applyOverrides } from './overrides.ts';
-import { completePrograms, programsProtocol, resolveTargets, withProgramNodes } from './programs.ts';
+import { completePrograms, expandProgramsInRegions, programsProtocol, resolveTargets } from './programs.ts';
 import { fileSchema, sections } from './schema.ts';
 import { describeIssues } from './schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from './source.ts';
@@ -69,7 +69,7 @@ export function parseScenario(
   const name = whole.data.name ?? nameFromFile(file);
   const { programs = [], summary = '' } = whole.data;
   const faults = parts.faults.filter((rule) => rule !== undefined);
-  const network = withProgramNodes(whole.data.network, programs);
+  const network = expandProgramsInRegions(whole.data.network, programs);
   const isDeliveryStated = source.has(['deadlines', 'delivery']);
   const deadlines = { ...whole.data.deadlines, ...(isDeliveryStated && { isDeliveryStated }) };
   return {

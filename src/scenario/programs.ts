@@ -154,7 +154,7 @@ export function wordOf(target: Target): string | undefined {
 }
 
 /** In regions, the name of a program means all its copies. */
-export function withProgramNodes(network: NetworkPlan, programs: readonly ProgramPlan[]): NetworkPlan {
+export function expandProgramsInRegions(network: NetworkPlan, programs: readonly ProgramPlan[]): NetworkPlan {
   const nodesOf = (name: string) => programs.find((program) => program.name === name)?.nodes ?? [name];
   const regions = network.regions.map((region) => ({
     ...region,

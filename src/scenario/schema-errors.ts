@@ -42,7 +42,8 @@ function unknownKey(path: Path, allowed: readonly string[], source: SourceDocume
     );
   }
   const remedy = `keys here are ${allowed.join(', ')}`;
-  if (location.line === 0) {
+  const isFromCommandLine = location.line === 0;
+  if (isFromCommandLine) {
     const suggestion = suggestSettingPath(path);
     const hint = suggestion === undefined ? '' : `; did you mean "${suggestion}"?`;
     return errorAt(location, `unknown path "${path.join('.')}"${hint}`, remedy);

@@ -33,7 +33,7 @@ export class SourceDocument {
   /** Offsets of lines. The parser's own count is wrong after syntax errors. */
   readonly #lines: readonly number[];
   /** YAML nodes that came from the command line, with the option that set them. */
-  readonly #origins = new Map<unknown, string>();
+  readonly #cliOptions = new Map<unknown, string>();
   readonly #aliases: ReadonlyMap<Alias, AliasTarget>;
 
   constructor(file: string, text: string, document: Document) {
@@ -71,11 +71,12 @@ export class SourceDocument {
     });
   }
 
-  setOrigin(node: unknown, origin: string): void {
-    this.#origins.set(node, origin);
+  /** Records the command-line option that set a node. Errors name the option in place of a file and line. */
+  setOrigin(node: unknown, option: string): void {
+    this.#cliOptions.set(node, option);
   }
 
-  /** The position of a value, or of the nearest parent in the file. */
+  /** The location of a value. For a missing value, that of its nearest parent. */
   locationOf(path: Path): SourceLocation {
     return this.#locate(path, false);
   }
@@ -112,37 +113,37 @@ export class SourceDocument {
     return isNode(node) ? node : undefined;
   }
 
-  #locate(path: Path, key: boolean): SourceLocation {
-    let raw: unknown = this.document.contents;
-    let node = this.#resolveAlias(raw);
+  #locate(path: Path, pointsAtKey: boolean): SourceLocation {
+    let nodeOrAlias: unknown = this.document.contents;
+    let node = this.#resolveAlias(nodeOrAlias);
     let location = this.#startOf(node) ?? this.locationAt(0);
     for (const [index, step] of path.entries()) {
       if (isMap(node)) {
         const pair = pairOf(node, step);
         if (pair === undefined) return location;
-        raw = pair.value;
-        const ofKey = this.#originOf(raw) ?? this.#startOf(pair.key);
-        const wantsKey = (key && index === path.length - 1) || !hasValue(raw);
-        location = (wantsKey ? undefined : this.#startOf(raw)) ?? ofKey ?? location;
+        nodeOrAlias = pair.value;
+        const keyLocation = this.#cliLocationOf(nodeOrAlias) ?? this.#startOf(pair.key);
+        const wantsKey = (pointsAtKey && index === path.length - 1) || !hasValue(nodeOrAlias);
+        location = (wantsKey ? undefined : this.#startOf(nodeOrAlias)) ?? keyLocation ?? location;
       } else if (isSeq(node) && typeof step === 'number' && step < node.items.length) {
-        raw = node.items[step];
-        location = this.#startOf(raw) ?? location;
+        nodeOrAlias = node.items[step];
+        location = this.#startOf(nodeOrAlias) ?? location;
       } else {
         return location;
       }
-      node = this.#resolveAlias(raw);
+      node = this.#resolveAlias(nodeOrAlias);
     }
     return location;
   }
 
-  #originOf(node: unknown): SourceLocation | undefined {
-    const origin = this.#origins.get(node);
-    return origin === undefined ? undefined : { file: origin, line: 0, column: 0 };
+  #cliLocationOf(node: unknown): SourceLocation | undefined {
+    const option = this.#cliOptions.get(node);
+    return option === undefined ? undefined : { file: option, line: 0, column: 0 };
   }
 
   #startOf(node: unknown): SourceLocation | undefined {
-    const origin = this.#originOf(node);
-    if (origin !== undefined) return origin;
+    const cliLocation = this.#cliLocationOf(node);
+    if (cliLocation !== undefined) return cliLocation;
     return isNode(node) && node.range ? this.locationAt(node.range[0]) : undefined;
   }
 }

@@ -85,7 +85,7 @@ const clientGateway: z.ZodType<Target> = mapping({
   gatewayOf: oneClient.describe('The gateway of this client; any gateway if it is not connected.'),
 }).transform((input): Target => ({ kind: 'gateway-of', client: input.gatewayOf }));
 
-/** `leader`, `q1`, `[q1, q2]`, `{ leader: { shard: 1 } }`, `{ gatewayOf: c3 }`. */
+/** `leader`, node names such as `q1` or `[q1, q2]`, `{ leader: { shard: 1 } }`, `{ gatewayOf: c3 }`. */
 export const targetSchema = oneOf<Target>(
   [targetWord, nodeNames, shardLeader, shardMinority, shardMajority, clientGateway],
   (value) => {

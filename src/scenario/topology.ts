@@ -46,12 +46,12 @@ export function clientNumber() {
 }
 
 const membersWord: z.ZodType<MembersInput> = keyword<'all' | 'none' | 'skewed'>(['all', 'none', 'skewed']);
-const membersFirst: z.ZodType<MembersInput> = count(0, maxClients);
+const membersCount: z.ZodType<MembersInput> = count(0, maxClients);
 const membersList: z.ZodType<MembersInput> = list('clients', clientNumber());
 
-const members = oneOf([membersWord, membersFirst, membersList], (value) => {
+const members = oneOf([membersWord, membersCount, membersList], (value) => {
   if (Array.isArray(value)) return membersList;
-  return typeof value === 'number' ? membersFirst : membersWord;
+  return typeof value === 'number' ? membersCount : membersWord;
 });
 
 const roomCount: z.ZodType<readonly RoomInput[]> = count(1, maxRooms).transform((rooms) =>

@@ -16,7 +16,7 @@ export interface LatencyQuantiles {
 
 /**
  * Roles at the ends of a link: `client-gateway` if one end is a client, else `gateway-replica` if one is a
- * gateway, else `replica-replica`.
+ * gateway (a server between clients and replicas), else `replica-replica`.
  */
 export type LinkClass = 'client-gateway' | 'gateway-replica' | 'replica-replica';
 
@@ -131,7 +131,7 @@ export interface PlannedOperation {
 export type Expectation =
   | { readonly kind: 'held' }
   | { readonly kind: 'stuck' }
-  /** `names` are kinds of findings, and properties. */
+  /** `names` are kinds of findings, such as `lost`, and checked properties, such as `persisted`. */
   | { readonly kind: 'violated'; readonly names: readonly string[] };
 
 /** Numbers of nodes, rooms and members. Settings of the protocol may add nodes. */

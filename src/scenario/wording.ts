@@ -8,15 +8,15 @@ export function quoteValue(value: unknown): string {
 
 /** The candidate most similar to `word`, or undefined if none is close: a wrong suggestion is worse than none. */
 export function nearest(word: string, candidates: readonly string[]): string | undefined {
-  const bound = 1 + Math.floor(word.length / 3);
+  const maxEdits = 1 + Math.floor(word.length / 3);
   let best: string | undefined;
-  let fewest = bound + 1;
+  let fewestEdits = maxEdits + 1;
   for (const candidate of candidates) {
     const edits = distance(word.toLowerCase(), candidate.toLowerCase());
     // With as many edits as letters, nothing of the word is left.
-    if (edits < fewest && edits < Math.max(word.length, candidate.length)) {
+    if (edits < fewestEdits && edits < Math.max(word.length, candidate.length)) {
       best = candidate;
-      fewest = edits;
+      fewestEdits = edits;
     }
   }
   return best;
@@ -31,20 +31,20 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
 /** Optimal string alignment distance: insertions, deletions, replacements and swaps of neighbours. */
 function distance(a: string, b: string): number {
   if (a.length > 64 || b.length > 64) return Math.max(a.length, b.length);
-  let twoAbove: number[] = [];
-  let above = Array.from({ length: b.length + 1 }, (_, column) => column);
+  let twoRowsAbove: number[] = [];
+  let rowAbove = Array.from({ length: b.length + 1 }, (_, column) => column);
   for (let row = 1; row <= a.length; row++) {
     const current = [row];
     for (let column = 1; column <= b.length; column++) {
       const same = a[row - 1] === b[column - 1];
-      let edits = Math.min(above[column]! + 1, current[column - 1]! + 1, above[column - 1]! + (same ? 0 : 1));
+      let edits = Math.min(rowAbove[column]! + 1, current[column - 1]! + 1, rowAbove[column - 1]! + (same ? 0 : 1));
       if (row > 1 && column > 1 && a[row - 1] === b[column - 2] && a[row - 2] === b[column - 1]) {
-        edits = Math.min(edits, twoAbove[column - 2]! + 1);
+        edits = Math.min(edits, twoRowsAbove[column - 2]! + 1);
       }
       current.push(edits);
     }
-    twoAbove = above;
-    above = current;
+    twoRowsAbove = rowAbove;
+    rowAbove = current;
   }
-  return above[b.length]!;
+  return rowAbove[b.length]!;
 }

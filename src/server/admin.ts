@@ -73,11 +73,12 @@ function isOwnHost(header: string | undefined, { admin, address }: Server): bool
  * A replica must reach a majority of its own shard, and a gateway a majority of every shard. Standby replicas count as
  * voters too, because only the protocol knows the current voters.
  */
-function reachesMajorities({ servers, shape }: Cluster, self: Server, unreachable: readonly string[]): boolean {
+function reachesMajorities({ servers, topology }: Cluster, self: Server, unreachable: readonly string[]): boolean {
   const replicas = servers.map(({ spec }) => spec).filter(({ role }) => role === 'replica');
   return (self.spec.role === 'replica' ? [self.spec] : replicas).every(({ shard }) => {
     const group = replicas.filter((replica) => replica.shard === shard);
-    return 2 * group.filter(({ name }) => !unreachable.includes(name)).length > Math.min(group.length, shape.replicas);
+    const reachable = group.filter(({ name }) => !unreachable.includes(name));
+    return 2 * reachable.length > Math.min(group.length, topology.replicas);
   });
 }
 
@@ -105,10 +106,10 @@ function performCommand(name: string, query: URLSearchParams, { cluster, self, p
 }
 
 /** Undefined if any value is allowed. */
-function choicesOf(kind: CommandArgument, { shape, servers }: Cluster, self: Server): readonly string[] | undefined {
+function choicesOf(kind: CommandArgument, { topology, servers }: Cluster, self: Server): readonly string[] | undefined {
   const upTo = (length: number) => Array.from({ length }, (_, nth) => `${nth + 1}`);
-  if (kind === 'room') return shape.rooms;
-  if (kind === 'shard') return upTo(shape.shards);
+  if (kind === 'room') return topology.rooms;
+  if (kind === 'shard') return upTo(topology.shards);
   if (kind === 'replicas') return upTo(servers.filter(({ spec }) => spec.shard === self.spec.shard).length);
   // `next room` is the name of a room that does not exist yet.
   return kind === 'next room' ? undefined : kind.map(String);

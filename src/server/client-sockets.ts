@@ -49,11 +49,11 @@ export class ClientSockets {
   readonly #timers: readonly NodeJS.Timeout[];
 
   constructor(cluster: Cluster, self: Server, monitor: Monitor, onPacket: OnPacket) {
-    const { tls, limits, shape, servers, users, protocol } = cluster;
+    const { tls, limits, topology, servers, users, protocol } = cluster;
     this.#cluster = cluster;
     this.#monitor = monitor;
     this.#onPacket = onPacket;
-    this.#rooms = new Set(shape.rooms);
+    this.#rooms = new Set(topology.rooms);
     this.#users = new Map(users.map((user) => [hashOf(user.token).toString('hex'), user]));
     const urls = servers.flatMap((server) =>
       server.websocket ? [[server.id, urlOf(server, cluster) ?? ''] as const] : [],
@@ -61,7 +61,7 @@ export class ClientSockets {
     this.#welcome = {
       server: self.id,
       protocol: protocol.name,
-      shape,
+      shape: topology,
       urls,
       maxTextBytes: limits.message,
       maxFrameBytes: limits.frame,

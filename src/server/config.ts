@@ -28,7 +28,7 @@ import { type Path, readSource, SourceDocument, toPlainData } from '../scenario/
 import { roomName } from '../scenario/topology.ts';
 import { size } from '../scenario/units.ts';
 import { didYouMean, quoteValue } from '../scenario/wording.ts';
-import { type ClusterShape, topologyOf } from './client/login.ts';
+import { type ClusterTopology, topologyOf } from './client/login.ts';
 
 export interface Address {
   readonly host: string;
@@ -70,6 +70,7 @@ const configSchema = mapping({
         'expected 1 to 1000 different rooms',
       )
       .prefault(['general']),
+    // The minimum number of messages that a room keeps.
     retention: count(1, 2 ** 31).prefault(100_000),
   }).prefault({}),
   settings: mapOf('settings', count(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)).prefault({}),
@@ -79,6 +80,7 @@ const configSchema = mapping({
       address,
       websocket: address.optional(),
       url: textMatching('a URL such as wss://chat.example.org', /^wss?:\/\/\S+$/).optional(),
+      // The HTTP endpoint for operators.
       admin: address.optional(),
     }),
   ),
@@ -95,7 +97,9 @@ const configSchema = mapping({
     message: quantity(size)
       .refine((bytes) => bytes <= 256 << 10, 'expected at most 256KiB')
       .prefault('4KiB'),
+    // The size of a WebSocket frame.
     frame: quantity(size).prefault('128KiB'),
+    // Packets per user and second.
     rate: count(10, 1_000_000).prefault(500),
     connections: count(1, 1_000_000).prefault(10_000),
   }).prefault({}),
@@ -110,7 +114,9 @@ export type Config = z.output<typeof configSchema> & {
 
 export type Server = Config['nodes'][string] & {
   readonly id: NodeId;
+  /** The node as the protocol defines it: name, role and code. */
   readonly spec: NodeSpec;
+  /** The data directory. */
   readonly folder: string;
 };
 
@@ -125,7 +131,7 @@ export interface Cluster extends Pick<Config, 'file' | 'secret' | 'origins' | 'l
   readonly protocol: Protocol;
   readonly codec: Codec<AnyPacket>;
   /** The topology, with the protocol's settings. */
-  readonly shape: ClusterShape;
+  readonly topology: ClusterTopology;
   /** The values that are fixed at the first start. Stored data and packets depend on them. */
   readonly identity: Readonly<Record<string, unknown>>;
   readonly servers: readonly Server[];
@@ -160,15 +166,15 @@ export function urlOf(
 
 /** @throws InputError if the configuration is invalid for this protocol. */
 export function clusterOf(config: Config, protocol: Protocol): Cluster {
-  const { file, secret, origins, limits, errorAt, topology } = config;
+  const { file, secret, origins, limits, errorAt } = config;
   const { codec } = protocol;
   if (codec === undefined) throw errorAt(['protocol'], `${protocol.name} has no codec`, 'a real network carries bytes');
-  // A frame must hold the largest message, or a client's keep-alive packet with its position in each room.
-  const minFrame = Math.max(limits.message, 100 * topology.rooms.length) + 1_024;
+  // A frame must hold the largest message, or a client's keep-alive packet with a sequence number for each room.
+  const minFrame = Math.max(limits.message, 100 * config.topology.rooms.length) + 1_024;
   if (limits.frame < minFrame)
     throw errorAt(['limits', 'frame'], `expected limits.frame of at least ${minFrame}B, found ${limits.frame}B`);
-  const shape = { ...topology, settings: settingsOf(config, protocol) };
-  const nodes = layOut(config, protocol, shape).map((spec, index) => ({ id: index + 1, spec }));
+  const topology = { ...config.topology, settings: settingsOf(config, protocol) };
+  const nodes = layOut(config, protocol, topology).map((spec, index) => ({ id: index + 1, spec }));
   const servers = serversOf(
     config,
     nodes.filter(({ spec }) => spec.role !== 'client'),
@@ -180,14 +186,14 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
   const identity = {
     cluster: config.cluster,
     protocol: protocol.name,
-    topology,
+    topology: config.topology,
     servers: servers.map(({ spec }) => spec.name),
   };
   const tls = tlsOf(config);
-  return { file, secret, origins, limits, errorAt, protocol, codec, shape, identity, servers, users, tls };
+  return { file, secret, origins, limits, errorAt, protocol, codec, topology, identity, servers, users, tls };
 }
 
-function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Protocol): ClusterShape['settings'] {
+function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Protocol): ClusterTopology['settings'] {
   const names = Object.keys(known);
   for (const [name, value] of Object.entries(settings)) {
     if (!names.includes(name))
@@ -204,9 +210,9 @@ function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Pro
 }
 
 /** The protocol's list of nodes for this topology. */
-function layOut({ errorAt }: Config, protocol: Protocol, shape: ClusterShape): readonly NodeSpec[] {
+function layOut({ errorAt }: Config, protocol: Protocol, topology: ClusterTopology): readonly NodeSpec[] {
   try {
-    return protocol.layout(topologyOf(shape));
+    return protocol.layout(topologyOf(topology));
   } catch (error) {
     throw error instanceof LayoutError ? errorAt(['topology'], error.message) : error;
   }

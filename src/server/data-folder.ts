@@ -11,9 +11,9 @@ import { isLockFile, lockFolder } from './lock.ts';
 
 /** Increment this version when older files can no longer be read. */
 const formatVersion = 1;
-const marker = 'node.json';
+const identityFile = 'node.json';
 /** Marks a folder whose `initFolder` was interrupted. A second attempt may overwrite its files. */
-const partialMarker = 'node.json.partial';
+const partialIdentityFile = 'node.json.partial';
 
 /** @throws InputError if the folder is not empty, or cannot be written. */
 export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<void> {
@@ -22,7 +22,7 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
     const release = await lock(folder);
     try {
       const names = (await readdir(folder)).filter((name) => !isLockFile(name) && name !== 'lost+found');
-      if (names.includes(marker) || (names.length > 0 && !names.includes(partialMarker))) {
+      if (names.includes(identityFile) || (names.length > 0 && !names.includes(partialIdentityFile))) {
         throw InputError.of(
           folder,
           `is not empty: it has ${names[0]}`,
@@ -30,7 +30,7 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
         );
       }
       await writeSynced(
-        join(folder, partialMarker),
+        join(folder, partialIdentityFile),
         `${JSON.stringify({ format: formatVersion, node: spec.name, ...cluster.identity })}\n`,
       );
       await sync(folder);
@@ -39,10 +39,10 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
       await mkdir(files, privateFolderMode);
       for (const [name, bytes] of spec.initialFiles?.() ?? []) await writeSynced(join(files, name), bytes);
       for (const path of [files, folder]) await sync(path);
-      await rename(join(folder, partialMarker), join(folder, marker));
-      const top = dirname(resolve(firstCreated ?? folder));
-      for (let path = resolve(folder); path !== top; path = dirname(path)) await sync(path);
-      await sync(top);
+      await rename(join(folder, partialIdentityFile), join(folder, identityFile));
+      const existingAncestor = dirname(resolve(firstCreated ?? folder));
+      for (let path = resolve(folder); path !== existingAncestor; path = dirname(path)) await sync(path);
+      await sync(existingAncestor);
     } finally {
       await release();
     }
@@ -56,8 +56,8 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
  */
 export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<string> {
   return withFolderErrors(folder, async () => {
-    const file = join(folder, marker);
-    const found = await readMarker(file);
+    const file = join(folder, identityFile);
+    const found = await readIdentity(file);
     if (typeof found.format !== 'number')
       throw InputError.of(file, 'is damaged', 'copy it from another node, and correct "node"');
     if (found.format !== formatVersion) {
@@ -81,7 +81,7 @@ export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<
   });
 }
 
-async function readMarker(file: string): Promise<Readonly<Record<string, unknown>>> {
+async function readIdentity(file: string): Promise<Readonly<Record<string, unknown>>> {
   try {
     return { ...JSON.parse(await readFile(file, 'utf8')) };
   } catch (error) {
@@ -89,7 +89,7 @@ async function readMarker(file: string): Promise<Readonly<Record<string, unknown
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     const remedy =
       'before the first start, run this command with --init; if a replica has lost its data, let a spare replace it';
-    throw InputError.of(dirname(file), `is no data folder of tutti: it has no ${marker}`, remedy);
+    throw InputError.of(dirname(file), `is no data folder of tutti: it has no ${identityFile}`, remedy);
   }
 }
 

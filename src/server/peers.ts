@@ -166,9 +166,9 @@ export class Peers {
   }
 
   #proof(step: string, challenge: Uint8Array, dialler: NodeId, listener: NodeId): Uint8Array {
-    const { secret, identity } = this.#cluster;
+    const { secret, identity: fixedSettings } = this.#cluster;
     return createHmac('sha256', secret)
-      .update(JSON.stringify([step, dialler, listener, identity]))
+      .update(JSON.stringify([step, dialler, listener, fixedSettings]))
       .update(challenge)
       .digest();
   }

@@ -1,5 +1,6 @@
 /**
  * One server of a real cluster: its folder, its ports, and the protocol's process with real timers, network and disk.
+ * The protocol is the code that also runs in the simulator. It reaches its environment only through a *host* object.
  */
 import { createSecureContext } from 'node:tls';
 import type { AnyPacket, NodeId, Observer, Process } from '../contract/index.ts';
@@ -19,6 +20,7 @@ export interface ServeOptions {
   readonly isInsecure?: boolean | undefined;
   /** Listens on this host instead of the configured ones, for example in a container. */
   readonly bind?: string | undefined;
+  /** Receives the events that the protocol reports, such as deliveries. */
   readonly observer?: Partial<Observer> | undefined;
   readonly log: (line: string) => void;
   readonly onListening: () => void;
@@ -26,6 +28,7 @@ export interface ServeOptions {
   readonly signal: AbortSignal;
 }
 
+/** The keys of a server's ports in the configuration: for other servers, for clients, and for operators. */
 const portKeys = ['address', 'websocket', 'admin'] as const;
 
 /**
@@ -77,6 +80,7 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
         monitor.diskSeconds.observe({ operation }, tookMs / 1_000);
         if (running === undefined) return;
         complete();
+        // A message for the operator, if the protocol has stopped serving after a disk error.
         const failure = running.failure?.();
         if (error?.code === 'full')
           reject(
@@ -111,7 +115,7 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
   }
 }
 
-/** A gateway sends one packet to many clients, so it is encoded once. Sent packets never change. */
+/** A server may send one packet to many clients, so it is encoded once. Sent packets never change. */
 function encodingSender({ codec }: Cluster, sendBytes: (to: NodeId, bytes: Uint8Array) => void) {
   let latest: { readonly packet: AnyPacket; readonly bytes: Uint8Array } | undefined;
   return (to: NodeId, packet: AnyPacket): void => {

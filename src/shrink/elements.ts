@@ -1,13 +1,13 @@
 /**
  * The elements of a schedule (all that happens to one run) that shrinking can remove: faults with their decisions,
- * operations of clients, and random decisions about packets, disks, clocks and random numbers. The random intensity of
- * faults is not an element, because it has no effect without the faults. A *decision* is the value of one random
- * choice, with an id such as `send s1>s3 append #1 loss`. The schedule's `overrides` list the decisions that differ
- * from their defaults.
+ * operations of clients, and random decisions about packets, disks, clocks and random numbers. A *decision* is the
+ * value of one random choice, with an id such as `send s1>s3 append #1 loss`: whether the first `append` packet from s1
+ * to s3 is lost. The schedule's `overrides` list the decisions that differ from their fault-free defaults.
  */
 import type { Schedule } from '../random/index.ts';
 
 export interface Element {
+  /** `random` is a choice that is no fault, such as a latency. */
   readonly kind: 'fault' | 'operation' | 'random';
   /** Elements of a class are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
   readonly class: string;
@@ -20,6 +20,7 @@ export interface Element {
 /**
  * Groups the decisions about one packet: a duplicate (`copy 2`) and its latency are one element. `aspect` is the end of
  * a decision's id, such as `loss` in `send s1>s3 append #1 loss`. `grey delay` is that of a slow, lossy link.
+ * `reorder` lets packets overtake each other. `order` places an event among those of the same microsecond.
  */
 function packetElement(aspect: string): { readonly elementClass: string; readonly kind: Element['kind'] } {
   if (aspect === 'duplicate' || aspect.startsWith('copy 2')) return { elementClass: 'duplicate', kind: 'fault' };
@@ -43,18 +44,19 @@ export function elementOf(decisionId: string): Element | undefined {
     }
     case 'clock':
       return { kind: 'fault', class: 'clock', link: undefined, name: decisionId };
-    // Random numbers of protocols and of the kernel, and the clients that send test messages or read at the end.
+    // Random numbers of protocols and of the simulated kernel. Which client sends a test message after the faults
+    // (`probe`), and which reads all messages at the end (`read-back`).
     case 'random':
     case 'kernel':
     case 'probe':
     case 'read-back':
       return { kind: 'random', class: first, link: undefined, name: decisionId };
-    // Which replicas stay broken when the faults end, and the timing of timers.
+    // Which replicas stay broken when the faults end (`heal`), and the timing of timers.
     case 'heal':
     case 'timer':
       return { kind: 'random', class: first, link: undefined, name: decisionId };
     default: {
-      // Disk operations: `sync s2 log #5 latency`, `write s2 log #7 sector 1 kept`.
+      // Disk operations: `sync s2 log #5 latency`, `write s2 log #7 sector 1 kept` (at a power loss).
       const aspect = /#[\d*]+ ([^#]+)$/.exec(decisionId)?.[1] ?? '';
       const kind = aspect === 'latency' || aspect === 'order' ? 'random' : 'fault';
       return { kind, class: `disk ${aspect.replace(/ sector (\d+|\*)/, '')}`, link: undefined, name: decisionId };
@@ -91,7 +93,7 @@ export function withoutElements(schedule: Schedule, removed: ReadonlySet<string>
   };
 }
 
-/** Unique in the schedule. */
+/** Unique in the schedule, because `message.id`, `request` and `read` are ids. */
 export function operationName({ atUs, node, operation }: NonNullable<Schedule['operations']>[number]): string {
   switch (operation.kind) {
     case 'broadcast':

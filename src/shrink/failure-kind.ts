@@ -10,19 +10,21 @@ import type { Execution, RunResult } from '../run/index.ts';
 /** Equal for failures of one kind. `signature` is the violated `property/clause`. */
 export function kindOfFailure({ signature, kind, nodes, related, where, error = '' }: FailureViolation): string {
   const role = nodes[0]?.replace(/\d+/g, '');
-  // A client that skips a message has another bug than a client that gets nothing more.
+  // A client that skips a message has another bug than a client that gets nothing more. `related` is the message
+  // that it got instead.
   const isSkip = kind === 'not-delivered' && related !== undefined;
   return [signature, kind, isSkip, role, where, withoutValues(error)].join(' ');
 }
 
 /**
  * Equal for runs that are stuck for the same reason: the same program has exited with the same error. It also keeps
- * shrinking from adding a reason: more damage than the protocol claims to survive, or a node that an operator leaves
- * out of service. Undefined if the run failed without waiting.
+ * shrinking from adding a reason: more damage than the protocol claims to survive (its `budget`), or a node that an
+ * operator leaves out of service. Undefined if the run failed without waiting.
  */
 export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;
-  if (stuck === null && virtualUs < (phases.originUs ?? 0) + chaosEndUs + scenario.heal.withinUs) return undefined;
+  if (stuck === null && virtualUs < (phases.workloadStartUs ?? 0) + chaosEndUs + scenario.heal.withinUs)
+    return undefined;
   const program = simulator.nodes.find((node) => node?.name === stuck?.nodes[0])?.spec.program;
   const hasEnded = stuck?.cause === 'crash-loop' || stuck?.cause === 'exited';
   const error = hasEnded ? withoutValues(program?.exitReason ?? '') : '';

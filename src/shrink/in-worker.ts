@@ -5,6 +5,7 @@ import type { ShrinkProgress } from './index.ts';
 export interface ShrinkTask {
   /** The failure file. */
   readonly file: string;
+  /** The content of that file. */
   readonly text: string;
   /** The value of `--protocol`. */
   readonly protocol: string | undefined;

@@ -13,20 +13,15 @@ import {
   failureOf,
   lastEventOf,
 } from '../failures/failure.ts';
-import {
-  type PreparedScenario,
-  scenarioForSchedule,
-  withLeadingFinding,
-  withShortTimeLimit,
-} from '../loader/prepare.ts';
+import { type PreparedScenario, scenarioForSchedule, withFindingFirst, withShortTimeLimit } from '../loader/prepare.ts';
 import { classesOf, reduceCoarsely } from './coarse.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
   isDiskFault,
   mergePatterns,
+  moveReadsToRoomStart,
   pinFaultsToEvents,
-  readFromStart,
   renumber,
   simplify,
   splitPatterns,
@@ -60,7 +55,10 @@ const runsPerAttempt = 400;
 /** The most runs for shrinking with new seeds. */
 const newSeedRuns = 800;
 
-/** The share of the event budget that one attempt may use. Four attempts leave enough to reduce the best candidate. */
+/**
+ * All trials together may simulate a limited number of events, and one attempt may use this share of them. Four
+ * attempts leave enough to reduce the best candidate.
+ */
 const attemptShare = 0.2;
 
 /** A failure that needs more random decisions depends on their interplay, and they can hardly be removed one by one. */
@@ -71,7 +69,7 @@ const shortLength = 8;
 
 /** Undefined if the run no longer fails in the same way. */
 export function shrink(given: PreparedScenario, failure: Failure, options: ShrinkOptions = {}): Failure | undefined {
-  const prepared = withLeadingFinding(scenarioForSchedule(given, failure.schedule), failure.violation);
+  const prepared = withFindingFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false } = options;
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
@@ -199,12 +197,15 @@ function countFaultsAndOperations({ schedule }: FailingCandidate): number {
   return elementsOf(schedule).filter(({ kind }) => kind !== 'random').length;
 }
 
-/** Repeats all passes until nothing changes. */
+/**
+ * Repeats all passes until nothing changes. A *pattern* gives one value to many decisions, such as "every packet on
+ * this link is lost". `renumber` lowers the numbers in decisions, such as "the 17th sync".
+ */
 function reduceAll(shrinker: Shrinker, trials: Trials): void {
   dropScriptedOperations(shrinker);
   for (let size = Number.POSITIVE_INFINITY; !trials.isOver; ) {
     dropClasses(shrinker);
-    readFromStart(shrinker);
+    moveReadsToRoomStart(shrinker);
     mergePatterns(shrinker, 1, isDiskFault);
     shrinker.reduce(({ kind, link }) => kind === 'fault' && link === undefined);
     shrinker.reduce(({ kind }) => kind === 'operation');

@@ -109,6 +109,7 @@ export function shrinkWithNewSeeds(
   for (let before = Number.POSITIVE_INFINITY; countFaultsAndOperations(shrinker) < before && !shrinker.isOver; ) {
     before = countFaultsAndOperations(shrinker);
     shrinkWindows(shrinker);
+    // Only the faults of single packets have a `link`.
     shrinker.reduce(({ kind, link }) => kind === 'fault' && link === undefined);
     shrinker.reduce(({ kind }) => kind === 'operation');
     reduceTopology(shrinker);

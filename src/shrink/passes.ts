@@ -1,7 +1,8 @@
 /**
  * Passes of the shrinker that make a schedule simpler without removing elements. A schedule lists the elements of a
- * run: its faults, operations and overrides. An override sets the value of one random choice (a *decision*), by an id
- * such as `sync s2 log #17 latency`; an id with `*` is a pattern.
+ * run: its faults, operations of clients (a `broadcast` sends a message) and overrides. An override sets the value of
+ * one random choice (a *decision*), by an id such as `sync s2 log #17 latency`; an id with `*` is a pattern.
+ * `shrinker.failing` is the simplest failing run so far, and `tryCandidate` replaces it if the candidate fails too.
  */
 
 import { makeMessage } from '../contract/index.ts';
@@ -54,6 +55,7 @@ function roundTimes(shrinker: Shrinker): void {
   }
 }
 
+/** An event with a name by which a fault can refer to it. `node` is 0, the `world`, for an event of no single node. */
 interface NamedEvent {
   readonly event: number;
   readonly atUs: number;
@@ -76,13 +78,14 @@ function pinFaultToEvent(shrinker: Shrinker, fault: string): void {
   const planned = schedule.faults?.find((one) => one.fault === fault);
   if (planned === undefined || 'after' in planned.when) return;
   const namedEvents: NamedEvent[] = [];
+  // The heal is the time at which all faults end.
   const { execution, entries } = traceUntilHeal(shrinker.failing);
   const names = new EventNames((node) => execution.simulator.nodes[node]?.name ?? 'world');
   for (const entry of entries) {
     names.onEvent(entry);
     namedEvents.push({ event: entry.event, atUs: entry.atUs, node: entry.node, name: names.latest });
   }
-  // The nemesis injects the faults. The events of this fault are those after `after`, up to `until`.
+  // The nemesis injects the faults. The events of this fault have numbers above `after`, up to `until`.
   const injectedFault = execution.nemesis.injectedFaults.find((one) => one.fault === fault);
   if (injectedFault === undefined) return;
   const { atUs, after, until } = injectedFault;
@@ -145,6 +148,7 @@ export function splitPatterns(shrinker: Shrinker): void {
   }
 }
 
+/** For latencies, the largest value. */
 function mostCommonValue(matches: readonly Override[]): Override['value'] {
   const [first] = matches;
   if (first?.decision.endsWith(' latency') === true) return Math.max(...matches.map(({ value }) => Number(value)));
@@ -160,22 +164,22 @@ const smallNumbers = [1, 2, 3, 5, 8, 13] as const;
 const numberPattern = /#(\d+)/g;
 
 /** With more nodes and links than these, trying them one by one rarely helps. */
-const maxTargets = 8;
+const maxNodesAndLinks = 8;
 
 /**
  * Decisions have numbers, such as "the 17th sync". With fewer operations, the same sync has a lower number. So this
  * pass removes operations and lowers numbers together.
  */
 export function renumber(shrinker: Shrinker): void {
-  const targets = numberedTargets(shrinker.failing.schedule);
-  if (targets.length > maxTargets) return;
-  for (const target of targets) {
-    if ((shrinker.failing.schedule.operations ?? []).length > 1) lowerNumbers(shrinker, target);
+  const nodesAndLinks = numberedNodesAndLinks(shrinker.failing.schedule);
+  if (nodesAndLinks.length > maxNodesAndLinks) return;
+  for (const nodeOrLink of nodesAndLinks) {
+    if ((shrinker.failing.schedule.operations ?? []).length > 1) lowerNumbers(shrinker, nodeOrLink);
   }
 }
 
 /** Lets reads start at the first message of their room. A later start needs more messages before it. */
-export function readFromStart(shrinker: Shrinker): void {
+export function moveReadsToRoomStart(shrinker: Shrinker): void {
   const { schedule } = shrinker.failing;
   const operations = schedule.operations?.map((timed) => {
     const { operation } = timed;
@@ -185,19 +189,18 @@ export function readFromStart(shrinker: Shrinker): void {
 }
 
 /** Nodes and links that have decisions with numbers above 1. */
-function numberedTargets({ overrides }: Schedule): readonly string[] {
-  return [...new Set(overrides.filter(({ decision }) => lowestNumber(decision) > 1).map(targetOf))];
+function numberedNodesAndLinks({ overrides }: Schedule): readonly string[] {
+  return [...new Set(overrides.filter(({ decision }) => lowestNumber(decision) > 1).map(nodeOrLinkOf))];
 }
 
-function lowerNumbers(shrinker: Shrinker, target: string): boolean {
+function lowerNumbers(shrinker: Shrinker, nodeOrLink: string): boolean {
+  const isAffected = (override: Override) => nodeOrLinkOf(override) === nodeOrLink;
   const { schedule } = shrinker.failing;
   const { operations = [], overrides } = schedule;
-  const lowest = Math.min(
-    ...overrides.filter((one) => targetOf(one) === target).map(({ decision }) => lowestNumber(decision)),
-  );
+  const lowest = Math.min(...overrides.filter(isAffected).map(({ decision }) => lowestNumber(decision)));
   for (const operationCount of smallNumbers.filter((count) => count < operations.length)) {
     for (const newLowest of smallNumbers.filter((number) => number < lowest)) {
-      const lowered = overrides.map((one) => (targetOf(one) === target ? shiftNumbers(one, lowest - newLowest) : one));
+      const lowered = overrides.map((one) => (isAffected(one) ? shiftNumbers(one, lowest - newLowest) : one));
       for (const part of [operations.slice(-operationCount), operations.slice(0, operationCount)]) {
         if (shrinker.tryCandidate({ schedule: { ...schedule, overrides: lowered, operations: part } })) return true;
       }
@@ -206,7 +209,7 @@ function lowerNumbers(shrinker: Shrinker, target: string): boolean {
   return false;
 }
 
-function targetOf({ decision }: Override): string {
+function nodeOrLinkOf({ decision }: Override): string {
   return decision.split(' ', 2)[1] ?? '';
 }
 

@@ -1,4 +1,7 @@
-/** Removes the lines of a scenario that a failure does not need, so that its file shows what matters. */
+/**
+ * Removes the lines of a scenario that a failure does not need, so that its file shows what matters. `shrinker.failing`
+ * is the smallest failing run so far. Its `prepared` is the loaded scenario, whose `data` is the parsed YAML.
+ */
 import { ruleLabels } from '../faults/index.ts';
 import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
 import type { Shrinker } from './shrinker.ts';
@@ -15,6 +18,7 @@ export function dropScriptedOperations(shrinker: Shrinker): void {
 /** Removes fault rules that inject nothing, and returns settings, links, disks and clocks to their defaults. */
 export function dropUnusedLines(shrinker: Shrinker): void {
   dropUnusedRules(shrinker);
+  // `atLeast` demands minimum numbers of faults.
   for (const name of ['atLeast', 'settings', 'network', 'disk', 'clocks']) {
     const { [name]: section, ...rest } = shrinker.failing.prepared.data;
     if (section === undefined || tryData(shrinker, rest)) continue;
@@ -28,7 +32,11 @@ export function dropUnusedLines(shrinker: Shrinker): void {
   }
 }
 
-/** Removing a rule can change the labels of the others: `crash-leader/2` becomes `crash-leader`. */
+/**
+ * A rule is one entry under `faults` in the scenario. The schedule refers to it by a label: `crash-leader #3` is the
+ * third fault of the rule `crash-leader`. Removing a rule can change the labels of the others: `crash-leader/2` becomes
+ * `crash-leader`.
+ */
 function dropUnusedRules(shrinker: Shrinker): void {
   const { prepared, schedule } = shrinker.failing;
   const { faults = [], overrides } = schedule;
@@ -52,6 +60,7 @@ function dropUnusedRules(shrinker: Shrinker): void {
   );
 }
 
+/** Runs the scenario with this data, and keeps the change if the run still fails. */
 function tryData(shrinker: Shrinker, data: PreparedScenario['data'], schedule = shrinker.failing.schedule): boolean {
   const prepared = prepareWith(shrinker.failing.prepared, data);
   return prepared !== undefined && shrinker.tryCandidate({ prepared, schedule });

@@ -123,10 +123,11 @@ export function describeElements(candidate: Candidate): DescribeElement {
   const { schedule } = candidate;
   const { execution, entries } = traceUntilHeal(candidate);
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the environment';
-  const { originUs = 0 } = execution.phases;
+  const { workloadStartUs = 0 } = execution.phases;
   const descriptions = new Map<string, string>();
   // The nemesis injects the faults. `observe` entries are reports of nodes to the checker, and no effect of a fault.
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
+    // `after` and `until` bound the events that the fault caused. `other` is the peer of a packet, or 0 without one.
     const faultEntries = entries.filter(
       ({ event, what, other }) => event > after && event <= until && what !== 'observe' && other === 0,
     );
@@ -147,7 +148,7 @@ export function describeElements(candidate: Candidate): DescribeElement {
     } as const;
     descriptions.set(
       operationName(timed),
-      `${describeEvent(entry, () => timed.node)} (${formatDuration(originUs + timed.atUs)})`,
+      `${describeEvent(entry, () => timed.node)} (${formatDuration(workloadStartUs + timed.atUs)})`,
     );
   }
   for (const { decision, value } of schedule.overrides) {
@@ -199,6 +200,7 @@ function describeDecision(decision: string, value: number | string): string {
 function describePacketDecision(packet: string, aspect: string, value: number | string): string {
   switch (aspect) {
     case 'loss':
+    // A grey link is slow and lossy.
     case 'grey loss':
       return `the network loses ${packet}`;
     case 'latency':

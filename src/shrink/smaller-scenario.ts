@@ -11,9 +11,13 @@ import { latencyDistribution } from '../simulator/index.ts';
 import type { Shrinker } from './shrinker.ts';
 import type { FailingCandidate, Trials } from './trials.ts';
 
+/** A part of a scenario file, such as `workload:`. */
 type Section = Readonly<Record<string, unknown>>;
 
-/** Reduces the other operations in proportion. */
+/**
+ * Reduces the other operations in proportion: reads, joins and leaves (`membership`), typing indicators, and queries
+ * for who is online (`presence`). The gap between broadcasts (`every`) grows, so the workload lasts as long as before.
+ */
 export function fewerBroadcasts(prepared: PreparedScenario, broadcasts: number): PreparedScenario | undefined {
   const { workload } = prepared.scenario;
   const share = (count: number) => Math.ceil((count * broadcasts) / workload.broadcasts);
@@ -47,13 +51,14 @@ function isTime(setting: string): boolean {
   return /(Us|Ms|Seconds)$/.test(setting);
 }
 
-/** Constant latencies, and no lost, duplicated, corrupted or reordered packets. */
+/** Constant latencies, and no lost, duplicated, corrupted or reordered packets, or very late copies (`straggle`). */
 export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | undefined {
   const { data, scenario } = prepared;
   const constant = (latency: LatencyPlan) => {
     const latencyText = `${latencyDistribution(latency).medianUs}us`;
     return { min: latencyText, p50: latencyText, p90: latencyText, p99: latencyText, max: latencyText };
   };
+  // A link's class names the roles of its ends: `client-gateway`. A gateway is a server that accepts clients.
   const links = linkClasses.map((link) => [link, constant(scenario.network[link].latency)] as const);
   const packets = { loss: '0%', duplicate: '0%', reorder: '0%', straggle: '0%', corrupt: '0%' };
   return prepareWith(prepared, {
@@ -69,7 +74,7 @@ export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | 
 export function fewerClients(prepared: PreparedScenario, clients: number): PreparedScenario | undefined {
   const { rooms, gateways } = prepared.scenario.topology;
   const topologyData = (prepared.data.topology ?? {}) as Section;
-  // Clients need a second gateway (a server that accepts clients) to reconnect to.
+  // Clients need a second gateway to reconnect to.
   const fewerGateways = Math.max(2, clients);
   const part = {
     clients,
@@ -93,7 +98,8 @@ const broadcastsPerClient = 4;
 /**
  * Looks for a failure of a large cluster in a small one. A run with 100,000 clients takes most of a minute, its
  * recorded random choices do not fit into memory, and most failures need few clients. Undefined if the cluster is
- * small, or no smaller one fails.
+ * small, or no smaller one fails. `events` counts the events of the failing run. `trials` runs candidates, and counts
+ * the events of all of them.
  */
 export function inSmallerCluster(
   prepared: PreparedScenario,

@@ -79,7 +79,7 @@ export class Trials implements TrialRunner {
   readonly #kind: string;
   /** The first failure that was reproduced: as it was found, or in a smaller cluster if that run is too long. */
   #original: (Candidate & { readonly isAboutProbe: boolean; readonly cause: string | undefined }) | undefined;
-  /** The latest failing candidate. Many passes change nothing, and need no run. */
+  /** The latest failing candidate. Many passes of the shrinker change nothing, and need no run. */
   #latest: { readonly name: string; readonly failing: FailingCandidate } | undefined;
   readonly #runsBefore: number;
   readonly #healWithinUs: number | undefined;
@@ -127,7 +127,7 @@ export class Trials implements TrialRunner {
     if (this.#verdicts.has(name) || this.#verdicts.has(`${name} ${maxEvents}`)) return undefined;
     const { prepared } = candidate;
     // Recording decisions doubles the time of a protocol's run, and most candidates do not fail. So only failing ones
-    // run again.
+    // run again. Programs, and runs with a shortened time limit for handlers (`handlerMs`), record at once.
     const recordDecisions = prepared.handlerMs !== undefined || prepared.scenario.programs !== undefined;
     const options = { maxEvents: Math.min(maxEvents, this.#eventLimit), healWithinUs: this.#healWithinUs };
     const tried = this.#run(candidate, { ...options, recordDecisions });
@@ -138,8 +138,10 @@ export class Trials implements TrialRunner {
     const recorded = recordDecisions ? tried : executeCandidate(candidate, { ...options, recordDecisions: true });
     const { result, execution } = recorded ?? tried;
     this.#eventLimit = Math.min(this.#eventLimit, endlessFactor * result.events + endlessEvents);
+    // Lists the faults, operations and decisions of this run, so that it needs no seed.
     const schedule = materializeExecution(execution);
     const violation = violationOfTrial(tried);
+    // Why the run is stuck, if it is.
     const cause = causeOfWaiting(tried.result, tried.execution);
     this.#original ??= { prepared, schedule, cause, isAboutProbe: violation !== undefined && isAboutProbe(violation) };
     const failing = {
@@ -258,12 +260,12 @@ function timesOf(
   { simulator, nemesis, phases }: Execution,
   { operations = [] }: Schedule,
 ): ReadonlyMap<string, number> {
-  const { originUs = 0 } = phases;
+  const { workloadStartUs = 0 } = phases;
   const timesUs = new Map(operations.map((timed) => [operationName(timed), timed.atUs]));
-  for (const { fault, atUs } of nemesis.injectedFaults) timesUs.set(fault, atUs - originUs);
+  for (const { fault, atUs } of nemesis.injectedFaults) timesUs.set(fault, atUs - workloadStartUs);
   for (const { decisionId, pattern = decisionId, atUs } of simulator.decisions.recorded ?? []) {
     const name = elementOf(pattern)?.name;
-    if (name !== undefined && !timesUs.has(name)) timesUs.set(name, atUs - originUs);
+    if (name !== undefined && !timesUs.has(name)) timesUs.set(name, atUs - workloadStartUs);
   }
   return timesUs;
 }

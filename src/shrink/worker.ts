@@ -4,7 +4,7 @@ import { failureText, prepareFailure, readFailure } from '../failures/file.ts';
 import type { ShrinkMessage, ShrinkTask } from './in-worker.ts';
 import { shrink } from './index.ts';
 
-const { file, text, protocol, runs, stopFlag } = workerData as ShrinkTask;
+const { file, text, protocol, runs: maxRuns, stopFlag } = workerData as ShrinkTask;
 const stop = new Int32Array(stopFlag);
 const send = (message: ShrinkMessage) => parentPort?.postMessage(message);
 const failure = readFailure(text, file);
@@ -12,7 +12,7 @@ if (!('schedule' in failure)) throw new Error(failure.message);
 const prepared = prepareFailure({ file, text, failure }, protocol);
 if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
 const shrunk = shrink(prepared, failure, {
-  runs,
+  runs: maxRuns,
   progress: (progress) => send({ progress }),
   isStopped: () => Atomics.load(stop, 0) !== 0,
 });

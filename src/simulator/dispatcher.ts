@@ -86,6 +86,7 @@ export class EventDispatcher {
     else this.#deliverDiskOutcome(node, slot);
   }
 
+  /** A node is off if neither a process nor a kernel runs. `wire` is the codec, if packets travel as bytes. */
   #deliverPacket(node: SimNode, slot: number): void {
     const log = this.#log;
     const { inFlight } = this.#transport;

@@ -12,9 +12,9 @@ import type { Timers } from './nodes/timers.ts';
 const windowUs = 100_000;
 /**
  * The budget of events per window: a base amount, plus some per pair of nodes (all may connect at once), plus some per
- * report of a process. A run that exceeds the budget is flooded.
+ * report of a process to the checker. A run that exceeds the budget is flooded.
  */
-const [floodEvents, eventsPerPair, eventsPerReport] = [50_000, 10, 100];
+const [baseEvents, eventsPerPair, eventsPerReport] = [50_000, 10, 100];
 const eventsBetweenChecks = 10_000;
 const maxListed = 3;
 
@@ -22,6 +22,7 @@ export class FloodDetector {
   /** The event number at which to call `findFlood` next. */
   checkAt = eventsBetweenChecks;
   readonly #parts: FloodDetectorParts;
+  /** The counts of events and reports when the current window began. */
   #window = { event: 0, reports: 0, startUs: 0 };
 
   constructor(parts: FloodDetectorParts) {
@@ -36,7 +37,7 @@ export class FloodDetector {
     const events = log.event - this.#window.event;
     const reports = log.reports - this.#window.reports;
     if (elapsedUs > windowUs) this.#window = { event: log.event, reports: log.reports, startUs: queue.nowUs };
-    if (events <= floodEvents + eventsPerPair * nodes.length ** 2 + eventsPerReport * reports) return undefined;
+    if (events <= baseEvents + eventsPerPair * nodes.length ** 2 + eventsPerReport * reports) return undefined;
     const pending = this.describePending().join(', ');
     return `events lead to more events without end: ${events} within ${Math.ceil(elapsedUs / 1000)} ms of virtual time, for ${reports} reports of processes; still to come are ${pending}`;
   }

@@ -1,3 +1,4 @@
+/** The deterministic simulator of nodes, network, disks and clocks. The `…Control` types inject faults. */
 export type { ClockChange, ClockControl } from './control/clocks.ts';
 export type { DiskControl, DiskEvent } from './control/disks.ts';
 export type { LinkControl } from './control/links.ts';

@@ -54,6 +54,7 @@ export class Simulator {
 
   constructor(options: SimulatorOptions) {
     installGuard();
+    // A fresh buffer for byte arrays, so that their offsets do not depend on earlier runs.
     newArena();
     const { layout, decisions, codec, limits } = options;
     const histories =
@@ -104,8 +105,8 @@ export class Simulator {
   }
 
   /** Whether more events are due at the current time. */
-  get hasMoreNow(): boolean {
-    return this.#queue.hasMoreNow;
+  get hasMoreEventsNow(): boolean {
+    return this.#queue.hasMoreEventsNow;
   }
 
   /** The number of the current event, which is also the count of events so far. */
@@ -169,6 +170,7 @@ export class Simulator {
     for (const node of this.nodes) if (node !== undefined) this.#runner.powerOff(node);
     const changes = undoChanges();
     // The simulator itself may have failed because of a change.
+    // `Starved` is a timeout that no handler is known to have caused. The caller then repeats the run.
     if (changes.length > 0 && !(failure?.error instanceof Starved)) {
       const description = `protocol code changes ${changes.join(', ')}, which the whole program uses`;
       this.#log.recordContractViolation(0, { clause: 'banned', description });
@@ -205,9 +207,11 @@ export class Simulator {
   perform(id: NodeId, operation: Operation): boolean {
     const node = this.node(id);
     if (node.state !== 'up') return false;
-    this.#log.recordEvent(eventKinds.perform, id, 0, this.#transport.sealer.seal(operation), 0, operation);
+    const contentHash = this.#transport.sealer.seal(operation);
+    this.#log.recordEvent(eventKinds.perform, id, 0, contentHash, 0, operation);
     this.#log.observer.requested(id, operation);
     this.#runner.perform(node, operation);
+    // On a node that a fault has slowed down, the operation delays later events.
     if (node.hasQueue) this.#dispatcher.serviceQueues.charge(node);
     return true;
   }

@@ -26,6 +26,7 @@ export class StateHasher {
     const state = new RunningHash();
     state.add(queue.nowUs | 0);
     state.add(extra);
+    // `a` and `b` are the two 32-bit halves of a hash.
     state.add(histories.checkerInput.a);
     state.add(histories.checkerInput.b);
     for (const node of nodes) {
@@ -61,6 +62,7 @@ export class StateHasher {
         };
       case QueuedEvent.timer: {
         const { isArmed, queuedUs, fireAtUs, name } = timers.get(slot);
+        // A rescheduled timer may leave stale events in the queue. Only the one at `queuedUs` counts.
         if (!isArmed || queuedUs !== timeUs) return undefined;
         return { timeUs: fireAtUs, contentHash: hashAppend(kindAndNode, hashString(name)) };
       }

@@ -31,8 +31,10 @@ const colorOfKind: Readonly<Record<Row['kind'], Color>> = {
   packet: 'packet',
   request: 'ink',
   observation: 'observation',
+  // A timer, a disk operation, a boot, or the end of a fault.
   step: 'faint',
   violation: 'violation',
+  // A duplicate of a packet.
   copy: 'fault',
   corrupt: 'fault',
   lost: 'fault',

@@ -1,6 +1,6 @@
 /**
  * Exports a timeline (the events of a run, one per row) in the formats of other tools. Both functions yield the chunks
- * of a file.
+ * of a file. In the row of a packet, `sentIn` is the index of the row that sent it.
  */
 import { getOrCreate } from '../contract/maps.ts';
 import { formatTime } from './diagram.ts';

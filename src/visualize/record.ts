@@ -67,6 +67,7 @@ function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): 
   const { event, atUs } = violation ?? { event: result.events, atUs: result.virtualUs };
   const node = columns.get(violation?.nodes[0] ?? 0) ?? -1;
   const messageIds = violation?.messageId === undefined ? [] : [violation.messageId];
+  // `rank` is the importance of a row. The highest is `cause`, for the chain of events that led to the violation.
   return [{ event, atUs, node, kind: 'violation', label: text, text, messageIds, rank: 'cause' }];
 }
 

@@ -23,7 +23,7 @@ const maxContentLength = 1_500;
 
 /**
  * Words of a packet, report or timeline step that may be message ids: generated (`c1-7`), scripted (`c1-s7`), of a
- * burst (`c1-b7`), or of a probe. Only the ids that the run has sent count.
+ * burst (`c1-b7`), or of a probe, which tutti sends after the last fault. Only the ids that the run has sent count.
  */
 const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
 
@@ -54,7 +54,6 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
     if (copied.has(packet)) copied.set(packet, true);
     const step = causes.get(`${event} ${description}`);
-    // Message ids look like `c1-7`. Those of the messages that tutti sends after the last fault begin with `probe-`.
     const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;

@@ -18,6 +18,7 @@ const variables = (scheme: 0 | 1) =>
     .map(([name, pair]) => `--${name}:${pair[scheme]};`)
     .join('');
 
+/** The viewer's script adds the class `live` to a run, and replaces its static SVG with an interactive canvas. */
 export const pageStyle = `
 :root { color-scheme: light dark; ${variables(0)} }
 @media screen and (prefers-color-scheme: dark) { :root { ${variables(1)} } }

@@ -63,6 +63,7 @@ export function mainRows(timeline: Timeline): number[] {
   const observationEvents = new Set(
     rows.flatMap((row) => (row.kind === 'observation' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
   );
+  // A span is a fault with a duration: of nodes, or of network links.
   const endsOfFaults = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'link' ? [] : toEvent)));
   const groups: readonly ((row: Row) => boolean)[] = [
     ({ rank }) => rank === 'cause',
@@ -80,7 +81,8 @@ export function mainRows(timeline: Timeline): number[] {
     const limit = nth === 1 || nth === 2 ? Math.min(maxRows, chosen.size + 8) : maxRows;
     for (let index = rows.length - 1; index >= 0 && chosen.size < limit; index--) {
       const row = rows[index] as Row;
-      const ends = [row.node, rows[row.sentIn ?? index]?.node ?? -1];
+      const sendingRow = rows[row.sentIn ?? index];
+      const ends = [row.node, sendingRow?.node ?? -1];
       if (!isInGroup(row) || new Set([...columns, ...ends]).size > maxNodes) continue;
       chosen.add(index);
       for (const node of ends) columns.add(node);

@@ -1,7 +1,7 @@
 /** The benchmark's use of tutti: the findings of one seed after another, and a second look at a finding. */
 import { dirname, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { subjectOf, wholeShard } from '../../src/explore/findings.ts';
+import { subjectOf, unsharded } from '../../src/explore/findings.ts';
 import { batchEndAfter, SeedOrder } from '../../src/explore/seed-order.ts';
 import { rowOf } from '../../src/explore/survival.ts';
 import { type RunResult, type ScenarioData, scheduleOfSeed, simulate } from '../../src/index.ts';
@@ -20,7 +20,7 @@ export interface Attempt {
 export function* attempts(file: string, set: readonly string[], firstSeed: number): Generator<Attempt, never> {
   const prepared = prepareScenario(file, { set });
   const subject = subjectOf(prepared, set);
-  const order = new SeedOrder(subject, firstSeed, wholeShard);
+  const order = new SeedOrder(subject, firstSeed, unsharded);
   const results: RunResult[] = [];
   for (;;) {
     for (const end = batchEndAfter(results.length); results.length < end; ) {

@@ -15,7 +15,7 @@ it('gives up what does not end, and takes no more tasks', async () => {
   const protocolSpecifier = './test/fixtures/protocols/loops-in-handler.ts';
   const input = { file: 'endless.yaml', text: `${text}limits: { handler: 30m }` };
   const pool = await openPool([{ kind: 'scenario', input, protocolSpecifier }], { ...options, workers: 1 });
-  const task: Task = { kind: 'run', subject: 0, seedIndex: 0, seed: '1', isChecked: false };
+  const task: Task = { kind: 'run', subject: 0, seedIndex: 0, seed: '1', hasSelfCheck: false };
   const running = pool.run(task, 0);
   pool.giveUp();
   expect([await running, await pool.run(task, 0)]).toEqual([{ kind: 'given-up' }, { kind: 'given-up' }]);

@@ -3,14 +3,14 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { findBinary } from '../../src/programs/binaries.ts';
-import { linuxObstacle } from '../../src/programs/index.ts';
+import { whyLinuxIsUnavailable } from '../../src/programs/index.ts';
 import { type LoneOptions, linesOf, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 /** Skips the tests, with the reason, if this machine cannot run them. With `TUTTI_REQUIRE_LINUX=1` they fail instead. */
 export function describeLinux(name: string, binaries: readonly string[], tests: () => void): void {
   const missing = binaries.find((binary) => findBinary(binary, '.') === undefined);
-  const reason = linuxObstacle()?.message ?? (missing && `${missing} is not installed`);
+  const reason = whyLinuxIsUnavailable()?.message ?? (missing && `${missing} is not installed`);
   if (reason === undefined) describe(name, tests);
   else it.runIf(process.env.TUTTI_REQUIRE_LINUX === '1')(`${name}: ${reason}`, () => expect.fail(reason));
 }

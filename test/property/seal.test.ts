@@ -102,18 +102,18 @@ describe('a sealed packet', () => {
     );
   });
 
-  it('passes an audit until one of its bytes changes', () => {
+  it('rehashes to the same digest until one of its bytes changes', () => {
     fc.assert(
       fc.property(packets, fc.nat(), fc.integer({ min: 1, max: 255 }), (packet, which, flip) => {
         const sealer = new Sealer();
         const digest = sealer.seal(packet);
-        expect(sealer.audit(packet)).toBe(digest);
+        expect(sealer.rehash(packet)).toBe(digest);
         const written = bytesOf(packet).filter(({ length }) => length > 0);
         const bytes = written[which % written.length];
         if (bytes === undefined) return;
         const at = which % bytes.length;
         bytes[at] = (bytes[at] as number) ^ flip;
-        expect(sealer.audit(packet)).not.toBe(digest);
+        expect(sealer.rehash(packet)).not.toBe(digest);
         expect(sealer.seal(packet)).toBe(digest);
       }),
       { numRuns: runs(300) },

@@ -44,6 +44,7 @@ const writeBackUs = 35 * secondUs;
 const maxSentBytes = 8_000_000;
 
 export class Episodes {
+  /** Entries for the scenario file's `operations:` and `faults:`. */
   readonly operations: Section[] = [];
   readonly faults: Section[] = [];
   nowUs: number;
@@ -94,7 +95,7 @@ export class Episodes {
   }
 
   /** The client is offline from the start, and connects after the first messages. */
-  addLateStart(): void {
+  addInitialDisconnect(): void {
     if (this.#mainTarget === undefined) return;
     const durationUs = this.nowUs + this.#draws.logUniform(this.#messageLatencyUs, 3 * secondUs);
     this.#addFault(durationUs, { at: '0s', disconnect: this.#mainTarget, for: formatLength(durationUs) });

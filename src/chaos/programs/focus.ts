@@ -64,7 +64,8 @@ export function drawFocus(draws: Draws, seedsBefore: number, hasFaults: boolean)
   const sets = hasFaults ? withFaults : withoutFaults;
   const features = Object.keys(extraPercent).sort() as Feature[];
   const set = sets[seedsBefore % sets.length]!;
-  const extras = features.filter((feature) => draws.part(feature).chance(extraPercent[feature]));
+  // Each feature draws from its own random stream (`part`).
+  const extras = features.filter((feature) => draws.fork(feature).chance(extraPercent[feature]));
   // A lurker has no messages in flight.
   return new Set([...set, ...extras.filter((feature) => feature !== 'lurker' || !set.includes('in-flight'))]);
 }

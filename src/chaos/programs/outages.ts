@@ -15,11 +15,12 @@ export interface Outage {
   readonly clients: readonly string[];
   /** The duration, as scenario files write it. */
   readonly length: string;
-  /** One of the programs' timers, or a shorter time. */
+  /** The duration of a timer that the programs set, such as a heartbeat or a timeout. One second if none fits. */
   readonly timerUs: number;
 }
 
 export interface OutageKind {
+  /** Its relative probability within its class. */
   readonly weight: number;
   /** The target of the fault. `disk` is a server that writes files. */
   readonly hits: 'client' | 'server' | 'disk';
@@ -27,6 +28,7 @@ export interface OutageKind {
   readonly restarts?: true;
   /** The fault matters only once buffers are full. */
   readonly needsBacklog?: true;
+  /** The entry of `faults:`. */
   rule(outage: Outage): Section;
 }
 
@@ -66,11 +68,13 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 1,
       hits: 'client',
       needsBacklog: true,
+      // `cost` is the time that the client takes for each packet.
       rule: ({ target, length }) => ({ 'slow-reader': target, cost: '20ms..200ms', for: length }),
     },
   ],
   disconnects: [
     { weight: 8, hits: 'client', rule: ({ target, length }) => ({ disconnect: target, for: length }) },
+    // `silent`: the client's machine loses every packet, and the process is not notified.
     { weight: 2, hits: 'client', rule: ({ target, length }) => ({ disconnect: target, silent: true, for: length }) },
     { weight: 1, hits: 'client', rule: ({ clients, length }) => ({ storm: clients, for: length }) },
   ],

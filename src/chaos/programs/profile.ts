@@ -21,13 +21,13 @@ export interface ProfiledNode {
   /** It has written a file. */
   readonly usesDisk: boolean;
   /** The kinds of requests that the program listens for, such as `broadcast` and `join`. */
-  readonly handles: ReadonlySet<string>;
+  readonly handledRequests: ReadonlySet<string>;
 }
 
 export interface ProgramProfile {
   /**
-   * Without the clients that boot only to read the history at the end, and without programs that did their work and
-   * exited.
+   * Without the *spare* clients, which boot only to read the history at the end, and without programs that did their
+   * work and exited.
    */
   readonly nodes: readonly ProfiledNode[];
   /** The rooms in which a message was delivered. */
@@ -79,11 +79,11 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   const isServer = (id: number) => simulator.node(id).spec.role !== 'client';
   return {
     nodes: programs.flatMap(({ id, name, spec: { role, program, isReliable = false } }) => {
-      const { handles, name: programName } = program!;
+      const { handledRequests, name: programName } = program!;
       if ((jobs ?? finishedJobs(simulator)).has(name)) return [];
       const [isClient, usesDisk] = [role === 'client', profiling.writers.has(id)];
       const isBackend = [...(profiling.callers.get(id) ?? [])].some(isServer);
-      return [{ name, program: programName, isClient, isReliable, isBackend, usesDisk, handles }];
+      return [{ name, program: programName, isClient, isReliable, isBackend, usesDisk, handledRequests }];
     }),
     rooms: profiling.rooms,
     broadcastUs: profiling.broadcastUs ?? guesses.broadcastUs,
@@ -96,7 +96,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
 /** A fixed seed. Its name has no meaning. */
 const profilingSchedule = scheduleOfSeed('calm');
 
-/** A job is a server program that does its work and exits, such as a migration. */
+/** A job is a server program that does its work and exits, such as a migration. Its success makes it `isReady`. */
 function finishedJobs({ nodes }: Simulator): ReadonlySet<string> {
   const isJob = ({ role, program }: SimNodeSpec) => role === 'server' && program?.isReady && !program.isRunning;
   return new Set(nodes.flatMap((node) => (node !== undefined && isJob(node.spec) ? node.name : [])));
@@ -122,11 +122,13 @@ function profilingScenarioOf(scenario: Scenario): Scenario {
     target: { kind: 'one', role: 'client' },
     durationUs: { min: offlineUs, max: offlineUs },
     timing: { kind: 'at', atUs: idle.untilUs },
+    // No minimum number of disconnects is required.
     atLeast: undefined,
   };
   return {
     ...scenario,
     chaos: undefined,
+    // No random requests of any kind.
     workload: { ...workload, broadcasts: 0, reads: 0, membership: 0, typing: 0, presence: 0 },
     operations,
     faults: [disconnect],
@@ -144,20 +146,22 @@ class ProfilingRun {
   readonly callers = new Map<number, Set<number>>();
   /** By message id. */
   readonly #sent = new Map<unknown, TraceEntry>();
-  #originUs = Number.POSITIVE_INFINITY;
-  #online: TraceEntry | undefined;
-  #event = 0;
+  /** Times of the scenario count from here. The first request comes one second later. */
+  #workloadStartUs = Number.POSITIVE_INFINITY;
+  #latestConnect: TraceEntry | undefined;
+  #previousEvent = 0;
 
   record(entry: TraceEntry): void {
     const { what, name, node, atUs, event, detail } = entry;
     const { kind } = (detail ?? {}) as { readonly kind?: string };
-    if (what === 'perform') this.#originUs = Math.min(this.#originUs, atUs - secondUs);
-    const isIdle = atUs >= this.#originUs + idle.fromUs && atUs < this.#originUs + idle.untilUs;
-    if (isIdle && event !== this.#event) this.idleEvents++;
-    this.#event = event;
+    if (what === 'perform') this.#workloadStartUs = Math.min(this.#workloadStartUs, atUs - secondUs);
+    const isIdle = atUs >= this.#workloadStartUs + idle.fromUs && atUs < this.#workloadStartUs + idle.untilUs;
+    if (isIdle && event !== this.#previousEvent) this.idleEvents++;
+    this.#previousEvent = event;
     if (what === 'disk' && name === 'write') this.writers.add(node);
-    if (what === 'perform' && kind === 'connect') this.#online = entry;
-    if (what === 'send' && kind === 'syn' && node === this.#online?.node) this.reconnectUs ??= atUs - this.#online.atUs;
+    if (what === 'perform' && kind === 'connect') this.#latestConnect = entry;
+    if (what === 'send' && kind === 'syn' && node === this.#latestConnect?.node)
+      this.reconnectUs ??= atUs - this.#latestConnect.atUs;
     if (what === 'send' && kind === 'syn' && entry.other !== node)
       getOrCreate(this.callers, entry.other, () => new Set()).add(node);
     if (what === 'observe') this.#observed(entry);

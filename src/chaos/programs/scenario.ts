@@ -33,16 +33,16 @@ const roundsPerCycle = 100;
 /** How many events one episode may spend on idle time and long outages. */
 const idleEventsPerEpisode = 800;
 
-/** The sections to add to the scenario file. */
+/** The sections to add to the scenario file. `seedsBefore` counts earlier seeds of the same class, or earlier mixes. */
 export function drawProgramRun(
   draws: Draws,
   input: ProgramInput,
   { classes, round, seedsBefore }: SeedClasses,
 ): Section {
   const { scenario, profile, data } = input;
-  const focus = drawFocus(draws.part('focus'), seedsBefore, classes.length > 0);
-  const episodeCount = [3, 5][round % roundsPerCycle] ?? draws.part('size').logUniform(4, 12);
-  const { network, roundTripUs } = drawNetwork(draws.part('network'), input, classes, focus);
+  const focus = drawFocus(draws.fork('focus'), seedsBefore, classes.length > 0);
+  const episodeCount = [3, 5][round % roundsPerCycle] ?? draws.fork('size').logUniform(4, 12);
+  const { network, roundTripUs } = drawNetwork(draws.fork('network'), input, classes, focus);
   const rooms = roomsOf(input, focus);
   const connectedUs = secondUs + 20 * roundTripUs;
   // The other half is for the recovery.
@@ -50,24 +50,25 @@ export function drawProgramRun(
   const joiner = focus.has('late-joiner') && 2 * connectedUs < endUs ? lateJoinerOf(input, rooms) : undefined;
   const senders = sendersOf(input, rooms).filter(({ client }) => client !== joiner);
   const kinds = classes
-    .map((name) => drawOutageKinds(draws.part(name), name, seedsBefore, profile))
+    .map((name) => drawOutageKinds(draws.fork(name), name, seedsBefore, profile))
     .filter((kindsOfClass) => kindsOfClass.length > 0);
   const sizeBytes = isStated(data, 'workload', 'size') ? scenario.workload.sizeBytes : defaultSizeBytes;
   const startUs = joiner === undefined ? connectedUs : 2 * connectedUs;
   const affordableUs = episodeCount * Math.max(3 * secondUs, idleEventsPerEpisode * profile.idleEventGapUs);
   const lastStartUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
   const options = { profile, focus, kinds, senders, sizeBytes, roundTripUs, startUs, lastStartUs, endUs };
-  const episodes = new Episodes(draws.part('episodes'), options);
-  if (focus.has('late-joiner') && joiner === undefined && classes.includes('disconnects')) episodes.addLateStart();
+  const episodes = new Episodes(draws.fork('episodes'), options);
+  if (focus.has('late-joiner') && joiner === undefined && classes.includes('disconnects'))
+    episodes.addInitialDisconnect();
   episodes.addAll(episodeCount);
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
-  const restarted = restart ? drawRestartedAtEnd(draws.part('restart'), restart, input, seedsBefore) : [];
+  const restarted = restart ? drawRestartedAtEnd(draws.fork('restart'), restart, input, seedsBefore) : [];
   if (restart && restarted.length > 0) episodes.addFinalRestart(restart, restarted);
   const durationUs = Math.min(episodes.nowUs, endUs);
   const membership = [
     { at: formatDuration(connectedUs), client: joiner, leave: rooms[0]?.name },
     {
-      at: duration(draws.part('join').integer(Math.min(startUs, durationUs), durationUs)),
+      at: duration(draws.fork('join').integer(Math.min(startUs, durationUs), durationUs)),
       client: joiner,
       join: rooms[0]?.name,
     },
@@ -76,7 +77,7 @@ export function drawProgramRun(
     summary: `Faults: ${classes.join(', ') || 'none'}. Focus: ${[...focus].join(', ')}.`,
     topology: { rooms: rooms.length },
     network,
-    disk: drawDisk(draws.part('disk'), profile, classes, focus),
+    disk: drawDisk(draws.fork('disk'), profile, classes, focus),
     // Events of the same microsecond run in random order.
     order: 'drawn',
     workload: workloadOf(data, focus, senders.length > 0, durationUs),
@@ -114,7 +115,7 @@ function roomsOf({ scenario, profile, data }: ProgramInput, focus: Focus): Rooms
 /** If no client listens for `broadcast`, all are asked, and the run reports the mistake. */
 function sendersOf({ scenario, profile }: ProgramInput, rooms: Rooms): readonly Sender[] {
   const { senders } = scenario.workload;
-  const broadcasters = profile.nodes.filter(({ handles }) => handles.has('broadcast')).map(({ name }) => name);
+  const broadcasters = profile.nodes.filter((node) => node.handledRequests.has('broadcast')).map(({ name }) => name);
   const canSend = (client: number) =>
     typeof senders === 'string'
       ? broadcasters.length === 0 || broadcasters.includes(`c${client}`)
@@ -125,7 +126,9 @@ function sendersOf({ scenario, profile }: ProgramInput, rooms: Rooms): readonly 
 /** The last member of the first room, if it can leave and join. */
 function lateJoinerOf({ profile }: ProgramInput, [room]: Rooms): string | undefined {
   const node = profile.nodes.find(({ name }) => name === `c${room?.members.at(-1)}`);
-  return node?.handles.has('join') && node.handles.has('leave') && room!.members.length > 1 ? node.name : undefined;
+  return node?.handledRequests.has('join') && node.handledRequests.has('leave') && room!.members.length > 1
+    ? node.name
+    : undefined;
 }
 
 /** The episodes bring their own messages, unless the scenario forbids operations or states a workload. */
@@ -168,6 +171,7 @@ const maxDiskErrors = 30;
 
 /** Sectors never tear: real disks write 512 bytes atomically, and Postgres, etcd and SQLite rely on that. */
 function drawDisk(draws: Draws, { nodes }: ProgramProfile, classes: readonly FaultClass[], focus: Focus): Section {
+  // A reliable node is exempt from generated faults.
   const canFail = classes.includes('disk-errors') && nodes.some(({ usesDisk, isReliable }) => usesDisk && !isReliable);
   // Only a power loss shows whether a program has ignored a failed sync.
   const hasPowerLoss = classes.includes('power-loss');

@@ -1,6 +1,6 @@
 /**
- * Draws the size of a cluster and the settings of its protocol. Clusters are small: many small runs find more than a
- * few large ones.
+ * Draws the size of a cluster and the settings of its protocol, as sections of a scenario file. Clusters are small:
+ * many small runs find more than a few large ones.
  */
 import type { CommandArgument, Setting } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
@@ -47,7 +47,7 @@ export function drawSettings(draws: Draws, { settings = {} }: SystemUnderTest, {
     .sort()
     .flatMap((name) => {
       const setting = settings[name] as Setting;
-      const own = draws.part(name);
+      const own = draws.fork(name);
       const value = own.chance(changedPercent) ? drawValue(own, setting) : setting.default;
       return value === setting.default ? [] : [[name, value]];
     });

@@ -24,6 +24,7 @@ const networkDisk = { p50: '300us', p90: '2ms', p99: '20ms', max: '100ms' };
 /** Most syncs are fast, and some take a second. */
 const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 
+/** `stated` is the `network` section that the user wrote. `failoverUs` is the time to recover from a server's crash. */
 export function drawNetwork(draws: Draws, profile: Profile, { features }: Focus, stated: Section): Section {
   const { protocol, failoverUs } = profile;
   // With `wire: encoded`, packets travel as bytes instead of objects, so that bits can flip.
@@ -52,10 +53,12 @@ export function drawNetwork(draws: Draws, profile: Profile, { features }: Focus,
 export function drawDisk(draws: Draws, { usesDisks }: Profile, { features }: Focus): Section {
   if (!usesDisks) return {};
   const errors = ['failRead', 'failWrite', 'failSync'];
-  const certain = draws.oneOf([...errors, 'failSync']);
-  const drawn = features.has('disk-errors') ? errors.filter((error) => error === certain || draws.chance(15)) : [];
+  const guaranteedError = draws.oneOf([...errors, 'failSync']);
+  const isDrawn = (error: string) => error === guaranteedError || draws.chance(15);
+  const drawn = features.has('disk-errors') ? errors.filter(isDrawn) : [];
   return {
     ...Object.fromEntries(drawn.map((error) => [error, draws.share(10_000, 150_000)])),
+    // `tear` is the share of unsynced sectors that a power loss leaves half written.
     ...(draws.chance(40) && { sector: '64B', tear: '50%' }),
   };
 }

@@ -28,7 +28,7 @@ const rulesOf: Partial<Record<Feature, (rules: RuleDraws) => readonly Section[]>
 
 export function drawFaults(draws: Draws, context: RuleContext): readonly Section[] {
   const { focus } = context;
-  const drawsOf = (name: string) => new RuleDraws(draws.part(name), context);
+  const drawsOf = (name: string) => new RuleDraws(draws.fork(name), context);
   const focused = [...focus.features].sort().flatMap((feature) => rulesOf[feature]?.(drawsOf(feature)) ?? []);
   // A cluster that never recovers accepts no message, and so it can lose none.
   const count = Math.max(0, draws.integer(1, 3) - focused.length);

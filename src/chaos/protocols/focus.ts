@@ -81,7 +81,7 @@ export function drawFocus(draws: Draws, protocol: SystemUnderTest): Focus {
     const needed = needs[feature];
     if (needed?.every((other) => !features.has(other))) features.add(draws.weighted(weighted(needed)));
   }
-  const commands = features.has('commands') ? drawCommands(draws.part('commands'), protocol, role) : [];
+  const commands = features.has('commands') ? drawCommands(draws.fork('commands'), protocol, role) : [];
   return { role, features, commands };
 }
 

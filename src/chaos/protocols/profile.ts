@@ -15,6 +15,7 @@ export interface Profile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
+  /** Without the *spare* clients, which boot only to read the history at the end. */
   readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
   /** From a broadcast to its first delivery. */
   readonly broadcastUs: number;
@@ -102,6 +103,7 @@ function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
     target: { kind: 'leader', shard },
     durationUs: { min: downUs, max: downUs },
     timing: { kind: 'at', atUs: crashAtUs },
+    // No minimum number of crashes is required.
     atLeast: undefined,
   });
   const shards = Array.from({ length: topology.shards }, (_, nth) => nth + 1);

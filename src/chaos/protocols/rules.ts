@@ -1,6 +1,7 @@
 /**
  * Draws single rules of a fault plan, mostly aimed at one role of nodes (the seed's *focus*). All times are multiples
- * of the protocol's failover time, which a short run has measured (the *profile*).
+ * of the protocol's failover time, which a short run has measured (the *profile*), or of its `broadcastUs`: the time
+ * from sending a message to its first delivery.
  *
  * A rule is an entry of `faults:` in a scenario file. The target `it` is the node at which the triggering event
  * (`after`) happened. A *cut* is the set of links that a fault blocks. `sometimes` names a coverage point of the
@@ -37,7 +38,7 @@ export interface RuleContext {
   readonly focus: Focus;
   /** The duration of the workload. */
   readonly durationUs: number;
-  /** In order of time. */
+  /** The operators' commands in the workload, in order of time. */
   readonly commands: readonly FocusedCommand[];
 }
 
@@ -311,6 +312,7 @@ export class RuleDraws {
     const short = draws.durations(scaleUs / 300, scaleUs);
     const long = draws.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
     const brief = draws.durations(Math.max(minLinkUs, failoverUs / 50), failoverUs / 4);
+    // The time that a slowed node takes for each event or packet.
     const cost = draws.durations(failoverUs / 1_000, failoverUs / 100);
     const disks = usesDisks ? 1 : 0;
     return draws.weighted<Section>([

@@ -1,6 +1,6 @@
 /**
  * Generates a random scenario for a protocol. First it draws the focus (a few features to make frequent) and a cluster.
- * A profiling run measures that cluster, and workload and faults are scaled to fit.
+ * A profiling run with one crash measures that cluster, and workload and faults are scaled to fit.
  */
 import { randomFaultRates } from '../../faults/index.ts';
 import { layOut, SetupError, topologyOf } from '../../run/index.ts';
@@ -17,37 +17,37 @@ import { drawOperations, drawWorkload } from './workload.ts';
 /**
  * The data of a scenario file without `chaos`. It depends only on the input and the seed.
  *
- * @throws SetupError if the stated scenario does not fit the protocol.
+ * @throws SetupError if the stated scenario (the keys that the user wrote) does not fit the protocol.
  */
 export function drawProtocolRun(input: ChaosInput, seed: string): Section {
   const draws = Draws.ofSeed(seed);
-  const focus = drawFocus(draws.part('focus'), input.protocol);
+  const focus = drawFocus(draws.fork('focus'), input.protocol);
   const { data, profile } = drawCluster(draws, input, focus);
   const { scenario, failoverUs } = profile;
   const { workload, durationUs } = drawWorkload(
-    draws.part('workload'),
+    draws.fork('workload'),
     profile,
     focus,
     (data.workload ?? {}) as Section,
   );
-  const network = drawNetwork(draws.part('network'), profile, focus, (data.network ?? {}) as Section);
-  const { operations, commands } = drawOperations(draws.part('operations'), profile, focus, durationUs);
+  const network = drawNetwork(draws.fork('network'), profile, focus, (data.network ?? {}) as Section);
+  const { operations, commands } = drawOperations(draws.fork('operations'), profile, focus, durationUs);
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
   const longestUs = 2 * durationUs + 10 * deadlineUs;
   // These get `atLeast: 0`: the run is valid even if they never happen.
   const optional = [...randomFaultRates(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsOnlyQuorum =
-    draws.part('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
+    draws.fork('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
   return withDrawn(data, {
     network,
-    disk: drawDisk(draws.part('disk'), profile, focus),
-    clocks: drawClocks(draws.part('clocks'), focus),
+    disk: drawDisk(draws.fork('disk'), profile, focus),
+    clocks: drawClocks(draws.fork('clocks'), focus),
     // Events of the same microsecond run in random order.
     order: 'drawn',
     workload,
     operations,
-    faults: drawFaults(draws.part('faults'), { profile, focus, durationUs, commands }),
+    faults: drawFaults(draws.fork('faults'), { profile, focus, durationUs, commands }),
     deadlines: { response: within, delivery: within },
     // When the faults end (heal), `core` mode repairs only a quorum. The other replicas stay broken (`retire`).
     heal: { within, ...(healsOnlyQuorum && { mode: 'core' }) },
@@ -78,10 +78,10 @@ function drawCluster(draws: Draws, input: ChaosInput, focus: Focus): Cluster {
   const { protocol } = input;
   for (let attempt = 0; attempt < 2 * attempts; attempt++) {
     const data = withDrawn(stated, {
-      topology: attempt < attempts ? drawTopology(draws.part(`topology ${attempt}`), protocol, focus) : {},
-      settings: drawSettings(draws.part(`settings ${attempt}`), protocol, focus),
+      topology: attempt < attempts ? drawTopology(draws.fork(`topology ${attempt}`), protocol, focus) : {},
+      settings: drawSettings(draws.fork(`settings ${attempt}`), protocol, focus),
     });
-    const cluster = tryCluster(withDrawn(data, drawLatencies(draws.part('latencies'))), input);
+    const cluster = tryCluster(withDrawn(data, drawLatencies(draws.fork('latencies'))), input);
     if (cluster === undefined) continue;
     // The timeouts of a protocol may be too short for slow links or disks. That is no bug.
     return cluster.profile.hasRecovered ? cluster : (tryCluster(data, input) ?? cluster);
@@ -109,7 +109,7 @@ function tryCluster(data: Section, input: ChaosInput): Cluster | undefined {
 /** Whether the protocol accepts the cluster, and creates every node that the scenario names. */
 function hasNamedNodes({ scenario, protocol, contractViolations = [] }: ChaosInput): boolean {
   try {
-    const layout = layOut(protocol, topologyOf(scenario, protocol), { atLoad: contractViolations });
+    const layout = layOut(protocol, topologyOf(scenario, protocol), { violationsAtLoad: contractViolations });
     checkNodeNames(scenario, layout);
     nodesByRegionOf(scenario, layout);
     return true;

@@ -1,4 +1,7 @@
-/** Draws the requests of clients, and the commands of operators. */
+/**
+ * Draws the requests of clients, and the commands of operators, as parts of a scenario file (`Section`). The *focus* of
+ * a seed is the commands and *features* (kinds of faults and requests) that it makes frequent.
+ */
 import { type CommandArgument, type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
 import { type Draws, duration, type Section } from '../draws.ts';
 import { commandsOf, type Focus } from './focus.ts';
@@ -10,13 +13,17 @@ import type { Profile } from './profile.ts';
  */
 const maxProfiledEvents = 4_000;
 
-/** The workload takes 6 to 30 failover times, unless the scenario states its rate. */
+/**
+ * The workload takes 6 to 30 failover times, unless the scenario states its rate. `stated` is the `workload:` section
+ * that the user wrote. `eventGapUs` is the mean time between two events.
+ */
 export function drawWorkload(
   draws: Draws,
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
   { features }: Focus,
   stated: Section,
 ): { readonly workload: Section; readonly durationUs: number } {
+  // Whether the protocol reports this kind of event to the checker.
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
   const wantedUs = Math.min(
     draws.logUniform(6, 30) * failoverUs,
@@ -27,11 +34,12 @@ export function drawWorkload(
   const broadcasts = 'broadcasts' in stated ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
   const gapUs = 'every' in stated ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);
-  const isEmpty = scenario.topology.rooms.every(({ members }) => members.length === 0);
+  const hasNoMembers = scenario.topology.rooms.every(({ members }) => members.length === 0);
   const canRead = reports('readReturned');
   const countOf = (feature: 'reads' | 'membership') =>
     features.has(feature) ? draws.logUniform(30, 100) : draws.chance(20) ? draws.logUniform(2, 30) : 0;
-  const [reads, membership] = [countOf('reads'), Math.max(countOf('membership'), isEmpty ? 10 : 0)];
+  const [reads, membership] = [countOf('reads'), Math.max(countOf('membership'), hasNoMembers ? 10 : 0)];
+  // Numbers of other requests: reads of the history, joins and leaves, "is typing" signals, and "who is online".
   const others = {
     ...(reads > 0 && canRead && { reads }),
     ...(membership > 0 && reports('memberJoined') && { membership }),
@@ -41,7 +49,7 @@ export function drawWorkload(
     broadcasts,
     every: `0s..${duration(2 * gapUs)}`,
     size: `16B..${draws.logUniform(20, 500)}B`,
-    // A protocol may refuse messages under any overload.
+    // The share of messages that the protocol may refuse. It may do so under any overload.
     refused: '100%',
     ...(scenario.topology.clients > 0 && others),
   };
@@ -58,8 +66,8 @@ export interface FocusedCommand {
 }
 
 /**
- * Often the commands that the seed concentrates on (its focus), and rarely others, at any time and on any node that has
- * them.
+ * Often the commands of the focus, and rarely others, at any time and on any node that has them. `commandsOf` leaves
+ * out those that only follow another command.
  */
 export function drawOperations(
   draws: Draws,
@@ -75,8 +83,8 @@ export function drawOperations(
     const specs = (protocol.commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
     for (const spec of nodes.length === 0 ? [] : commandsOf(protocol, role)) {
       const next = specs.find(({ name }) => name === spec.followedBy);
-      for (let left = drawCount(draws.part(`${role} ${spec.name}`), spec, focus); left > 0; left--) {
-        const own = draws.part(`${role} ${spec.name} ${left}`);
+      for (let left = drawCount(draws.fork(`${role} ${spec.name}`), spec, focus); left > 0; left--) {
+        const own = draws.fork(`${role} ${spec.name} ${left}`);
         const context = { draws: own, node: own.oneOf(nodes), profile, focus };
         const atUs = own.integer(0, durationUs);
         // Other operations may follow within a few failovers.
@@ -117,7 +125,7 @@ function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): Ti
   for (const name of Object.keys(spec.arguments ?? {}).sort()) {
     const kind = spec.arguments?.[name] as CommandArgument;
     // By name, so that the following command gets the same value.
-    values[name] = drawArgument(kind, { ...context, draws: draws.part(name) });
+    values[name] = drawArgument(kind, { ...context, draws: draws.fork(name) });
     // A `next room` is a room that is created again after its deletion, such as `general~2`.
     if (kind !== 'next room' || profile.scenario.topology.clients === 0) continue;
     uses.push([atUs + profile.failoverUs, { client: 'c1', join: values[name] }]);
@@ -149,12 +157,12 @@ function drawArgument(kind: CommandArgument, context: CommandContext): unknown {
 function drawReplicas(context: CommandContext): readonly boolean[] {
   const { draws } = context;
   const replicas = replicasOf(context);
-  const certain = draws.oneOf(replicas);
+  const chosen = draws.oneOf(replicas);
   // With bit rot (`rot`), all replicas but one are named. Then the number of voters is even: half of them are no
   // quorum, and a damaged copy matters most.
-  if (context.focus.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== certain);
+  if (context.focus.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
   const percent = draws.oneOf([0, 0, 40, 100, 100]);
-  return replicas.map((replica) => draws.chance(percent) || replica === certain);
+  return replicas.map((replica) => draws.chance(percent) || replica === chosen);
 }
 
 function replicasOf({ node, profile }: CommandContext): Profile['nodes'] {
@@ -164,7 +172,7 @@ function replicasOf({ node, profile }: CommandContext): Profile['nodes'] {
 function minorityNamedBy(spec: CommandSpec, context: CommandContext): readonly string[] | undefined {
   const [name] = Object.entries(spec.arguments ?? {}).find(([, kind]) => kind === 'replicas') ?? [];
   if (name === undefined) return undefined;
-  const isNamed = drawReplicas({ ...context, draws: context.draws.part(name) });
+  const isNamed = drawReplicas({ ...context, draws: context.draws.fork(name) });
   const named = replicasOf(context).filter((_, nth) => isNamed[nth]);
   return 2 * named.length <= isNamed.length ? named.map((replica) => replica.name) : undefined;
 }

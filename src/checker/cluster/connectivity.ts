@@ -18,6 +18,7 @@ interface OutageRecord {
 
 export class Connectivity {
   readonly #isClient: readonly boolean[];
+  /** All nodes that are not clients. */
   readonly #servers: readonly NodeId[];
   readonly #runningSinceUs: Float64Array;
   readonly #failingSinceUs: Float64Array;
@@ -176,6 +177,7 @@ export class Quorums {
 
   /** A virtual time; `Infinity` if there is no such quorum now. */
   reachableSinceUs(room: RoomRecord, from: NodeId): number {
+    // One set of voters, or two during joint consensus. If they are unknown, each replica is a set of its own.
     const sets = this.#voters.setsOf(room);
     const voters = [...new Set(sets.flat())];
     if (voters.length > maxVoters) return this.#allReachableSinceUs(from, voters);

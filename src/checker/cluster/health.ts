@@ -71,6 +71,7 @@ export class ClusterHealth implements Property {
     this.connectivity.nodeUp(node, this.#nowUs());
   }
 
+  /** The node runs, but is impaired: it is slow, for example, or its disk stalls. */
   degraded(node: NodeId): void {
     this.connectivity.degrade(node, this.#nowUs());
   }

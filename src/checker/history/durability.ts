@@ -30,7 +30,7 @@ interface Agreement {
 
 export class QuorumDurability {
   /** When a message of any room last became durable in another log than before. */
-  lastCopyUs = 0;
+  lastCopyToNewShardUs = 0;
   readonly #nowUs: () => number;
   readonly #broadcasts: Broadcasts;
   readonly #logs = new Map<NodeId, DiskLog>();
@@ -141,9 +141,10 @@ export class QuorumDurability {
   #recordLog(broadcast: BroadcastRecord, log: string): void {
     const isCopy = broadcast.durableIn !== undefined && broadcast.durableIn !== log;
     broadcast.durableIn = log;
+    // `request` is the client's request to send the message, if there was one.
     if (!isCopy || broadcast.request === undefined) return;
-    this.lastCopyUs = this.#nowUs();
-    broadcast.request.room.lastCopyUs = this.lastCopyUs;
+    this.lastCopyToNewShardUs = this.#nowUs();
+    broadcast.request.room.lastCopyToNewShardUs = this.lastCopyToNewShardUs;
   }
 
   /** Whether a majority of each set of voters at this slot holds it. */

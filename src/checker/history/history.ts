@@ -84,7 +84,7 @@ export class HistoryRecorder implements History, Property {
    */
   isFastPath = false;
   /** The time of the client's previous progress in the room of the latest delivery. Not kept on the fast path. */
-  previousAdvanceUs = 0;
+  previousProgressUs = 0;
   /**
    * Whether the latest `resumed` (a client has loaded its progress from disk) came after a delivery of the same
    * incarnation. Such a report is ignored.
@@ -153,9 +153,9 @@ export class HistoryRecorder implements History, Property {
     this.report = isNext ? undefined : this.#compareDelivery(client, room, position, message);
     const nowUs = this.context.nowUs();
     this.isFastPath = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
-    if (!this.isFastPath) this.previousAdvanceUs = room.advanceTimes.get(client);
-    // The time only matters to later positions that already have a message.
-    if (position < room.length || room.unpositioned.size > 0) room.advanceTimes.set(client, nowUs);
+    if (!this.isFastPath) this.previousProgressUs = room.lastProgressUs.get(client);
+    // The time only matters to later messages that exist: in the log, or accepted and still without a position.
+    if (position < room.length || room.unpositioned.size > 0) room.lastProgressUs.set(client, nowUs);
   }
 
   applied(node: NodeId, name: RoomId, position: number, message: Message): void {
@@ -362,7 +362,7 @@ export class HistoryRecorder implements History, Property {
     return { room, broadcast, digest: compared.digest, match, isFirst, step, isRepeat, expected };
   }
 
-  /** The position just got its message. */
+  /** The position just got its message (the match is `assigned`). The deadline for its deliveries starts. */
   #setDueTime({ log }: RoomRecord, position: number): void {
     const entry = log[position] as LogEntry;
     entry.dueSinceUs = Math.min(this.context.nowUs(), entry.broadcast.acceptedUs);

@@ -58,12 +58,12 @@ export class RoomRecord {
   existsFromStart = false;
   acceptedCount = 0;
   /**
-   * When one of its messages last became durable in another log than before: this shows that the room is still moving
-   * to another shard.
+   * When one of its messages last became durable in the log of another shard than before: this shows that the room is
+   * still moving there.
    */
-  lastCopyUs = 0;
+  lastCopyToNewShardUs = 0;
   /** The time of each client's last progress in this room. */
-  readonly advanceTimes = new ClientTimes();
+  readonly lastProgressUs = new ClientTimes();
   /** Accepted messages without a position in the log yet. */
   readonly unpositioned = new Set<BroadcastRecord>();
   readonly #replicas = new Map<NodeId, ReplicaProgress>();
@@ -111,8 +111,8 @@ export class RoomRecord {
   }
 
   /** Gives a message its position. */
-  assignPosition(position: number, message: Message, broadcast: BroadcastRecord, contents: number): LogEntry {
-    const entry = new LogEntry(message, broadcast, contents);
+  assignPosition(position: number, message: Message, broadcast: BroadcastRecord, contentDigest: number): LogEntry {
+    const entry = new LogEntry(message, broadcast, contentDigest);
     this.log[position] = entry;
     if (position > this.length) this.length = position;
     broadcast.location ??= { room: this, position };
@@ -170,10 +170,10 @@ export class LogEntry {
   readonly #equalArrays: Uint8Array[];
   #oldest = 0;
 
-  constructor(message: Message, broadcast: BroadcastRecord, contents: number) {
+  constructor(message: Message, broadcast: BroadcastRecord, contentDigest: number) {
     this.message = message;
     this.broadcast = broadcast;
-    this.digest = contents;
+    this.digest = contentDigest;
     this.#equalArrays = [message.bytes];
   }
 
@@ -228,14 +228,14 @@ export function compareWithLog(
   const entry = room.log[position];
   if (entry?.matches(message)) return { room, broadcast: entry.broadcast, digest: entry.digest, match: 'same' };
   const broadcast = broadcasts.of(messageIdOf(message.bytes));
-  const contents = digest(message.bytes);
+  const contentDigest = digest(message.bytes);
   const { end = Number.POSITIVE_INFINITY } = room;
   let match: Match = 'assigned';
   if (entry !== undefined) match = 'differs';
   else if (assignWhen === 'never' || !isPosition(position) || position > end) match = 'unplaced';
   else if (assignWhen === 'when new' && broadcast.positionIn(room) > 0) match = 'differs';
-  else room.assignPosition(position, message, broadcast, contents);
-  return { room, broadcast, digest: contents, match };
+  else room.assignPosition(position, message, broadcast, contentDigest);
+  return { room, broadcast, digest: contentDigest, match };
 }
 
 /**
@@ -260,7 +260,7 @@ export class BroadcastRecord {
   delivered = false;
   /** Whether a quorum's disks hold it, or once did. */
   durable = false;
-  /** The log in which it last became durable. */
+  /** The replicated log (of a shard) in which it last became durable. */
   durableIn: string | undefined;
 
   constructor(messageId: MessageId) {

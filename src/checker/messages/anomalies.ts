@@ -4,7 +4,6 @@
 import { type FindingKind, isProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { AnomalyCounts, MessageFinding } from './events.ts';
-import { never } from './records.ts';
 
 /** For each rule (clause) that a message can break: the property that has the rule, and the kind of finding. */
 export const messageClauses = {
@@ -69,7 +68,7 @@ export class Anomalies {
   add(anomaly: Anomaly): void {
     const known = getOrCreate(this.#violated, messageClauses[anomaly.clause][1], () => new Map<MessageId, Anomaly>());
     const earlier = known.get(anomaly.messageId);
-    if (earlier === undefined || (anomaly.at ?? never) < (earlier.at ?? never)) known.set(anomaly.messageId, anomaly);
+    if (earlier === undefined || byEvent(anomaly, earlier) < 0) known.set(anomaly.messageId, anomaly);
   }
 
   /** Counts an anomaly that the guarantees allow. Probes (test messages at the end of a run) do not count. */

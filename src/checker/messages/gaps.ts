@@ -1,7 +1,9 @@
 /**
  * Finds the messages that a client never got while it was a member of a room, and the delivery that skipped each of
  * them. Names that end in `At` are event numbers. A message is *committed* once it is confirmed or delivered. Its
- * `rank` is its place in an order that agrees with all deliveries.
+ * `rank` is its place in an order that agrees with all deliveries; `unranked` is below all ranks, `never` is infinity.
+ * Its `predecessors` and `successors` are the messages that some client got directly before and after it. A `Receiver`
+ * is one membership of a client in a room; its `deliveries` map messages to event numbers.
  */
 import { descendantsOf } from './order.ts';
 import {
@@ -24,9 +26,11 @@ export function gapsOf(
   candidates?: ReadonlySet<MessageRecord>,
 ): Gaps {
   const { deliveries, joinedAt, leftAt } = receiver;
+  // Only a recorded history without a common clock has `happensBefore`.
   const { guarantees, happensBefore } = options;
   if (deliveries.size === room.messages.length || joinedAt === never) return new Map();
   const following = candidates ?? followingMessages(room, receiver);
+  // `sentAt` is -1 if the history does not show the sending.
   const isSentAfterJoin = ({ sentAt }: MessageRecord) =>
     candidates === undefined && sentAt >= 0 && (happensBefore?.(joinedAt, sentAt) ?? joinedAt < sentAt);
   const isMissing = (message: MessageRecord) =>
@@ -60,7 +64,7 @@ function skippedMessages({ deliveries }: Receiver, isMissing: (message: MessageR
 
 /** A member gets everything after its first message in the total order, whenever that was sent. */
 function followingMessages(room: Room, { deliveries, state, provenFromUs }: Receiver): ReadonlySet<MessageRecord> {
-  // After a request to join, messages of an earlier membership may still arrive.
+  // `provenFromUs` is set if the join was only requested. Messages of an earlier membership may then still arrive.
   if (provenFromUs !== undefined || room.isOrderViolated) return new Set();
   let maxRank = state === 'member' ? never : unranked;
   const roots: MessageRecord[] = [];

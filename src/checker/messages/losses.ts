@@ -1,8 +1,8 @@
 /**
  * Decides which missing messages violate the guarantees, and names each: *lost* if nothing shows that it still exists,
- * else *not delivered*. A message is *owed* (clients must get it) once it is confirmed or delivered anywhere, and
- * always if no fault can have hit it. A *gap* is one message that one client lacks. *Probes* are test messages at the
- * end of a run. Names that end in `At` are event numbers.
+ * else *not delivered*. A message is *owed* (clients must get it) once it is *committed*: confirmed, or delivered
+ * anywhere. It is always owed if no fault can have hit it. A *gap* is one message that one client lacks. *Probes* are
+ * test messages at the end of a run. Names that end in `At` are event numbers.
  */
 import { isLossy, isProbe, type NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -53,6 +53,7 @@ export class LossCheck {
     const { guarantees, knowsFaults } = this.#options;
     if (guarantees.to !== 'one') this.#checkReceivers(room, isFinished, anomalies);
     else if (isFinished) this.#checkQueue(room, anomalies);
+    // A hidden gap shows only when the deliveries of several members are compared.
     const isGapless = guarantees.order === 'total' && guarantees.persisted && this.#exempt.size === 0;
     const hidden = isGapless && !anomalies.hasViolation ? findHiddenGap(room, isFinished, this.#options) : undefined;
     if (hidden !== undefined) anomalies.add(hidden);
@@ -163,6 +164,7 @@ export class LossCheck {
     if (!isUnbroken && (endUs < untilUs || !knowsFaults)) return false;
     return !this.#faults.affects(message, receiver, (fault) => {
       if (!isInTime(fault)) return false;
+      // The scope `crash` is a server that goes down, and `server` is any other fault of one.
       if (fault.scope === 'crash' || fault.scope === 'server') return true;
       // The client may have noticed late that its connection was broken.
       return !isUnbroken && fault.endAt > startAt && (fault.scope === 'network' || fault.node === node);
@@ -198,9 +200,9 @@ export class LossCheck {
 
   #describeLost({ message, receiver }: Gap) {
     const subject = `${this.#options.nameOfMessage(message.id)} ${describeCommit(message, this.#options)}`;
-    const hasEcho = message.room.receivers.some(({ deliveries }) => deliveries.has(message));
+    const isShownBySender = message.room.receivers.some(({ deliveries }) => deliveries.has(message));
     return {
-      description: `${subject}, and no ${hasEcho ? 'other ' : ''}client ever got it`,
+      description: `${subject}, and no ${isShownBySender ? 'other ' : ''}client ever got it`,
       nodes: [receiver.node, message.sender],
     };
   }

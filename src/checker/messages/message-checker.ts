@@ -1,12 +1,16 @@
 /**
  * Checks the messages that clients sent and got, by id, against the guarantees that a system claims. It serves
- * protocols, programs and recorded logs. Duplicates, altered messages and contradictions in order are found at their
- * event. A missing message is reported only in the verdict, when it can no longer arrive, with the time of the delivery
- * that skipped it.
+ * simulated runs and recorded logs. Duplicates, altered messages and contradictions in order are found at their event.
+ * A missing message is reported only in the verdict, when it can no longer arrive, with the time of the delivery that
+ * skipped it.
  *
  * A message is *committed* once it is confirmed or delivered, and *owed* to each client that must get it. An
  * *incarnation* is one process of a client. *Probes* are test messages at the end of a run. Names that end in `At` are
- * event numbers.
+ * event numbers, and `never` is infinity. A *finding* reports a broken rule (`clause`). An anomaly that the guarantees
+ * allow is *tolerated*: it is only counted.
+ *
+ * A `Receiver` is one membership of a client in a room. The guarantee `to: one` describes a work queue. A *local echo*
+ * is a sender's display of its own message, without the system.
  */
 import { isLossy, isProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -73,6 +77,7 @@ export class MessageChecker {
       case 'recovered':
         this.#faults.end(event.scope, event.node, event);
         break;
+      // `exempt`: the client need not get the message. `stored`: a server's disk has it at the end.
       case 'exempt':
       case 'stored': {
         const message = this.#messages.get(event.message);
@@ -137,6 +142,7 @@ export class MessageChecker {
     return this.#room(room).messages.flatMap(({ id, committedAt }) => (committedAt < beforeAt ? [id] : []));
   }
 
+  /** `not-exercised`: no crash followed a commit. `untestable`: one did, but no read or delivery shows its effect. */
   get persistence(): Persistence {
     if (!this.#options.guarantees.persisted) return 'not-claimed';
     const crashedAt = this.#faults.crashes.at(-1)?.startAt ?? -1;
@@ -158,6 +164,7 @@ export class MessageChecker {
     message.sender = node;
     message.sentAt = at;
     message.sentUs = atUs;
+    // Links the messages of one incarnation in sending order, for the check of per-sender order.
     const previous = room.lastSent.get(node);
     room.lastSent.set(node, message);
     if (previous === undefined || this.#options.happensBefore?.(previous.sentAt, at) === false) return;
@@ -165,6 +172,7 @@ export class MessageChecker {
     message.firstOfSender = previous.firstOfSender;
   }
 
+  /** The sender learns that its message is `accepted` (confirmed) or `refused`, or stops waiting (`unknown`). */
   #outcome({ message: id, outcome, at, atUs }: EventOf<'outcome'>): void {
     const message = this.#messages.get(id);
     if (message === undefined) return;
@@ -190,6 +198,7 @@ export class MessageChecker {
   #delivered(event: EventOf<'delivered'>): void {
     const message = this.#checkIntegrity(event, event);
     if (message === undefined) return;
+    // `position` is the system's own sequence number for the message, if it has one.
     const { node, room, at, position } = event;
     const receiver = message.room.receiverOf.get(node);
     if (receiver === undefined || receiver.state === 'left') {
@@ -202,6 +211,7 @@ export class MessageChecker {
       return;
     }
     const { firstReceiver } = message;
+    // `receiver.incarnation` is undefined until the client's first restart.
     const isRepeat = (receiver.incarnation ?? receiver).deliveries.has(message);
     const isConsumed = this.#options.guarantees.to === 'one' && firstReceiver !== undefined;
     if (isRepeat || isConsumed) this.#reportDuplicate(message, event, isRepeat ? node : firstReceiver);
@@ -233,6 +243,7 @@ export class MessageChecker {
     commit(message, event);
     message.firstReceiver ??= node;
     if (!receiver.deliveries.has(message)) receiver.firstArrivalAt = Math.min(receiver.firstArrivalAt, at);
+    // If the join was only requested, a message that was sent at `provenFromUs` or later proves the membership.
     if (receiver.joinedAt === never && sentUs >= (receiver.provenFromUs ?? 0)) receiver.joinedAt = at;
     const latencyUs = (atUs ?? 0) - sentUs;
     if (!checksLatency || latencyUs <= latencyLimitUs || receiver.deliveries.has(message)) return;
@@ -290,6 +301,8 @@ export class MessageChecker {
   #read(read: EventOf<'read'>): void {
     const { guarantees } = this.#options;
     const sequence = new Sequence(read.node);
+    // The final read comes after all faults have ended, and must return the whole history, or its `baseline`: the part
+    // that it returns in a run without faults.
     const isFinal = read.extent === 'final';
     // A read of only a part of the history may return the retry of a message without its first copy.
     const mayHaveRetries = guarantees.delivery === 'at-least-once' && (!isFinal || read.baseline !== undefined);
@@ -329,8 +342,8 @@ export class MessageChecker {
   }
 
   /**
-   * Whether the read returns, or must return, a message that was committed before a crash. With a `baseline`, it must
-   * return only these messages: the same read returns no more in a run without faults.
+   * Whether the read returns, or must return, a message that was committed before a crash. With a `baseline`, only
+   * those messages are required.
    */
   #coversCrash({ baseline, items }: EventOf<'read'>): boolean {
     const crashedAt = this.#faults.crashes.at(-1)?.startAt ?? -1;
@@ -344,10 +357,12 @@ export class MessageChecker {
       const receiver = room.receiverOf.get(event.node);
       if (receiver === undefined) continue;
       endSubscription(receiver, event);
+      // A durable client stores its progress, and so continues its sequence.
       if (event.isDurable !== true) receiver.incarnation = new Sequence(event.node);
     }
   }
 
+  /** `joining` and `leaving` are requests; `joined` and `left` have taken effect. */
   #changeMembership(event: EventOf<'joined' | 'joining' | 'leaving' | 'left' | 'subscribed' | 'unsubscribed'>): void {
     const { type, node, at, atUs } = event;
     const room = this.#room(event.room);

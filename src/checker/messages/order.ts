@@ -49,6 +49,7 @@ export class OrderCheck {
     sequence.last = message;
     sequence.lastPosition = position;
     if (message.sentAt > (sequence.newest?.sentAt ?? -1)) sequence.newest = message;
+    // A sender's first message in the room (`firstOfSender`) identifies its process, so a restart makes a new sender.
     if (message.sentAt > (sequence.newestBySender.get(message.firstOfSender)?.sentAt ?? -1)) {
       sequence.newestBySender.set(message.firstOfSender, message);
     }
@@ -61,6 +62,7 @@ export class OrderCheck {
     // A message that its sender gave up on (`wasUnknown`) may come at any later time.
     const ofSender = message.wasUnknown ? undefined : sequence.newestBySender.get(message.firstOfSender);
     if (ofSender !== undefined && ofSender.sentAt > message.sentAt) return { by: 'sender-order', earlier: ofSender };
+    // Only a history without a common clock has `happensBefore`. A message is committed once confirmed or delivered.
     if (happensBefore === undefined && newest !== undefined && message.committedAt < newest.sentAt) {
       return { by: 'real-time', earlier: newest };
     }

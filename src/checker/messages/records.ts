@@ -1,7 +1,8 @@
 /**
  * The history by message id: the sender, the outcome and the deliveries of each message. Fields that end in `At` are
  * event numbers. A message is *owed* to a client that must get it. Nothing is checked here. An *incarnation* is one
- * process of a client, from boot to crash.
+ * process of a client, from boot to crash. A message's *rank* is its place in the order that deliveries imply. A
+ * *subscription* is a time in which a client is connected and listens to a room.
  */
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
@@ -13,7 +14,7 @@ export const unranked = -(2 ** 30);
 
 export interface MessageCheckerOptions {
   readonly guarantees: Guarantees;
-  /** Under `to: connected`, a subscription must last this long after a message is sent. */
+  /** If the guarantee is `to: connected` (pub/sub), a message is owed to subscriptions that last this long after it. */
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
   readonly checksLatency: boolean;
@@ -38,6 +39,7 @@ export class MessageRecord {
   sender: NodeId | undefined;
   sentAt = -1;
   sentUs: number | undefined;
+  /** A hash of its content, if the history shows it. */
   digest: number | undefined;
   /** The first and the previous message of the same incarnation of its sender in this room. */
   firstOfSender: MessageRecord = this;
@@ -70,7 +72,7 @@ export class MessageRecord {
 
 const noMessages: readonly MessageRecord[] = [];
 
-/** The first deliveries of one receiver, one incarnation or one read. */
+/** The deliveries, without duplicates, of one receiver, one incarnation, or one read of a room's stored messages. */
 export class Sequence {
   readonly node: NodeId;
   /** In order of delivery, with the event of each. */
@@ -78,7 +80,7 @@ export class Sequence {
   last: MessageRecord | undefined;
   /** The system's own sequence number for `last`, if it has one. */
   lastPosition: number | undefined;
-  /** The delivered message that was sent last: of all, and by `firstOfSender`. */
+  /** The delivered message that was sent last: of all, and of each sender's incarnation (keyed by `firstOfSender`). */
   newest: MessageRecord | undefined;
   readonly newestBySender = new Map<MessageRecord, MessageRecord>();
 
@@ -100,7 +102,7 @@ export class Receiver extends Sequence {
   incarnation: Sequence | undefined;
   /** Messages that are sent after this event are owed. */
   joinedAt = never;
-  /** For a join that was only requested: the delivery of a message sent from this time on proves the membership. */
+  /** For a join without a confirmation: the delivery of a message sent from this time on proves the membership. */
   provenFromUs: number | undefined;
   state: 'member' | 'leaving' | 'left' = 'member';
   leftAt = never;
@@ -126,7 +128,7 @@ export class Room {
   /** The latest message of each sender's current incarnation. */
   readonly lastSent = new Map<NodeId, MessageRecord>();
   maxRank = 0;
-  /** The order graph may then have wrong edges, and proves no gap. */
+  /** The order graph may then have wrong edges, and cannot prove that a receiver skipped a message. */
   isOrderViolated = false;
 
   constructor(name: RoomId) {

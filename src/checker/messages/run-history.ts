@@ -3,6 +3,8 @@
  * nothing. The checker reads the events lazily, so a run that its positions already show to be correct costs only one
  * object per event. A *position* is the sequence number of a message in its room. A message is *owed* to a client that
  * must get it; a client that need not is *exempt*. The *final read* fetches each room's history at the end of the run.
+ * The *scope* of a fault is the part that it hits: a server that goes down (`crash`), a `server` in any other way, one
+ * `client`, or the `network`.
  */
 import { digest, messageIdOf } from '../../bytes/index.ts';
 import type {
@@ -31,8 +33,8 @@ export interface RunHistoryOptions
 }
 
 /**
- * Faults without a duration that `EnvironmentEvents` does not report, by the names of their counters. `straggler` is a
- * late copy of a packet, `held` a packet that a blocked link delays, and `rot` is bit rot.
+ * Faults without a duration that the simulator only counts, by the names of their counters. `straggler` is a late copy
+ * of a packet, `held` a packet that a blocked link delays, and `rot` is bit rot.
  */
 const instantFaults: ReadonlyMap<string, FaultScope> = new Map([
   ...['drop', 'corrupt', 'tail-drop', 'straggler', 'held'].map((name) => [name, 'network'] as const),
@@ -55,6 +57,7 @@ export class RunHistory implements Property {
   /** By room, the pages that the final read has returned, once they are complete. */
   readonly finalReads = new Map<RoomId, Read>();
   hasFaults = false;
+  /** The record of the same run by position: the log and the members of each room. */
   readonly #history: HistoryRecorder;
   readonly #event: () => number;
   readonly #checker: MessageChecker;
@@ -141,6 +144,7 @@ export class RunHistory implements Property {
    * the progress that clients have stored on disk.
    */
   exemptUnrequiredDeliveries(): void {
+    // Positions are exact only if replicas report each message that they apply.
     if (!this.#history.context.observes.has('applied')) return;
     for (const [name, receivers] of this.#receivers) {
       const room = this.#history.room(name);
@@ -148,7 +152,7 @@ export class RunHistory implements Property {
     }
   }
 
-  /** A skipped message stays required, although `RoomMembers` drops it when the client leaves. */
+  /** A skipped message stays required, although the room's `members` no longer require it once the client leaves. */
   keepRequired(node: NodeId, message: MessageId): void {
     this.#skipped.set(message, node);
   }
@@ -177,6 +181,7 @@ export class RunHistory implements Property {
     const { broadcasts, context } = this.#history;
     for (const { messageId: message, location, delivered } of broadcasts.all) {
       if (delivered || location === undefined) continue;
+      // `slotOf` finds the message in the log on a disk. A retired node is removed for good.
       const holder = context.nodes.find(
         (node) =>
           node?.role === 'replica' &&
@@ -229,6 +234,7 @@ export class RunHistory implements Property {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
+    // On the fast path the message is known to equal its log entry, so it needs no hashing.
     const { isFastPath, deliveredEntry: entry } = this.#history;
     const { message, digest } = isFastPath
       ? { message: entry!.broadcast.messageId, digest: entry!.digest }
@@ -254,6 +260,7 @@ export class RunHistory implements Property {
       if (node?.role === 'client') this.add({ type: 'leaving', node: node.id, room });
   }
 
+  /** One page of the read `number`, from position `from`. The room keeps the positions `oldest` to `head`. */
   readReturned(
     node: NodeId,
     number: number,
@@ -268,6 +275,7 @@ export class RunHistory implements Property {
     const room = record.room.name;
     const page = { type: 'read', node, room, startedAt: request.startedAt, items: messages.map(copyOf) } as const;
     if (!record.isFinalRead || oldest > 1) {
+      // `newest`: the page must also have all messages after its last one.
       this.add({ ...page, extent: isLast && messages.length < request.limit ? 'newest' : 'page' });
       return;
     }
@@ -280,6 +288,7 @@ export class RunHistory implements Property {
     (isLast ? this.finalReads : this.#finalPages).set(room, read);
   }
 
+  /** `incarnation` counts the boots of the node, from 1. */
   booted(node: NodeId, incarnation: number): void {
     if (incarnation > 1) this.add({ type: 'recovered', scope: this.#isClient(node) ? 'client' : 'crash', node });
   }
@@ -291,11 +300,11 @@ export class RunHistory implements Property {
     if (this.#isClient(node)) this.add({ type: 'restarted', node, isDurable: this.#history.isDurableClient(node) });
   }
 
-  /** The node never restarts. */
   lostPower(node: NodeId): void {
     this.#powerLosses.push({ node, at: this.length });
   }
 
+  /** The node is removed for good: it never restarts. */
   retired(node: NodeId): void {
     if (this.#isClient(node))
       for (const { name } of this.#history.rooms) this.add({ type: 'leaving', node, room: name });

@@ -40,6 +40,7 @@ const isCommitted = ({ committedAt }: MessageRecord) => committedAt !== never;
 /** Call this only if no two members got messages in different orders. */
 export function findHiddenGap(room: Room, isFinished: boolean, options: MessageCheckerOptions): Anomaly | undefined {
   const committed = room.messages.filter(isCommitted);
+  // Leaves out members whose join was never confirmed (`provenFromUs`), and those that have restarted (`incarnation`).
   const members = room.receivers
     .filter(({ provenFromUs, incarnation }) => provenFromUs === undefined && incarnation === undefined)
     .map((receiver) => ({ receiver, got: [...receiver.deliveries.keys()].filter(isCommitted) }))
@@ -110,6 +111,7 @@ function constraintsOf(
     const { node, joinedAt, state } = receiver;
     const first = got[0]!;
     if (isFinished && state === 'member') last.add(got.at(-1)!);
+    // `joinedAt` is negative for a member that joined before the history begins.
     if (happensBefore === undefined || joinedAt < 0) {
       ends[first.index] = Math.min(ends[first.index]!, joinedAt);
       continue;
@@ -119,6 +121,7 @@ function constraintsOf(
     if (firstSent === undefined || firstSent === first || !happensBefore(joinedAt, firstSent.sentAt)) continue;
     getOrCreate(afterJoins, firstSent, () => []).push(first);
   }
+  // A message that its sender gave up on (`wasUnknown`) may come at any later time.
   const ofSender: (MessageRecord | undefined)[] = [];
   for (const { previousOfSender: previous } of room.messages) {
     ofSender.push(previous && (isCommitted(previous) && !previous.wasUnknown ? previous : ofSender[previous.index]));

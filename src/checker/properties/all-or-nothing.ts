@@ -41,8 +41,10 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     const { report } = this.context.history;
     if (report === undefined) return;
     this.#checkDurableAndNotRefused(node, room, position, 'delivered');
+    // Only a deleted room has an `end`: its last position.
     const { end = position } = report.room;
-    if (report.step !== 'non-member' && position <= end) return;
+    const isMember = report.step !== 'non-member';
+    if (isMember && position <= end) return;
     const { messageId } = report.broadcast;
     const description = `${this.nameOf(node)} got ${messageId} (${formatPosition(room, position)}), but was no member at that position`;
     this.context.reportViolation('delivered-to-non-member', { description, nodes: [node], room, position, messageId });

@@ -4,7 +4,8 @@
  * server that it talks to) run, packets pass between them, and the gateway can reach a quorum of the room's shard.
  * *all-or-nothing* checks that everything arrives in the end; this property is about time. The time for a message
  * starts again with each earlier delivery in its room, so a client that catches up over a slow link is not late. *Heal*
- * is the moment at which all faults of the run end. A *position* is the sequence number of a message in its room.
+ * is the moment at which all faults of the run end. A *position* is the sequence number of a message in its room. A
+ * message is *due* to the members of its room once a replica has applied it, or its sender knows that it is accepted.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { Quorums } from '../cluster/connectivity.ts';
@@ -86,7 +87,7 @@ class BoundedLatency extends CommonProperty<Clause> {
   /** The delivery seems late. Check whether the client was reachable all that time. */
   #checkLate(client: NodeId, room: RoomRecord, position: number): void {
     if (!room.members.isDue(client, position)) return;
-    const waitedUs = this.#waitedUs(client, room, position, this.context.history.previousAdvanceUs);
+    const waitedUs = this.#waitedUs(client, room, position, this.context.history.previousProgressUs);
     if (waitedUs <= this.#deadlineUs) return;
     const description = `${this.nameOf(client)} got ${describeMessageAt(room, position)} ${formatMs(waitedUs)} after it could have; ${this.#limit}`;
     this.context.reportViolation('late', { description, nodes: [client], ...messageFieldsAt(room, position) });
@@ -103,7 +104,7 @@ class BoundedLatency extends CommonProperty<Clause> {
         (missing) => room.log[missing]?.broadcast.messageId,
       );
       if (position === undefined || room.log[position] === undefined) continue;
-      if (this.#waitedUs(client, room, position, room.advanceTimes.get(client)) <= this.#deadlineUs) continue;
+      if (this.#waitedUs(client, room, position, room.lastProgressUs.get(client)) <= this.#deadlineUs) continue;
       this.#reportStillMissing(client, room, position, `; ${this.#limit}`);
     }
   }
@@ -118,16 +119,19 @@ class BoundedLatency extends CommonProperty<Clause> {
     this.context.reportViolation('connected-late', { description, nodes: [client] });
   }
 
-  /** For how long the client could have delivered this position; below 0 if it cannot. */
-  #waitedUs(client: NodeId, room: RoomRecord, position: number, advancedUs: number): number {
+  /**
+   * For how long the client could have delivered this position; below 0 if it cannot. `progressUs` is the time of its
+   * previous delivery in the room.
+   */
+  #waitedUs(client: NodeId, room: RoomRecord, position: number, progressUs: number): number {
     const { connectivity, sessions } = this.context.history.health;
     const nowUs = this.context.nowUs();
     const gateway = sessions.gatewayOf(client);
     let sinceUs = Math.max(room.log[position]?.dueSinceUs ?? nowUs, sessions.connectedSinceUs(client));
     sinceUs = Math.max(
       sinceUs,
-      advancedUs,
-      room.lastCopyUs,
+      progressUs,
+      room.lastCopyToNewShardUs,
       sessions.wantedSinceUs(client),
       connectivity.runningSinceUs(client),
       connectivity.runningSinceUs(gateway),

@@ -59,8 +59,8 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
 
   roomDeleted(node: NodeId, name: RoomId, position: number): void {
     const { history } = this.context;
-    const { end, length } = history.room(name);
-    if (end === position) return;
+    const { end: deletedAfter, length } = history.room(name);
+    if (deletedAfter === position) return;
     const finding = { nodes: [node], room: name, position };
     const action = `${this.nameOf(node)} has ${name} deleted after #${position}`;
     if (!history.requests.isNamedByCommand(name)) {
@@ -68,14 +68,14 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
         description: `${action}, which no operator requested`,
         ...finding,
       });
-    } else if (end === undefined) {
+    } else if (deletedAfter === undefined) {
       this.context.reportViolation('deleted-out-of-place', {
         description: `${action}, but it ends at #${length}`,
         ...finding,
       });
     } else {
       this.context.reportViolation('deleted-twice', {
-        description: `${action}, and it was after #${end}`,
+        description: `${action}, and it was after #${deletedAfter}`,
         ...finding,
       });
     }
@@ -83,9 +83,9 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
 
   #checkMessage(node: NodeId, report: MessageReport, position: number, verb: 'applied' | 'got'): void {
     const { room, broadcast, digest, match, isFirst } = report;
-    const { messageId, request, location } = broadcast;
+    const { messageId, request, location: firstLocation } = broadcast;
     // `match` compares the message with the room's log. `same`: the log has it there. `assigned`: it gets the position
-    // now.
+    // now. `isFirst`: no node has applied (or delivered) it before.
     const isUnknown = (isFirst || match !== 'same') && !broadcast.wasBroadcastIn(room);
     if (match === 'same' && !isUnknown) return;
     const finding = { nodes: [node], room: room.name, position, messageId };
@@ -98,8 +98,8 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
       const description = `${action} with other content than was sent`;
       this.context.reportViolation('bytes-changed', { description, ...finding });
     }
-    if (match === 'assigned' && location?.room === room && location.position !== position) {
-      const description = `${messageId} is in ${room.name} twice, at #${location.position} and #${position}`;
+    if (match === 'assigned' && firstLocation?.room === room && firstLocation.position !== position) {
+      const description = `${messageId} is in ${room.name} twice, at #${firstLocation.position} and #${position}`;
       this.context.reportViolation('twice-in-log', { description, ...finding });
     }
   }

@@ -39,6 +39,7 @@ interface PendingRequest {
   readonly operation: Extract<Operation, { kind: 'join' | 'leave' | 'read' }>;
 }
 
+/** A violation, unless the answer comes before the deadline. */
 interface PendingItem {
   readonly clause: Clause;
   readonly description: string;
@@ -67,7 +68,7 @@ class Liveness extends CommonProperty<Clause> {
     const { observes, nodes, history } = this.context;
     if (nodes[client]?.role !== 'client' || this.#isSettled) return;
     if (operation.kind === 'read') this.#unreturned.set(operation.read, { client, room: operation.room });
-    // In a deleted room, joins, leaves and reads need no answer. A broadcast must be refused.
+    // In a deleted room (one with an `end`), joins, leaves and reads need no answer. A broadcast must be refused.
     if (operation.kind !== 'broadcast' && 'room' in operation && history.room(operation.room).end !== undefined) return;
     const atUs = this.context.nowUs();
     switch (operation.kind) {
@@ -148,6 +149,7 @@ class Liveness extends CommonProperty<Clause> {
     this.#checkPending();
   }
 
+  /** A node runs, but is slow, shutting down, or has a faulty disk or clock. */
   degraded(): void {
     this.#checkPending();
   }
@@ -269,8 +271,9 @@ class Liveness extends CommonProperty<Clause> {
   #checkLateness({ messageId }: BroadcastRecord, { sender, room, atUs }: BroadcastRequest): void {
     const { nowUs, deadlines } = this.context;
     if (nowUs() - atUs <= deadlines.responseUs) return;
-    const advancedUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
-    const waitedUs = nowUs() - Math.max(atUs, advancedUs, room.lastCopyUs, this.#healthySinceUs(sender));
+    const earlierAnswerUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
+    const sinceUs = Math.max(atUs, earlierAnswerUs, room.lastCopyToNewShardUs, this.#healthySinceUs(sender));
+    const waitedUs = nowUs() - sinceUs;
     if (waitedUs <= deadlines.responseUs) return;
     const description = `${this.nameOf(sender)} waited ${formatMs(waitedUs)} for the outcome of ${messageId}, although nothing failed; the limit is ${formatMs(deadlines.responseUs)} (deadlines.response)`;
     this.context.reportViolation('late', { description, nodes: [sender], room: room.name, messageId });

@@ -49,7 +49,7 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
       return;
     }
     const { room, start } = read;
-    // A deleted room may be empty.
+    // A deleted room (one with an `end`) may be empty.
     if (room.end === undefined) this.#checkHead(node, room, start, head);
     for (const [index, item] of items.entries()) {
       const position = from + index;
@@ -70,6 +70,7 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
   applied(): void {
     if (this.#unresolvedReads.size === 0) return;
     const { report } = this.context.history;
+    // `assigned`: the message that was just applied or delivered has taken an empty position of the room's log.
     if (report?.match !== 'assigned') return;
     const { broadcast, room } = report;
     const position = broadcast.positionIn(room);
@@ -79,6 +80,7 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
     this.#unresolvedReads.delete(broadcast);
   }
 
+  /** When the read began, positions up to `highWaterMark` were known, and the accepted `unpositioned` had none yet. */
   #checkHead(node: NodeId, room: RoomRecord, { highWaterMark, unpositioned }: ReadRecord['start'], head: number): void {
     let seen = highWaterMark;
     for (const broadcast of unpositioned) {

@@ -26,5 +26,6 @@ export const oneLeader: PropertyFactory = {
   summary: 'at most one node leads a shard in an epoch',
   clauses,
   create: (context: CheckerContext<keyof typeof clauses>) => new OneLeader(context),
+  // Nothing can be checked unless the protocol reports `becameLeader`.
   notChecked: (context) => impossibleChecks(context, [['who leads', 'becameLeader']]),
 };

@@ -135,6 +135,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     const messageId = room.log[position]?.broadcast.messageId ?? related;
     const finding = { nodes: [node], room: room.name, position, messageId, ...(messageId !== related && { related }) };
     const name = this.nameOf(node);
+    // `again`: the client has delivered this position before. `isRepeat`: it has delivered this message before.
     if (step !== 'again' || isRepeat || messageId === related || broadcast.positionIn(room) !== 0) {
       return { ...finding, description: `${name} got ${describeMisplaced(related, room, position)}` };
     }

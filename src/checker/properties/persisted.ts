@@ -38,6 +38,7 @@ class DurableConfirmations extends CommonProperty<keyof typeof clauses> {
 
 class Persisted extends DurableConfirmations {
   applied(node: NodeId, name: RoomId, position: number): void {
+    // The message just applied, compared with the one that the room's log has at its position.
     const { report } = this.context.history;
     if (report?.match !== 'differs') return;
     const { messageId } = report.broadcast;
@@ -144,12 +145,12 @@ class Persisted extends DurableConfirmations {
    */
   #firstMissing(read: ReadRecord, from: number, count: number, head: number, oldest: number): number | undefined {
     const { room } = read;
-    const { length } = read.start;
+    const lengthAtStart = read.start.length;
     // A deleted room may be empty.
     if (room.end !== undefined) return undefined;
     const kept = this.context.history.oldestRetained(room.length);
     const begin = Math.max(read.from, oldest);
-    if (head < length) return head + 1;
+    if (head < lengthAtStart) return head + 1;
     if (oldest > kept) return kept;
     return from > begin || (count === 0 && begin <= head) ? begin : undefined;
   }

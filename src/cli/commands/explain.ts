@@ -3,7 +3,7 @@ import { type Explanation, explain } from '../../explore/explain/index.ts';
 import { changedBinariesOf, isProtocolChanged } from '../../failures/replay.ts';
 import { changesSection, commandLine, explainText } from '../../report/index.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { openFailure, runSyntax, withErrorsInFile } from '../inputs.ts';
+import { openFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, type OptionValues, protocolOption } from '../options.ts';
 import { type Terminal, tool } from '../terminal.ts';
 
@@ -12,7 +12,7 @@ const explainOptions = { protocol: protocolOption, json: jsonOption } as const;
 export type ExplainRequest = OptionValues<typeof explainOptions>;
 
 export const explainCommand = defineCommand({
-  arguments: [{ syntax: '<file>', help: `a failure file, or ${runSyntax}` }],
+  arguments: [{ syntax: '<file>', help: `a failure file, or ${scenarioRunSyntax}` }],
   options: explainOptions,
   example: 'tutti explain failures/FILE.json',
   details: `A failure that was not shrunk yet is shrunk first.
@@ -44,7 +44,8 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
     );
   } else if (explanation === undefined) {
     const { signature } = openedFailure.failure.violation;
-    const message = `${file} does not violate ${signature} any more; to see what it does: ${commandLine({ command: 'replay', file })}`;
+    const replayCommand = commandLine({ command: 'replay', file });
+    const message = `${file} does not violate ${signature} any more; to see what it does: ${replayCommand}`;
     terminal.print([message, ...changesSection(fileChanges, terminal.colors)].join('\n'));
   } else {
     terminal.print(explainText(explanation, { colors: terminal.colors, file, protocol, changes: fileChanges }));
@@ -54,7 +55,7 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
 
 /**
  * `path` is the timeline, `moment` the state of the disks when the message was lost, and `contrast` the comparison of
- * both runs. `mutant` is a deliberate bug in the protocol.
+ * both runs, with the rows in its middle `omitted` if it is long. `mutant` is a deliberate bug in the protocol.
  */
 function explainJson(explanation: Explanation | undefined): object {
   if (explanation === undefined) return { reproduced: false };

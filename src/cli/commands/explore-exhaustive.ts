@@ -73,6 +73,7 @@ export async function exploreExhaustively(
     request.deviations === undefined ? defaultDeviations : parseCount('--deviations', request.deviations, 0, 9);
   const workers =
     request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
+  // `regressions` are the failure files of fixed bugs that a given folder contains.
   const { regressions, scenarios } = planScenarios(files, request);
   const [scenario] = scenarios;
   if (scenario === undefined || scenarios.length + regressions.length > 1) {
@@ -98,6 +99,7 @@ export async function exploreExhaustively(
       onProgress: (progress) => terminal.progress(`${prepared.scenario.name}  ${describeProgress(progress)}`),
     });
     const wallMs = performance.now() - startedMs;
+    // A mutant is a variant of the protocol with a known bug.
     const { scenario, protocol, mutant = null } = prepared;
     const ignored = ignoredSections(prepared);
     const notes =

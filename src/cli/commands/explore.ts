@@ -1,11 +1,13 @@
 /**
  * `tutti explore`: runs many seeds on all cores, and shrinks the failures. A *subject* is one scenario, or one
- * regression (the failure file of a fixed bug). A *shard* is the part of the seeds that one machine runs.
+ * regression (the failure file of a fixed bug). A *shard* is the part of the seeds that one machine runs. A scenario
+ * lists under `sometimes` the events that some run must reach; they are then *covered*. A *caught* failure is one that
+ * was recorded for replay.
  */
 import { availableParallelism } from 'node:os';
 import type { RunRequest } from '../../batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
-import { type Subject, wholeShard } from '../../explore/findings.ts';
+import { type Subject, unsharded } from '../../explore/findings.ts';
 import { caughtFileName, summarize } from '../../explore/summary.ts';
 import { setEngineOptions } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
@@ -101,19 +103,21 @@ export async function exploreScenarios(
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   // Fails now rather than after hours of exploring.
   if (request.out !== undefined) output.requireWritable();
-  // Any V8 flag invalidates the code cache that comes with Node, and a program's processes then start more slowly.
+  // The engine options are V8 flags. Any flag invalidates Node's code cache, and programs then start more slowly.
   if (plan.scenarios.every(({ prepared }) => prepared.scenario.programs === undefined)) setEngineOptions();
   const abortController = new AbortController();
-  const polled = settings.workers === 0 ? stopSignals : [];
-  const interrupts = await watchInterruptsDuringRuns(polled, () => abortController.abort());
+  // Without workers the runs block this thread, so no signal listener is called.
+  const polledSignals = settings.workers === 0 ? stopSignals : [];
+  const interrupts = await watchInterruptsDuringRuns(polledSignals, () => abortController.abort());
   const subjects: Subject[] = [];
-  const { index, of } = shardOption?.shard ?? wholeShard;
+  const { index, of } = shardOption?.shard ?? unsharded;
   const seeds = settings.seeds && Math.ceil((settings.seeds - index + 1) / of);
   const progress = new ExplorationProgress({ ...settings, seeds }, plan.scenarios.length, () => performance.now());
   const show = () => terminal.progress(progress.text());
   // A single run may take minutes.
-  const clock = setInterval(show, 1_000);
-  const found = new Set<string>();
+  const progressTimer = setInterval(show, 1_000);
+  // A group: the failures of one subject that break the same rule, in the same cell of the final table.
+  const loggedGroups = new Set<string>();
   try {
     const findings = await explore(plan, {
       ...settings,
@@ -121,13 +125,14 @@ export async function exploreScenarios(
       signal: abortController.signal,
       isInterrupted: () => interrupts.isInterrupted,
       onOutput: (text) => terminal.log(text.trimEnd()),
+      // Elements: the faults, operations and random values that the failure still has.
       onShrinkStatus: ({ elements, runs }) => {
         progress.setShrinkStatus(elements, runs);
         show();
       },
       listener: {
         onStart: (all) => subjects.push(...all),
-        onShrinkStart: (waiting) => progress.setWaiting(waiting),
+        onShrinkStart: (waitingFailures) => progress.setWaiting(waitingFailures),
         onRunStart: (run) => progress.startRun(runName(run, subjects)),
         onRunEnd: (run) => progress.endRun(runName(run, subjects)),
         onRun: ({ result }) => {
@@ -141,14 +146,14 @@ export async function exploreScenarios(
           const file = caughtFileName(caught, subject);
           saveFailure(output, file, caught.failure);
           progress.addFailure(file);
-          if (!found.has(caught.group)) terminal.log(foundText(caught, subject));
-          found.add(caught.group);
+          if (!loggedGroups.has(caught.group)) terminal.log(foundText(caught, subject));
+          loggedGroups.add(caught.group);
         },
       },
     });
     return writeReports(summarize(findings), { reporters, json, output, terminal, environment });
   } finally {
-    clearInterval(clock);
+    clearInterval(progressTimer);
     interrupts.stop();
   }
 }

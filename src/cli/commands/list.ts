@@ -1,3 +1,8 @@
+/**
+ * `tutti list` prints scenario files, built-in protocols, properties (the guarantees that tutti checks), kinds of
+ * faults, or the keys of a scenario file. A *mutant* is a variant of a protocol with a deliberate bug. `sometimes`
+ * names coverage points: places in a protocol's code that a run should reach.
+ */
 import { InputError } from '../../api/inputs.ts';
 import { commonProperties } from '../../checker/index.ts';
 import { commandName, type Protocol } from '../../contract/index.ts';
@@ -15,15 +20,14 @@ import { type Terminal, tool } from '../terminal.ts';
 
 const listKinds = ['scenarios', 'protocols', 'properties', 'faults', 'keys'] as const;
 
-/** A label and a text. */
-type Fact = readonly [string, string];
+type LabeledText = readonly [label: string, text: string];
 
-/** `--verbose` adds the details. */
+/** One row of the list. `--verbose` adds the details. */
 interface Item {
   readonly name: string;
-  readonly columns: readonly Fact[];
+  readonly columns: readonly LabeledText[];
   readonly summary: string;
-  readonly details: readonly Fact[];
+  readonly details: readonly LabeledText[];
 }
 
 const listOptions = {
@@ -75,10 +79,11 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly st
   },
   faults: () =>
     catalogue.map(({ name, category, summary, setting, default: defaultValue, decisionId, budget, scenario }) => {
-      // `decisionId` names the random choice that triggers the fault.
+      // `decisionId` names the random choice that triggers the fault. `setting` turns it on in a scenario file, and
+      // `scenario` is an example in which it happens.
       const decisionDetails = decisionId === undefined ? [] : [['decided by', decisionId] as const];
       const budgetDetails = budget === undefined ? [] : [['budget', faultBudgetTexts[budget]] as const];
-      const columns: readonly Fact[] = [
+      const columns: readonly LabeledText[] = [
         ['of', category],
         ['shown by', scenario],
       ];
@@ -99,6 +104,7 @@ function keyItem({ path, summary, defaultValue = '' }: KeyDescription): Item {
 
 /** How a fault counts against a protocol's fault budget: the damage that it claims to survive. */
 const faultBudgetTexts = {
+  // A corrupted copy of data on a replica's disk.
   'bad-copy': 'counts as a bad copy; drawn at random only for protocols that survive one',
   'lost-node': 'counts as a lost node if it hits a replica',
   beyond: 'more than any protocol survives; never drawn at random',
@@ -107,9 +113,9 @@ const faultBudgetTexts = {
 function scenarioItems(folders: readonly string[]): readonly Item[] {
   const { files, errors } = findScenarioFiles(orDefaultScenarios(folders));
   if (errors.length > 0) throw new InputError(errors);
-  const names = knownNamesOf(registry.values());
+  const namesAllowedInScenario = knownNamesOf(registry.values());
   return files.map((file) => {
-    const parsed = parseScenario(readText(file), file, names, { allowUnknownProtocol: true });
+    const parsed = parseScenario(readText(file), file, namesAllowedInScenario, { allowUnknownProtocol: true });
     if ('errors' in parsed) throw new InputError(parsed.errors);
     const { name, protocol, mutant, expect, summary, sometimes, seed } = parsed.scenario;
     const verdict = expect.kind === 'violated' ? `violated: ${expect.names.join(', ')}` : expect.kind;
@@ -129,7 +135,10 @@ function scenarioItems(folders: readonly string[]): readonly Item[] {
   });
 }
 
-/** `observes`: events that it reports to the checker. `sometimes`: coverage points. `mutants`: deliberate bugs. */
+/**
+ * `observes`: the events that it reports to the checker, besides each broadcast, its `outcome` (the answer to its
+ * sender) and its deliveries. `commands`: those that an operator may give. `breaks`: the rules that a mutant violates.
+ */
 function protocolItem(protocol: Protocol): Item {
   const { name, summary, observes = [], commands = {}, sometimes = [], settings = {}, mutants = {} } = protocol;
   const about = (label: string, words: readonly string[]) => {

@@ -1,6 +1,6 @@
 /**
  * `tutti merge`: combines the results of an exploration that several machines ran, each with one shard (part) of the
- * seeds.
+ * seeds. The results of a shard are its *findings*, and the file that holds them is a *blob*.
  */
 import { InputError } from '../../api/inputs.ts';
 import { mergeShards, readBlob, type ShardFile } from '../../explore/shards.ts';
@@ -56,9 +56,10 @@ function readShards(folder: string): ShardFiles {
   const errors: ScenarioError[] = [];
   for (const file of findBlobs(folder)) {
     try {
-      const findings = readBlob(readLines(file), file);
-      if ('subjects' in findings) shards.push({ file, findings });
-      else errors.push(findings);
+      const findingsOrError = readBlob(readLines(file), file);
+      // Only findings have `subjects`, the list of explored scenarios.
+      if ('subjects' in findingsOrError) shards.push({ file, findings: findingsOrError });
+      else errors.push(findingsOrError);
     } catch (error) {
       errors.push(fileProblem(error));
     }
@@ -66,7 +67,6 @@ function readShards(folder: string): ShardFiles {
   return { shards, errors };
 }
 
-/** A blob is the file with the results of one shard. */
 function findBlobs(folder: string): readonly string[] {
   const found = filesIn(folder).filter((path) => /(^|[/\\])shard-\d+-of-\d+\.json$/.test(path));
   if (found.length > 0) return found.sort();

@@ -17,6 +17,7 @@ import type { OptionValues, scenarioOptions } from '../options.ts';
 import { type Terminal, tool } from '../terminal.ts';
 import { readTrace, type TraceReader } from '../trace-file.ts';
 
+/** Each side names its own mutant (a variant of the protocol with a known bug). */
 type SideOptions = OptionValues<Omit<typeof scenarioOptions, 'mutant'>>;
 
 export type CompareRequest = SideOptions & { readonly json?: boolean };

@@ -10,7 +10,7 @@ import {
   openFailure,
   type PreparedFailure,
   parseRunName,
-  runSyntax,
+  scenarioRunSyntax,
   withErrorsInFile,
 } from '../inputs.ts';
 import {
@@ -56,7 +56,7 @@ const replayOptions = {
 export type ReplayRequest = OptionValues<typeof replayOptions>;
 
 export const replayCommand = defineCommand({
-  arguments: [{ syntax: '<file>', help: `a failure file, or ${runSyntax}` }],
+  arguments: [{ syntax: '<file>', help: `a failure file, or ${scenarioRunSyntax}` }],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `Exit codes:
@@ -93,6 +93,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     terminal.log(error.message);
     return ExitCode.asExpected;
   }
+  // `prepared` is the failure's scenario with its protocol, ready to run.
   const { file, failure, prepared } = openedFailure;
   requireDistinctFiles(pictureFiles(options), [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
   if (options.vitest === true) {
@@ -157,7 +158,10 @@ function listEvents(
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
 
-/** Like a test: 0 only if the run holds (has no violation). `isChanged`: the code differs from the recorded one. */
+/**
+ * Like a test: 0 only if the run holds (has no violation). `isChanged`: the code differs from the recorded one.
+ * `diverged`: the same violation in a different run.
+ */
 function replayExitCode(result: Replay): ExitCode {
   const { outcome, isChanged } = result;
   if (outcome === 'holds' || isFixed(result)) return ExitCode.asExpected;
@@ -167,7 +171,7 @@ function replayExitCode(result: Replay): ExitCode {
 
 /**
  * A *digest* is the hash of a run, and a *decision* is a recorded random choice. `path` is the timeline, and `moment`
- * the state of the disks when the message was lost.
+ * the state of the disks when the message was lost. A `mutant` is a deliberate bug in the protocol.
  */
 function replayJson(
   { outcome, failure, result, violation: found, divergence, isChanged, changedBinaries, unusedDecisions }: Replay,

@@ -1,6 +1,6 @@
 /**
  * `tutti run`. A *batch* is all runs of one scenario or regression (the failure file of a fixed bug). A *signature*
- * names the rule that a run violated.
+ * names the rule that a run violated. The *unit* of a batch is what its runs differ by: the seed, or the disk sync.
  */
 import { InputError } from '../../api/inputs.ts';
 import { batchOf, type CaughtFailure, unexpectedSignature } from '../../batch/records.ts';
@@ -199,7 +199,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
     // The share of runs that are repeated and compared. The smallest share repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,
     stopOnFirst: false,
-    explainsRuns: true,
+    buildsTimelines: true,
     failuresOf(ran) {
       const signature = unexpectedSignature(ran, subject);
       return signature === undefined ? [] : [{ ran, signature, group: planned.name }];

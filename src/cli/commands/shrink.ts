@@ -8,7 +8,7 @@ import { changesSection, commandLine, shortDuration, shrinkText } from '../../re
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { shrinkInWorker } from '../../shrink/in-worker.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { openFailure, type PreparedFailure, runSyntax, withErrorsInFile } from '../inputs.ts';
+import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
 import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.ts';
 import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
@@ -23,7 +23,7 @@ const shrinkOptions = {
 export type ShrinkRequest = OptionValues<typeof shrinkOptions>;
 
 export const shrinkCommand = defineCommand({
-  arguments: [{ syntax: '<file>', help: `a failure file, or ${runSyntax}` }],
+  arguments: [{ syntax: '<file>', help: `a failure file, or ${scenarioRunSyntax}` }],
   options: shrinkOptions,
   example: 'tutti shrink failures/FILE.json',
   details: `The given file stays as it is, and no other failure file is overwritten. Ctrl-C or SIGTERM ends

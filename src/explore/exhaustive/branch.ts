@@ -169,7 +169,7 @@ export function executeDeviations(
   tracer: StateTracer,
 ): Execution {
   const options = { ...runOptionsOf(prepared, scheduleOf(deviations, healAtUs)), keepGoing: false };
-  return execute(options, { tracer, histories: true, onStart: ({ simulator }) => tracer.started(simulator) });
+  return execute(options, { tracer, hashesStates: true, onStart: ({ simulator }) => tracer.started(simulator) });
 }
 
 /** Undefined if the run did not fail. */
@@ -232,14 +232,19 @@ export class StateTracer implements Tracer {
     if (what === 'heal') this.#isOver = true;
     if (this.#isOver) return;
     this.#inspector.onEntry?.(entry, this.#entries);
-    if (!isEvent(entry) || comparePositions([atUs, 1, this.#entries], this.#start) < 0) return;
+    if (!isEvent(entry) || comparePositions(this.#positionAt(atUs), this.#start) < 0) return;
     this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
+  }
+
+  /** The rank 1 sorts after the outages of the same microsecond, which have rank 0. */
+  #positionAt(atUs: number): RunPosition {
+    return [atUs, 1, this.#entries];
   }
 
   #afterEvent(node: NodeId): void {
     const simulator = this.#simulator;
     if (simulator === undefined || this.#isOver) return;
-    if (this.#inspector.afterEvent([simulator.nowUs, 1, this.#entries], node)) return;
+    if (this.#inspector.afterEvent(this.#positionAt(simulator.nowUs), node)) return;
     this.isAbandoned = true;
     this.#isOver = true;
     simulator.stop();
@@ -252,7 +257,7 @@ export const maxStates = 8_000_000;
 /** Sorted digests in memory that worker threads share and never write. */
 export type KnownStates = Float64Array<SharedArrayBuffer>;
 
-export function shareStates(states: ReadonlySet<number>): KnownStates {
+export function sortIntoSharedMemory(states: ReadonlySet<number>): KnownStates {
   const known = new Float64Array(new SharedArrayBuffer(8 * states.size));
   let at = 0;
   for (const state of states) known[at++] = state;

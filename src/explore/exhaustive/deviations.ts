@@ -1,7 +1,8 @@
 /**
- * Deviations from the default order: a packet is lost or arrives after the receiver's next event; a node crashes, or
- * loses power during a sync. Each deviation overrides a few decisions (named random choices of the simulator) and adds
- * at most one fault, so a run with deviations replays like any other.
+ * Deviations from the default order (the run without faults, in which every random choice has its default value): a
+ * packet is lost or arrives after the receiver's next event; a node crashes, or loses power during a sync. Each
+ * deviation overrides a few decisions (named random choices of the simulator) and adds at most one fault, so a run with
+ * deviations replays like any other.
  */
 
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
@@ -57,14 +58,17 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
   return { base: 'defaults', overrides, faults, healAtUs };
 }
 
-/** The search has its own faults, so it ignores those of the scenario and the expectations that depend on them. */
+/**
+ * The search has its own faults, so it ignores those of the scenario, its random `order` of simultaneous events, and
+ * the expectations that depend on them: counts of faults (`atLeast`) and coverage points (`sometimes`).
+ */
 const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'order', 'atLeast', 'sometimes']);
 
 export function ignoredSections({ data }: PreparedScenario): readonly string[] {
   return Object.keys(data).filter((section) => ignoredSectionNames.has(section));
 }
 
-/** Replaces the scenario's faults by a plan that allows these outages. */
+/** Replaces the scenario's faults by rules that allow these outages. */
 export function withFaultsFor(
   prepared: PreparedScenario,
   outages: readonly Pick<NodeOutage, 'verb' | 'node'>[],
@@ -88,11 +92,11 @@ interface SentPacket {
 }
 
 interface NodeActivity {
-  /** Number of packets sent and of events reported to the checker. */
+  /** Number of packets sent and of reports, such as deliveries, to the checker of the guarantees. */
   outputs: number;
   /** Outputs and disk state at its last possible crash, as a string. */
   lastCrashState: string;
-  /** Unsynced data after its latest event. */
+  /** Unsynced data after its latest event, as the decisions that a power loss would make about it. */
   atRisk: PowerLossDecisions;
   /** The time of each event. */
   readonly eventsUs: number[];
@@ -131,6 +135,7 @@ export class PossibleDeviations {
   /** The nth entry of the trace. */
   onEntry(entry: TraceEntry, nth: number): void {
     const { what, atUs, node, other, name } = entry;
+    // Node 0: an event of no single node. `other` is the peer of a packet. `observe` is a report to the checker.
     if (node === 0) return;
     const activity = this.#activityOf(node);
     if (what === 'send' || what === 'lost' || what === 'observe') {
@@ -205,6 +210,7 @@ export class PossibleDeviations {
   }
 }
 
+/** When a node that goes down at `atUs` restarts. */
 function restartUs(atUs: number): number {
   return (Math.floor(atUs / restartIntervalUs) + 1) * restartIntervalUs;
 }

@@ -26,7 +26,7 @@ import {
   executeAll,
   type KnownStates,
   maxStates,
-  shareStates,
+  sortIntoSharedMemory,
 } from './branch.ts';
 import { type Deviation, type NodeOutage, scheduleOf, withFaultsFor } from './deviations.ts';
 
@@ -152,7 +152,7 @@ class SearchCounts {
   }
 
   knownStates(): KnownStates {
-    return shareStates(this.#states);
+    return sortIntoSharedMemory(this.#states);
   }
 }
 
@@ -161,8 +161,8 @@ function totalOf(runs: readonly number[]): number {
 }
 
 /**
- * Turns a failing run into a failure whose counterexample has one element for each deviation. `runs`: how many the
- * search took.
+ * Turns a failing run into a failure. Its counterexample lists the elements (causes) of the failure, one for each
+ * deviation, with the result of a run without it: `held` if no rule is violated. `runs`: how many the search took.
  */
 function failureOfDeviations(
   prepared: PreparedScenario,
@@ -217,6 +217,7 @@ async function searchInParallel(
     while (!isOver && !isStopped() && startedCount < branches.length) {
       const index = startedCount++;
       const branch = branches[index] as Branch;
+      // `subject` is the index of the pool's only scenario.
       const reply = await pool.run({ kind: 'expand', subject: 0, branch, options }, worker);
       if (reply.kind === 'bug') throw Object.assign(new Error(reply.message), { stack: reply.stack });
       if (reply.kind !== 'expanded' && reply.kind !== 'lost')

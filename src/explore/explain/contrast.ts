@@ -10,7 +10,7 @@ import type { Schedule } from '../../random/index.ts';
 import { eventListOf } from '../../run/event-list.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import { type PathStep, runWithDetails, signatureOf, type Verdict } from '../../run/index.ts';
-import { divergenceView, type Execute } from '../../run/self-check.ts';
+import { type Execute, firstDivergence } from '../../run/self-check.ts';
 import { type Element, elementsOf, withoutElements } from '../../shrink/elements.ts';
 import { describeElements } from '../../shrink/shrinker.ts';
 
@@ -65,14 +65,16 @@ export function contrastOf(
   for (const element of elementsOf(schedule).slice(-maxTried)) {
     const holding = optionsFor(withoutElements(schedule, new Set([element.name])));
     const { result } = runWithDetails(holding, {});
-    if (signatureOf(result) !== undefined) continue;
-    const event = divergenceView(executionOf(failing), executionOf(holding))?.event;
+    const hasFailed = signatureOf(result) !== undefined;
+    if (hasFailed) continue;
+    const event = firstDivergence(executionOf(failing), executionOf(holding))?.event;
     if (event === undefined || event <= (nearest?.event ?? 0)) continue;
     nearest = { of: element, kind: element.kind, verdict: result.verdict, event, holding };
   }
   if (nearest === undefined) return undefined;
   const { of, holding, ...found } = nearest;
   const { atUs, event: violationEvent } = violation;
+  // `follow` keeps only the steps about one message or position.
   const stepsOf = (options: RunOptions, violating?: number, follow?: string) =>
     eventListOf(options, violating, { until: { atUs }, follow }).steps.filter(({ event }) => event >= found.event);
   const keysOf = (follow: string) =>
@@ -92,7 +94,7 @@ export function contrastOf(
   };
 }
 
-/** The message of a violation, and the room position concerned. */
+/** The message of a violation, and its room with the sequence number in it: `general#4`. */
 function messageAndPosition({ messageId, room, position }: Partial<FailureViolation>): readonly string[] {
   return [
     ...(messageId === undefined ? [] : [messageId]),

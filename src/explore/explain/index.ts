@@ -31,16 +31,17 @@ const shrinkRuns = 2_000;
 const shrinkMs = 60_000;
 
 /**
- * Undefined if the run does not fail any more.
+ * Undefined if the run no longer violates the same rule (the failure's `signature`).
  *
- * @throws SetupError if scenario, protocol and schedule no longer fit each other.
+ * @throws SetupError if scenario, protocol and schedule (the run's random choices) no longer fit each other.
  */
 export function explain(
   prepared: PreparedScenario,
   failure: Failure,
   progress?: (activity: string) => void,
 ): Explanation | undefined {
-  const explained = failure.counterexample === undefined ? shrinkFirst(prepared, failure, progress) : failure;
+  const isAlreadyShrunk = failure.counterexample !== undefined;
+  const explained = isAlreadyShrunk ? failure : shrinkFirst(prepared, failure, progress);
   if (explained === undefined) return undefined;
   const scenario = explained === failure ? prepared : prepareWith(prepared, explained.scenario);
   if (scenario === undefined) throw new Error('a shrunk failure has an invalid scenario');

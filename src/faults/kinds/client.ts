@@ -56,8 +56,8 @@ export class ClientInjector {
   #storm(action: StormAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const isIncluded = ({ name }: FaultTarget) =>
-      simulator.decisions.decide(`${decisionId} joins ${name}`, 0, (word) =>
-        bernoulli(word, action.sharePpm) ? 1 : 0,
+      simulator.decisions.decide(`${decisionId} joins ${name}`, 0, (randomBits) =>
+        bernoulli(randomBits, action.sharePpm) ? 1 : 0,
       ) === 1;
     const targetIds = targets
       .resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node))
@@ -96,6 +96,7 @@ export class ClientInjector {
     return node.spec.role === 'client' && node.state === 'up' && !this.#isDisconnected(node);
   }
 
+  /** `isSilent`: the machine loses every packet, and the process is not notified. */
   #disconnect({ id, incarnation }: FaultTarget, isSilent?: true): void {
     this.#disconnected.set(id, incarnation);
     this.#context.simulator.counters.count('disconnect');

@@ -27,6 +27,7 @@ export class ClockInjector {
   #inject(action: ClockAction, decisionId: string): boolean {
     const { targets } = this.#context;
     const busy = this.#busyNodes(action);
+    // A retired node is permanently removed.
     const targetIds = targets.resolve(
       action.target,
       `${decisionId} target`,

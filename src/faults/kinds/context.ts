@@ -93,7 +93,7 @@ export class FaultContext {
 
 /** The decision ID of one parameter of a fault: `… lasts` (its duration), or `… lasts c1` for each node of a group. */
 export function parameterId(decisionId: string, parameter: string, target: Target, { name }: FaultTarget): string {
-  return isSingle(target) ? `${decisionId} ${parameter}` : `${decisionId} ${parameter} ${name}`;
+  return isSingleNode(target) ? `${decisionId} ${parameter}` : `${decisionId} ${parameter} ${name}`;
 }
 
 /** Draws an integer of the range. Default: its middle. */
@@ -103,14 +103,15 @@ export function drawInRange(
   range: Range,
 ): number {
   const { min, max } = range;
-  return decisions.decide(decisionId, Math.floor((min + max) / 2), (word) => min + uniformBelow(word, max - min + 1));
+  const draw = (randomWord: number) => min + uniformBelow(randomWord, max - min + 1);
+  return decisions.decide(decisionId, Math.floor((min + max) / 2), draw);
 }
 
 /**
  * Whether the target means a single node. `one`: any node of a role. `copy`: any copy of a program. `it`: the node of
  * the triggering event.
  */
-export function isSingle({ kind }: Target): boolean {
+export function isSingleNode({ kind }: Target): boolean {
   return kind === 'one' || kind === 'copy' || kind === 'leader' || kind === 'it' || kind === 'gateway-of';
 }
 
@@ -146,9 +147,10 @@ export interface SimulatorControl {
   readonly nodes: readonly (FaultTarget | undefined)[];
   schedule(timeUs: number, callback: () => void): void;
   /** Whether more events are due in this microsecond. */
-  readonly hasMoreNow: boolean;
+  readonly hasMoreEventsNow: boolean;
   readonly nodeControl: Omit<NodeControl, 'heal' | 'awaitedBy'>;
   readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze' | 'setDrift'>;
+  /** `clog` holds packets back, and `grey` makes links slow and lossy. */
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;
   perform(node: NodeId, operation: Operation): boolean;

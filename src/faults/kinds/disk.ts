@@ -2,6 +2,9 @@
  * Faults of disks: stalls, full disks, bit rot, and rolled-back files. The option `spares` says which data bit rot
  * avoids: `nothing`, `last-batch` (the data of the latest sync), or `budget` (also any damage beyond what the protocol
  * claims to tolerate).
+ *
+ * An *action* is a fault as the scenario states it, and its `verb` is the kind. Each random choice is a *decision* with
+ * an ID, by which a replay can fix its value.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -14,7 +17,7 @@ import {
   type FaultContext,
   type FaultTarget,
   type Injectors,
-  isSingle,
+  isSingleNode,
 } from './context.ts';
 
 type ActionWithVerb<Name extends DiskAction['verb']> = Extract<DiskAction, { verb: Name }>;
@@ -36,13 +39,13 @@ export class DiskInjector {
 
   /**
    * The IDs of its random decisions end with `target`; for a single node `… lasts` (the duration) and so on, for a
-   * group `… s1 lasts`. Rot draws `file`, `place` (which byte) and `bits`. A rollback draws `file` and `age`.
+   * group `… <node> lasts`. Rot draws `file`, `place` (which byte) and `bits`. A rollback draws `file` and `age`.
    */
   #inject(action: DiskAction, decisionId: string): boolean {
     const { targets } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(action, node));
     const idOf = (id: NodeId) =>
-      isSingle(action.target) ? decisionId : `${decisionId} ${this.#context.node(id).name}`;
+      isSingleNode(action.target) ? decisionId : `${decisionId} ${this.#context.node(id).name}`;
     if (action.verb === 'rot') return targetIds.filter((id) => this.#rot(id, action, idOf(id))).length > 0;
     if (action.verb === 'roll-back') return targetIds.filter((id) => this.#rollBack(id, action, idOf(id))).length > 0;
     for (const id of targetIds) this.#stallOrFill(id, action, idOf(id));
@@ -51,7 +54,7 @@ export class DiskInjector {
 
   #isEligible(action: DiskAction, { id, retired, spec }: FaultTarget): boolean {
     const { disks } = this.#context.simulator;
-    // Skip removed nodes, and clients and gateways that have no files.
+    // Skip permanently removed (`retired`) nodes, and nodes without files whose role does not store messages.
     if (retired || (!holdsRooms(spec.role) && disks.files(id).length === 0)) return false;
     switch (action.verb) {
       case 'disk-stall':

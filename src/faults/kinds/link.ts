@@ -1,6 +1,7 @@
 /**
  * Faults of links between nodes: partitions, clogs (packets are held), flapping, grey (slow and lossy) and half-open
- * links. Faults may overlap, and each ends on its own.
+ * links. Faults may overlap, and each ends on its own. Each random choice is a *decision* with an ID, by which a replay
+ * can fix its value.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -23,7 +24,7 @@ import {
   type FaultTarget,
   type Injectors,
   isRunning,
-  isSingle,
+  isSingleNode,
 } from './context.ts';
 
 export class LinkInjector {
@@ -63,7 +64,8 @@ export class LinkInjector {
    */
   swizzle(action: SwizzleAction, decisionId: string, onInjected: () => void): boolean {
     const { simulator, targets } = this.#context;
-    const nodes = targets.resolve(action.target, `${decisionId} target`, isSingle(action.target) ? isRunning : anyNode);
+    const isEligible = isSingleNode(action.target) ? isRunning : anyNode;
+    const nodes = targets.resolve(action.target, `${decisionId} target`, isEligible);
     const chosen = nodes.filter((id) => {
       const { name } = this.#context.node(id);
       return simulator.decisions.decide(`${decisionId} clogs ${name}`, 0, (word) => uniformBelow(word, 2)) !== 0;
@@ -196,7 +198,7 @@ export class LinkInjector {
   #halfOpen(action: HalfOpenAction, decisionId: string): boolean {
     const { simulator, targets } = this.#context;
     const clients = targets.resolve(action.target, `${decisionId} target`, (node) => {
-      return node.spec.role === 'client' && (!isSingle(action.target) || isRunning(node));
+      return node.spec.role === 'client' && (!isSingleNode(action.target) || isRunning(node));
     });
     const servers = targets.resolve({ kind: 'all', role: 'server' }, `${decisionId} other`, anyNode);
     const oneWayLinks = clients.map((id): OneWayLinks => {
@@ -266,7 +268,7 @@ class PartitionShapes {
 
   /** A single node is drawn among running ones. A group includes nodes that are down. */
   #side(target: Target, decisionId: string, others: ReadonlySet<NodeId>): readonly NodeId[] {
-    const isEligible = isSingle(target) ? isRunning : anyNode;
+    const isEligible = isSingleNode(target) ? isRunning : anyNode;
     return this.#context.targets.resolve(target, decisionId, (node) => !others.has(node.id) && isEligible(node));
   }
 

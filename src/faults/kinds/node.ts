@@ -1,6 +1,7 @@
 /**
  * Faults of nodes: crashes, power losses, pauses and wiped disks. When a fault ends, a node that has restarted in the
- * meantime is left alone.
+ * meantime is left alone: its `incarnation`, which numbers its boots, has changed. Each random choice is a *decision*
+ * with an ID, by which a replay can fix its value. The IDs of one fault begin with its `decisionId`.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -17,6 +18,7 @@ import {
 
 export class NodeInjector {
   readonly #context: FaultContext;
+  /** By verb (the kind of fault): injects the fault now, and returns false if no node fits its target. */
   readonly injectors: Injectors<NodeAction | WipeAction> = {
     crash: (action, decisionId) => this.#inject(action, decisionId),
     'power-loss': (action, decisionId) => this.#inject(action, decisionId),
@@ -29,8 +31,8 @@ export class NodeInjector {
   }
 
   /**
-   * The IDs of its random decisions end with `target`, and `lasts` (the duration), or `lasts s1` for each node of a
-   * group.
+   * The IDs of its decisions end with `target`, and `lasts` (the duration). If the target is a group of nodes, each has
+   * its own duration: `lasts s1`.
    */
   #inject(action: NodeAction, decisionId: string): boolean {
     const { targets } = this.#context;
@@ -38,8 +40,8 @@ export class NodeInjector {
     let targetIds = targets.resolve(action.target, `${decisionId} target`, isEligible);
     if (targetIds.length === 0) return false;
     if (action.verb === 'power-loss' && (action.target.kind === 'all' || action.target.kind === 'named')) {
-      // A power loss of a group includes nodes that are already down: their disks lose unsynced
-      // data too.
+      // The target is all nodes of a role, or a list of names. A power loss then includes nodes that are already down:
+      // their disks lose unsynced data too.
       targetIds = targets.resolve(action.target, `${decisionId} target`, anyNode);
     }
     this.#injectAll(action.verb, targetIds);
@@ -58,7 +60,7 @@ export class NodeInjector {
     return true;
   }
 
-  /** Decision ID: `target`. Includes nodes that are down, but not permanently removed ones. */
+  /** Erases disks. Decision ID: `target`. Includes nodes that are down, but not retired (permanently removed) ones. */
   #wipe({ target }: WipeAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(target, `${decisionId} target`, ({ retired }) => !retired);
@@ -101,8 +103,8 @@ export class SlowdownInjector {
   }
 
   /**
-   * Decision IDs: `target`, `cost` (the time per handler or packet; not for `stop-reading`) and `lasts`. For a group,
-   * the last two end with the name of the node.
+   * Decision IDs: `target`, `cost` (the time per event handler or packet; not for `stop-reading`) and `lasts`. For a
+   * group, the last two end with the name of the node.
    */
   #inject(action: SlowdownAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;

@@ -42,6 +42,7 @@ export class ProgramInjector {
    */
   #deploy(action: DeployAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
+    // For other faults, a `copy` target is one random node of the program.
     const target: Target =
       action.target.kind === 'copy' ? { kind: 'named', names: action.target.names } : action.target;
     const ids = targets.resolve(
@@ -70,6 +71,7 @@ export class ProgramInjector {
     this.#context.simulator.nodeControl.terminate(id, graceUs, restartUs);
     const poll = () => {
       const isReplaced = node.incarnation > incarnation && (!wasReady || node.spec.program?.isReady);
+      // A retired node never restarts.
       if (isReplaced || node.retired) done();
       else this.#context.runAfter(readinessPollUs, poll);
     };

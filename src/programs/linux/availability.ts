@@ -40,7 +40,7 @@ const obstacles = {
 let cached: { readonly obstacle: Obstacle | undefined } | undefined;
 
 /** Undefined if Linux programs can run. */
-export function linuxObstacle(): Obstacle | undefined {
+export function whyLinuxIsUnavailable(): Obstacle | undefined {
   cached ??= { obstacle: findObstacle() };
   return cached.obstacle;
 }

@@ -68,6 +68,7 @@ export class LinuxGuest implements Guest {
     } catch (error) {
       this.kill();
       if (!(error instanceof ProgramViolation)) throw error;
+      // `isReported` keeps the exit from counting as a second violation.
       const thrown = { name: 'Error', message: error.message, stack: '', isReported: true };
       this.#kernel.machine.process.reportViolation(error.kind, error.message, thrown);
       return { type: 'exited', code: signalExitBase + SIGKILL, signal: 'SIGKILL', error: thrown };

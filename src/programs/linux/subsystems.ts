@@ -50,7 +50,7 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   Signals,
   ProcessTree,
   Limits,
-  UserDevice,
+  UserDevice, // `/dev/tutti`, through which a client program gets the actions of its simulated user
   ClockJumps,
   SignalTimers,
   Futexes,

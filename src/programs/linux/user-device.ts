@@ -20,6 +20,7 @@ const requestKinds = ['broadcast', 'read', 'join', 'leave', 'typing', 'presence'
 /**
  * `listens` subscribes to a kind of request. `accepted`, `refused` and `unknown` are the outcomes of a `broadcast`.
  * `returned` answers a `read`, `sometimes` marks a coverage point, and `unreachable` is a failed assertion.
+ * `position` is a message's sequence number in its room, and `length` the number of messages in the room.
  */
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),

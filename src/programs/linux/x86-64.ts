@@ -201,4 +201,4 @@ export function jumpTo(address: number): Buffer {
 }
 
 /** Stands in for `inject` in the call that maps the shared pages, because `inject` lies in those pages. */
-export const bootstrap = Buffer.concat([code('b8 09000000 0f05'), jumpTo(injection.calling)]); // syscall mmap
+export const mmapStub = Buffer.concat([code('b8 09000000 0f05'), jumpTo(injection.calling)]); // syscall mmap

@@ -19,10 +19,10 @@ const maxTimers = 200;
 
 export class Diagnostics implements ProgramStatus {
   readonly name: string;
-  /** The kinds of user requests that the program listens for. */
-  readonly handles = new Set<string>();
+  /** The actions of the simulated user that the program listens for, such as `broadcast` or `join`. */
+  readonly handledRequests = new Set<string>();
   /** The messages that the program has reported as delivered. */
-  readonly shown = new Map<RoomId, Set<MessageId>>();
+  readonly deliveredIds = new Map<RoomId, Set<MessageId>>();
   readonly unknownHosts = new Set<string>();
   readonly warnings = new Set<string>();
   /** The durations of the program's timers and timeouts. */

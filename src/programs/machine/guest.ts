@@ -16,7 +16,7 @@ export interface SystemCalls {
   readonly process: ProcessCalls;
 }
 
-/** A guest on the simulator's thread may also hold inodes. */
+/** A guest on the simulator's thread (a Linux binary) may also refer to files by their inode objects. */
 export interface MachineCalls extends SystemCalls {
   readonly inodes: InodeCalls;
 }
@@ -79,17 +79,21 @@ export interface ProcessImage {
   /** The main module, or the binary. Absolute. */
   readonly file: string;
   /** The path of the main module as an `exec:` line would give it. Error messages suggest such a line. */
-  readonly fileFromExec?: string | undefined;
+  readonly fileInExecAdvice?: string | undefined;
   /** Without the name of the program. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
   readonly hostName: string;
+  /** The machine's IP address. */
   readonly address: string;
-  /** The real directory of the project, which the guest sees at `mountPoint`. It is never written. */
+  /** The directory of the user's project on the host, which the guest sees at `mountPoint`. It is never written. */
   readonly sourceRoot: string;
   readonly mountPoint: string;
-  /** Binaries outside of the project, whose installations a Linux guest sees at their real paths. */
+  /**
+   * Binaries outside of the project, whose installed files a Linux guest (one started by `exec:`) sees at the same
+   * paths as on the host.
+   */
   readonly binaries: readonly string[];
   /** Seeds all randomness in the process. */
   readonly seed: number;

@@ -132,7 +132,8 @@ export class ProgramMachine implements Machine<Packet> {
    */
   #disconnect(isSilent: boolean): void {
     if (this.#disconnection !== undefined) return;
-    this.#disconnection = !isSilent && this.#options.diagnostics.handles.has('disconnect') ? 'logged-out' : 'offline';
+    this.#disconnection =
+      !isSilent && this.#options.diagnostics.handledRequests.has('disconnect') ? 'logged-out' : 'offline';
     if (this.#disconnection === 'offline') this.#network.setLink(isSilent ? 'silent' : 'down');
     else this.#request({ kind: 'disconnect' });
   }

@@ -20,8 +20,10 @@ type QueueHost = Pick<MachineHost, 'schedule' | 'setTimer'>;
 
 export class RequestQueue {
   readonly #host: QueueHost;
+  /** Its set `handledRequests` has the kinds that the program has ever listened for, also before a restart. */
   readonly #diagnostics: Diagnostics;
   readonly #deliver: (request: UserRequest) => void;
+  /** The kinds that the current process listens for. */
   readonly #listened = new Set<string>();
   #held: UserRequest[] = [];
 
@@ -34,7 +36,7 @@ export class RequestQueue {
   add(request: UserRequest): void {
     const { kind } = request;
     const isFirst = !this.#held.some((other) => other.kind === kind);
-    if (isFirst && requiredListeners.has(kind) && !this.#diagnostics.handles.has(kind)) {
+    if (isFirst && requiredListeners.has(kind) && !this.#diagnostics.handledRequests.has(kind)) {
       this.#host.setTimer(`listener ${kind}`, listenerLimitUs, () => this.#requireListener(kind));
     }
     this.#held.push(request);
@@ -44,6 +46,7 @@ export class RequestQueue {
   /** The release waits for the end of the current event, in which the process may add more listeners. */
   onListener(kind: string): void {
     this.#listened.add(kind);
+    // Without `readsNetwork`, the faults that slow down a client's reading do not delay this task.
     if (this.#held.length > 0) this.#host.schedule({ readsNetwork: false, run: () => this.#release() });
   }
 
@@ -59,7 +62,7 @@ export class RequestQueue {
   }
 
   #requireListener(kind: string): void {
-    if (this.#diagnostics.handles.has(kind) || this.#held.length === 0) return;
+    if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
     const description = `has no listener that ${requiredListeners.get(kind)}; call user.on('${kind}', …) of tutti/user`;
     // `misused` fails the run for a wrong use of the API.
     recordContractViolation('misused', description, undefined);

@@ -40,7 +40,7 @@ export class UserAdapter {
         return { kind: 'broadcast', room, text: decoder.decode(message.bytes) };
       }
       case 'read':
-        if (this.#finalDeliveries !== undefined && !this.#diagnostics.handles.has('read')) {
+        if (this.#finalDeliveries !== undefined && !this.#diagnostics.handledRequests.has('read')) {
           const messages = [...(this.#finalDeliveries.get(operation.room) ?? [])];
           observe.readReturned(operation.read, 1, messages, messages.length, 1);
           return undefined;
@@ -58,7 +58,7 @@ export class UserAdapter {
   report(report: UserReport, observe: Observer): void {
     switch (report.type) {
       case 'listens':
-        this.#diagnostics.handles.add(report.kind);
+        this.#diagnostics.handledRequests.add(report.kind);
         break;
       case 'delivered':
         this.#delivered(report, observe);
@@ -75,6 +75,7 @@ export class UserAdapter {
         this.#returned(report, observe);
         break;
       case 'sometimes':
+        // The program has reached a coverage point: rare code that some runs should reach.
         observe.sometimes(report.name);
         break;
       default:
@@ -84,7 +85,7 @@ export class UserAdapter {
 
   #delivered({ room, text, position }: Extract<UserReport, { type: 'delivered' }>, observe: Observer): void {
     const message = messageOf(encoder.encode(text));
-    getOrCreate(this.#diagnostics.shown, room, () => new Set()).add(message.id);
+    getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
     if (this.#finalDeliveries === undefined) observe.delivered(room, positionOf(position), message);
     else getOrCreate(this.#finalDeliveries, room, () => []).push(message);
   }
@@ -102,7 +103,10 @@ export class UserAdapter {
   }
 }
 
-/** Database drivers return 64-bit ids as strings or bigints. An id that is not a safe integer is ignored. */
+/**
+ * A message's sequence number in its room; 0 without one. Database drivers return 64-bit ids as strings or bigints. An
+ * id that is not a safe integer is ignored.
+ */
 function positionOf(id: number | bigint | string | undefined): number {
   const position = Number(id ?? 0);
   return Number.isInteger(position) && !Number.isSafeInteger(position) ? 0 : position;

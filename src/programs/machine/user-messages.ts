@@ -15,6 +15,7 @@ export type UserRequest =
       readonly kind: 'read';
       readonly read: number;
       readonly room: string;
+      /** The number of the first message, counted from 1. */
       readonly from: number;
       readonly limit: number;
     }
@@ -30,6 +31,7 @@ export type UserReport =
       readonly type: 'delivered';
       readonly room: string;
       readonly text: string;
+      /** The message's sequence number in its room. */
       readonly position: number | bigint | string | undefined;
     }
   | {
@@ -42,6 +44,7 @@ export type UserReport =
       readonly type: 'returned';
       readonly read: number;
       readonly texts: readonly string[];
+      /** The number of messages in the whole room. */
       readonly length: number | undefined;
     }
   | { readonly type: 'sometimes'; readonly name: string };

@@ -1,12 +1,12 @@
 /**
- * The channel between the simulator and the thread of a process. Only one side runs at a time: it sends messages,
- * passes the turn, and blocks until the turn comes back.
+ * The channel between the simulator and the worker thread that runs one simulated Node process (the *guest*). Only one
+ * side runs at a time: it sends messages, passes the turn, and blocks until the turn comes back.
  */
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ClockReadings, GuestState, MachineEvent, SystemCalls } from '../machine/guest.ts';
 import type { ModuleCalls } from './modules/calls.ts';
 
-// Captured early: the simulator later bans these in protocol code, and programs get a virtual `wait`.
+// Captured early: the simulator later bans these in code on its own thread, and programs get a virtual `wait`.
 const { load, notify, store, wait } = Atomics;
 const receive = receiveMessageOnPort;
 
@@ -22,7 +22,10 @@ export interface ThreadCalls extends SystemCalls {
 export type Step = readonly [event: MachineEvent, clocks: ClockReadings];
 export type Call = [group: keyof ThreadCalls, name: string, ...parameters: unknown[]];
 
-/** The thread gets a reply to the last message of its turn: the result of a call, or the next step. */
+/**
+ * `GuestState` ends a step: the process now waits, or has exited. The thread gets a reply to the last message of its
+ * turn: the result of a call, or the next step.
+ */
 export type ThreadMessage = Call | GuestState;
 
 export interface ChannelEnd {

@@ -1,6 +1,7 @@
 /**
  * Runs a Node program as the guest of a simulated machine. Each process gets a new worker thread, which is never
- * reused. That thread and the simulator's thread take turns: only one of them runs at a time.
+ * reused. That thread and the simulator's thread take turns: only one of them runs at a time. In a *step*, the process
+ * handles one event of the machine.
  */
 import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessImage, SystemCalls } from '../machine/guest.ts';
 import { type Call, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from './channel.ts';
@@ -13,13 +14,13 @@ const checkMs = 50;
 const callsPerCheck = 2_000;
 
 const maxStartMs = 60_000;
-const killedCode = 137;
+const sigkillExitCode = 137;
 
 export class NodeGuest implements Guest {
   readonly #calls: ThreadCalls;
   readonly #thread: Thread = takeThread();
-  #startingMs = 0;
-  /** The watchdog and the call count are reset at each step, which handles one event of the machine. */
+  #waitedForStartMs = 0;
+  /** The watchdog and the call count are reset at each step. */
   #watchdog: Watchdog | undefined;
   #callCount = 0;
 
@@ -39,11 +40,11 @@ export class NodeGuest implements Guest {
       const thrown = {
         name: error.name,
         message: error.message,
-        stack: this.#calls.modules.mapStack(String(error.stack)),
+        stack: this.#calls.modules.applySourceMaps(String(error.stack)),
       };
-      // `endless` is the kind of violation for any exceeded limit.
+      // `endless` is the kind of violation for any exceeded limit. `isReported` prevents a second violation.
       this.#calls.process.reportViolation('endless', error.message, thrown);
-      return { type: 'exited', code: killedCode, signal: 'SIGKILL', error: { ...thrown, isReported: true } };
+      return { type: 'exited', code: sigkillExitCode, signal: 'SIGKILL', error: { ...thrown, isReported: true } };
     }
   }
 
@@ -56,6 +57,7 @@ export class NodeGuest implements Guest {
     const { channel } = this.#thread;
     let reply: unknown = step;
     for (;;) {
+      // Sending a typed array itself would copy the whole buffer behind it.
       channel.send(copyOfView(reply));
       channel.passTurn();
       while (!channel.awaitTurn(checkMs)) this.#check(checkMs);
@@ -76,9 +78,10 @@ export class NodeGuest implements Guest {
 
   #check(waitedMs: number): void {
     const { worker, channel } = this.#thread;
+    // Linux's id of the thread, or 0 until the thread runs.
     if (channel.threadId === 0) {
-      this.#startingMs += waitedMs;
-      if (this.#startingMs > maxStartMs) throw new Error(`a thread did not start within ${maxStartMs / 1_000} s`);
+      this.#waitedForStartMs += waitedMs;
+      if (this.#waitedForStartMs > maxStartMs) throw new Error(`a thread did not start within ${maxStartMs / 1_000} s`);
       return;
     }
     this.#watchdog ??= new Watchdog(worker.threadId, channel.threadId);

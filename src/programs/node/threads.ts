@@ -1,4 +1,7 @@
-/** Starts the worker threads for processes. A few start ahead of time, so that their startup runs on another core. */
+/**
+ * Starts a worker thread for each simulated Node process. A few start ahead of time, so that their startup runs on
+ * another core. Each runs `main.cjs`, the bundle of tutti's own code for such threads.
+ */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
@@ -14,6 +17,7 @@ export interface Thread {
 export interface ThreadData extends ChannelEnd {
   readonly filename: string;
   readonly source: string;
+  /** V8's code cache of `source`. */
   readonly code: BundleCode | undefined;
 }
 
@@ -21,7 +25,7 @@ const filename = fileURLToPath(new URL('./thread/main.cjs', import.meta.url));
 let source: string | undefined;
 let code: BundleCode | undefined;
 
-/** Keeps V8's code cache of `main.cjs` for later threads. One that was saved after more events covers more code. */
+/** Keeps V8's code cache of the bundle for later threads. It covers more if its process had handled more `events`. */
 export function saveBundleCode(saved: BundleCode): void {
   if (saved.events > (code?.events ?? 0)) code = saved;
 }
@@ -51,7 +55,7 @@ function startThread(): Thread {
     resourceLimits: { maxOldGenerationSizeMb: memoryMb },
   });
   worker.unref();
-  // This event comes only after the run. The watchdog has reported the lost thread by then.
+  // This event comes only after the run. By then the watchdog, which checks silent threads, has reported the death.
   worker.on('error', () => undefined);
   return { worker, channel: new Channel({ port: port1, shared }, 'simulator') };
 }

@@ -27,6 +27,7 @@ export class SetupFailure extends Error {
 export const setupNodeId = 1;
 
 const maxMinutes = 10;
+/** `handlerMs`: the real CPU time that one event may take. */
 const limits = { events: 10_000_000, virtualUs: maxMinutes * 60_000_000, handlerMs: 60_000 };
 const latency = latencyDistribution({ minUs: 10, p50Us: 10, p90Us: 10, p99Us: 10, maxUs: 10 });
 /** A network link without faults. Rates are in parts per million; a straggler is a very late packet. */
@@ -40,7 +41,7 @@ const link = {
   bandwidth: undefined,
 };
 
-/** @throws SetupFailure unless the command ends with exit code 0. */
+/** Returns the root of the file tree that the command leaves. @throws SetupFailure unless its exit code is 0. */
 export function runSetup({ program, image, diskImage, createGuest }: Setup): SavedNode {
   const diagnostics = new Diagnostics(program, () => false);
   let machineCalls: MachineCalls | undefined;
@@ -105,6 +106,7 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
   simulator.schedule(0, () => {
     // Timestamps that the command stores must be earlier than the start of a run.
     simulator.clocks.step(setupNodeId, -limits.virtualUs);
+    // A node begins powered off, so this is its first boot.
     simulator.nodeControl.restart(setupNodeId);
   });
   simulator.run();

@@ -1,7 +1,7 @@
 /**
  * Caches the files that programs' `setup` commands (such as `initdb`) create, in memory and in the user's cache folder.
- * The key is the command, its environment and tutti's code. An entry is valid until a real file that the command
- * accessed changes.
+ * The key is the command, its environment and tutti's code. An entry is valid until a real file (one on the host's
+ * disk) that the command accessed changes.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -27,14 +27,14 @@ const maxEntries = 32;
 const entries = new Map<string, Entry>();
 let codeHash: string | undefined;
 
-/** The file tree after the command has run. @throws SetupFailure */
+/** The root of the file tree after the command has run. @throws SetupFailure */
 export function cachedSetupResult(setup: Setup): SavedNode {
   codeHash ??= hashOfCode();
   const key = hashOf(JSON.stringify([codeHash, setup.image, setup.diskImage]));
   const isValid = ({ inputs }: Entry) =>
     inputs.every(([access, path, known]) => fingerprintOf(setup, access, path) === known);
   const cached = entries.get(key) ?? load(key);
-  const entry = cached !== undefined && isValid(cached) ? cached : record(setup);
+  const entry = cached !== undefined && isValid(cached) ? cached : runAndRecord(setup);
   // Without a cache folder, each worker of tutti runs the command.
   if (entry !== cached) orUndefined(() => store(key, entry));
   entries.set(key, entry);
@@ -42,7 +42,7 @@ export function cachedSetupResult(setup: Setup): SavedNode {
   return entry.tree;
 }
 
-function record(setup: Setup): Entry {
+function runAndRecord(setup: Setup): Entry {
   const accesses: [Access, string][] = [];
   const recorded = (access: Access, path: string) => {
     accesses.push([access, path]);
@@ -58,7 +58,10 @@ function record(setup: Setup): Entry {
   return { tree, inputs: accesses.map(([access, path]) => [access, path, fingerprintOf(setup, access, path)]) };
 }
 
-/** Installed files are large, so they are compared by size and mtime. */
+/**
+ * The project's files (in `sourceRoot`) are compared by content. Installed files are large, so they are compared by
+ * size and mtime.
+ */
 function fingerprintOf({ image }: Setup, access: Access, path: string): string {
   if (access !== 'lstat') return String(orUndefined(() => realFiles[access](path)));
   const { mode = 0, size, mtimeMs } = orUndefined(() => realFiles.lstat(path)) ?? {};

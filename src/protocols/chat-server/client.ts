@@ -1,6 +1,7 @@
 /**
  * A client: sends one request at a time, and retransmits it until it is answered. Its heartbeats say which messages it
  * has, so the server can send the rest. It keeps no state across a restart. Left out: a retry limit, and backpressure.
+ * A *position* is a message's number in its room, from 1. `host.observe` reports events to the checker.
  */
 import { messageIdOf, messageOf } from '../../bytes/index.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
@@ -19,7 +20,7 @@ export class Client implements Process<Packet> {
   /** Part of each request's id. Differs after each restart. */
   readonly #nonce: string;
   #requestCount = 0;
-  /** Changes and reads without an answer, in order. */
+  /** Changes (messages, joins and leaves) and reads of the history that have no answer yet, in order. */
   readonly #changes: Change[] = [];
   readonly #reads: Extract<Operation, { kind: 'read' }>[] = [];
   /** The request in flight: the first changes, or the first read. */
@@ -160,8 +161,8 @@ export class Client implements Process<Packet> {
         if (change.kind === 'message') observe.outcome(change.room, messageIdOf(change.bytes), 'accepted');
       }
     } else if (answer.kind === 'page') {
-      const read = this.#reads.shift()?.read ?? 0;
-      observe.readReturned(read, answer.from, answer.items.map(messageOf), answer.head, 1);
+      const readId = this.#reads.shift()?.read ?? 0;
+      observe.readReturned(readId, answer.from, answer.items.map(messageOf), answer.head, 1);
     }
     this.#request = undefined;
     this.#host.clearTimer('retry');

@@ -1,6 +1,6 @@
 /**
  * Shows the checker which messages are durable: those in the synced bytes of the server's file. A `Slot` is the
- * location of a change in the log; its `index` counts from 1.
+ * location of a change (to the chat's state, such as a new message) in the log; its `index` counts from 1.
  */
 import { digest, FileImage, messageIdOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
@@ -42,6 +42,7 @@ export class LogReader implements DiskReader {
     return slot.index <= this.#changes.length;
   }
 
+  /** The nodes of which a majority must store a change: only this server. */
   votersAt(): readonly (readonly NodeId[])[] {
     return [[this.#server]];
   }

@@ -1,4 +1,7 @@
-/** The packets between clients and the server, and their binary format. */
+/**
+ * The packets between clients and the server, and their binary format. A *position* is a message's number in its room,
+ * from 1.
+ */
 import {
   byteString,
   framed,
@@ -14,7 +17,7 @@ import {
 import { messageIdOf } from '../../bytes/index.ts';
 import type { Codec } from '../../contract/index.ts';
 
-/** A change to a room. */
+/** A change to a room. `request` is the id of a join or a leave. */
 const change = variants({
   message: { room: text, bytes: byteString },
   join: { room: text, request: text },
@@ -38,7 +41,7 @@ const packets = {
   heartbeat: { cursors: listToEnd(cursor) },
   /** Server to client: the answer to a heartbeat. `boot` is a random id that changes with each restart. */
   alive: { boot: u32 },
-  /** Server to client: new messages of a room. */
+  /** Server to client: new messages of a room, for the membership that began after position `since`. */
   messages: { room: text, since: u53, ...range },
   /** Server to client: the changes with this id are durable. */
   ack: { id: text },
@@ -52,6 +55,7 @@ export type Fetch = Extract<Packet, { kind: 'fetch' }>;
 export const codec: Codec<Packet> = {
   ...framed(variants(packets)),
 
+  /** Tells packets of one kind apart, so that a replay loses or delays the same packet. */
   key(packet) {
     if (packet.kind === 'messages') return `${packet.room}#${packet.from}`;
     const first = packet.kind === 'changes' ? packet.changes[0] : undefined;

@@ -1,12 +1,13 @@
 /**
  * A client of the newsfeed. It sends posts without waiting for an answer, and delivers each received post once, in
- * order of arrival. Positions count the client's own deliveries.
+ * order of arrival. It reports each step to the checker through `host.observe`.
  */
 
 import { messageOf } from '../../bytes/index.ts';
 import type { Boot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
+/** `gateway` is the server that this client talks to. The result starts the client's process. */
 export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<Packet> {
   return (host) => {
     const follows = new Set(initialRooms);

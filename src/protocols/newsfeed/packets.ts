@@ -30,6 +30,7 @@ export const codec: Codec<Packet> = {
     return reader.atEnd ? packet : undefined;
   },
 
+  /** Identifies a packet among those of its kind, so that a fault hits the same packet after shrinking. */
   key(packet) {
     return packet.kind === 'follow' ? packet.room : `${packet.room}/${messageIdOf(packet.bytes)}`;
   },

@@ -83,7 +83,7 @@ class CommandsApplied implements Property {
   /** By shard. */
   readonly #replicas = new Map<number, NodeInfo[]>();
   readonly #voters = new Map<number, Register>();
-  /** By shard, the newest log entry that was seen on the disks of a majority. */
+  /** By shard, the term (`epoch`) and index of the newest log entry that was seen on the disks of a majority. */
   readonly #majorityHeads = new Map<number, Slot>();
   readonly #placements = new Map<RoomId, Register>();
   readonly #moveCounts = new Map<RoomId, number>();

@@ -26,6 +26,7 @@ export class RoomsDiskReader implements DiskReader {
   readonly #snapshots = new Map<number, FileImage>();
   /** The last file that changed. Usually the next change is in the same one. */
   #lastSegment = { file: '', number: 0 };
+  /** Its `base` is the last entry that the snapshot covers. */
   #snapshotHeader = noSnapshot as SnapshotHeader;
   #logReader = this.#newLogReader();
   #configurations: ConfigurationHistory;

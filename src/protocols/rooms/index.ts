@@ -1,7 +1,7 @@
 /**
  * The chat protocol: rooms on replicated shards, gateways, and clients that retry and resume. A shard is a Raft group
  * (Ongaro and Ousterhout 2014) of 1, 3, 5 or 7 voting replicas, plus spares: replicas that do not vote until an
- * operator adds them.
+ * operator adds them. A gateway holds the connections of clients, and sends them the messages of their rooms.
  */
 import {
   type DiskReader,
@@ -42,6 +42,7 @@ interface Shard {
 /** Node order: `s1r1`, `s1r2`, … with the shard's spares last, `s2r1`, …, then `gw1`, …, then clients. */
 function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>[] {
   const settings = readSettings(topology);
+  // `retention` is the minimum number of messages that a room keeps.
   const { clients, gateways: gatewayCount, retention } = topology;
   if (![1, 3, 5, 7].includes(topology.replicas)) {
     throw new LayoutError(`a shard of rooms has 1, 3, 5 or 7 replicas, not ${topology.replicas}`);
@@ -119,20 +120,27 @@ const sometimes = [
   'divergent-tail-cut',
   'stale-candidate-refused',
   'stepped-down',
+  // Followers formed the majority before the leader's own write was durable.
   'commit-without-leader-sync',
+  // A leader committed entries of an earlier term.
   'committed-for-predecessor',
   'duplicate-dropped',
   'duplicate-not-applied',
   'voters-changed',
   'removed-leader-left',
+  // The target of a leadership transfer won.
   'transferee-elected',
   'read-at-follower',
   'forwarded-to-leader',
   'session-expired',
+  // After its session expired, a client learned whether its unanswered requests were applied.
   'found-applied',
   'found-not-applied',
+  // A gateway fell too far behind in the leader's stream of changes to rooms (effects).
   'effects-restarted',
+  // A gateway got a range of older messages from a replica.
   'page-fetched',
+  // A client needed messages that the room no longer keeps.
   'truncated-reader',
   'leader-overloaded',
   'room-rerouted',
@@ -140,6 +148,7 @@ const sometimes = [
   'connection-deferred',
   'typing-shown',
   'presence-shown',
+  // A typing or presence notice exceeded the rate limit.
   'signal-dropped',
 ];
 
@@ -169,7 +178,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'roomArrived',
       'becameLeader',
     ],
-    // Packets that an idle cluster keeps sending.
+    // Packets that an idle cluster keeps sending. A `hello` is a client's keep-alive.
     heartbeats: [
       'appendEntries',
       'appendEntriesResponse',
@@ -184,7 +193,10 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     ],
     properties: [commandsApplied],
     // The damage that the protocol must survive: one corrupted copy of each entry, and the loss of a minority.
+    // The hard state is Raft's term and vote, which two files hold.
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
+    // The commands of operators. `drain` moves clients or leadership away from a node, `serve` accepts clients again,
+    // `lead` asks for leadership, and `voters` changes the voters.
     commands: {
       gateway: [
         { name: 'drain', followedBy: 'serve' },

@@ -31,7 +31,10 @@ import type { Packet, PacketOf } from './wire/packets.ts';
 type Boot = NodeSpec<Packet>['boot'];
 
 interface MutantEntry extends Pick<Mutant<Packet>, 'summary' | 'canary'> {
-  /** The properties of which the bug must violate at least one. Default: `lossProperties`. */
+  /**
+   * The properties of which the bug must violate at least one. Default: `lossProperties`. `contract` covers the rules
+   * for all protocol code, such as that it stops when there is nothing to do.
+   */
   readonly breaks?: readonly string[];
   /** Replaces these rules: the protocol's safety decisions, as functions. */
   readonly rules?: Partial<Rules>;
@@ -167,11 +170,13 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'numbers-used-again': {
     summary: 'A returning client numbers its requests from 1 in its old session, so they count as repetitions.',
     breaks: ['persisted', 'exactly-once', 'all-or-nothing'],
+    // The digest is a hash of a session's requests. It would show that these requests are no repetitions.
     rules: { sessionAfter: (former) => former, isSameDigest: () => true },
   },
   'fetch-before-subscribe': {
     summary: 'Messages that arrive during a client’s membership lookup are lost (Rocket.Chat.ReactNative#7547).',
     breaks: ['all-or-nothing'],
+    // Effects are changes to rooms, such as new messages.
     rules: { effectsSince: () => [] },
   },
   'resume-from-newest': {

@@ -77,7 +77,7 @@ export class Connections {
   }
 
   /** The segment in which a client got the message that it delivers. */
-  carrierOf(delivery: TraceEntry): TraceEntry | undefined {
+  segmentCarrying(delivery: TraceEntry): TraceEntry | undefined {
     const { id } = messageOf(delivery);
     const ofClient = this.#entries.filter(({ node }) => node === delivery.node);
     const received = ofClient.filter(({ what, detail }) => what === 'receive' && isSegment(detail));
@@ -97,12 +97,12 @@ export class Connections {
   }
 
   #isConfirmation(segment: TraceEntry): boolean {
-    const origin = this.originOf(segment);
-    return origin !== undefined && this.isUpload(origin.exchange);
+    const origin = this.responseWith(segment);
+    return origin !== undefined && this.isMessageUpload(origin.exchange);
   }
 
   /** The exchange and the write that a segment of a server belongs to. */
-  originOf(segment: TraceEntry): { readonly exchange: Exchange; readonly response: Write } | undefined {
+  responseWith(segment: TraceEntry): { readonly exchange: Exchange; readonly response: Write } | undefined {
     const { connection, sequence } = segment.detail as Segment;
     const isBefore = ({ segments }: Write) => segments[0]!.sequence <= sequence;
     const exchange = this.exchanges.findLast((each) => each.connection === connection && each.responses.some(isBefore));
@@ -119,13 +119,13 @@ export class Connections {
     return this.exchanges.find(({ connection }) => connection === connectionOf(packet));
   }
 
-  startsWithUpload(packet: TraceEntry): boolean {
+  startsWithMessageUpload(packet: TraceEntry): boolean {
     const exchange = this.firstExchange(packet);
-    return exchange !== undefined && this.isUpload(exchange);
+    return exchange !== undefined && this.isMessageUpload(exchange);
   }
 
   /** Whether the exchange is an HTTP request that sends a message. Its response is a confirmation. */
-  isUpload({ requests }: Exchange): boolean {
+  isMessageUpload({ requests }: Exchange): boolean {
     const start = latin1(bytesOf(requests.slice(0, 1)));
     return httpRequestLine.test(start) && !start.startsWith('GET ') && this.messagesIn(requests).length > 0;
   }

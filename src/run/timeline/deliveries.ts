@@ -1,4 +1,4 @@
-/** The report `delivered` of a client, in a trace. */
+/** The trace entries in which a client reports that it has delivered a message. */
 import type { Message } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 

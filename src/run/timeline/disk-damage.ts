@@ -18,6 +18,7 @@ export class DiskDamage {
   /** In words, by the number of the event. */
   readonly byEvent = new Map<number, string>();
   readonly #simulator: Simulator;
+  /** The message that the run's violation is about. */
   readonly #messageId: MessageId | undefined;
   #message: Message | undefined;
   readonly #counts = new Map<string, number>();
@@ -41,6 +42,7 @@ export class DiskDamage {
     }
     if (what !== 'power-loss') return;
     const { disk } = this.#simulator.node(node);
+    // All files as a process would read them, including unsynced data.
     const before = disk.cached();
     this.#powerLoss = { event, describe: () => describeLosses(before, disk.cached(), this.#message) };
   }

@@ -13,6 +13,7 @@ import type { Line, TracedFailure } from './types.ts';
 const fewFaults = 6;
 
 export function isFault({ what, name, detail }: TraceEntry): boolean {
+  // `down`: the packet is lost only because its receiver is down.
   if (what === 'lost') return name !== 'down';
   // `go-on` ends a stall of the disk, and `room` ends a full disk.
   if (what === 'disk-fault') return name !== 'go-on' && name !== 'room';
@@ -33,11 +34,12 @@ export function faultLines(
   involved: ReadonlySet<NodeId>,
   connections: Connections,
 ): readonly Line[] {
-  const { entries, damage, needsAllFaults, isClient } = failure;
+  // `damage` describes, by event, what a disk has lost unnoticed.
+  const { entries, damage, showsAllFaults, isClient } = failure;
   const faults = entries.filter(
     (entry) => (isFault(entry) && !isLostToOutage(entry)) || (entry.what === 'disk' && damage.has(entry.event)),
   );
-  const showsAll = needsAllFaults || faults.length <= fewFaults;
+  const showsAll = showsAllFaults || faults.length <= fewFaults;
   const matters = (node: NodeId) => showsAll || involved.has(node) || !isClient(node);
   const shown = new Set(faults.filter(({ what }) => showsAll || eventKinds[what].fault !== 'packet'));
   const notes = exitNotes(entries);
@@ -62,7 +64,12 @@ export function faultLines(
     } else if (what === 'boot' && !booted.has(node)) booted.add(node);
     else if (what === 'perform' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
       add('recovery');
-    else if (mustReconnect && node === affectedNode && isTcpAccept(entry) && !connections.startsWithUpload(entry)) {
+    else if (
+      mustReconnect &&
+      node === affectedNode &&
+      isTcpAccept(entry) &&
+      !connections.startsWithMessageUpload(entry)
+    ) {
       mustReconnect = false;
       add('recovery');
     }
@@ -73,7 +80,7 @@ export function faultLines(
 /** The kinds of entries that can end a fault. `mend` ends a fault of links. */
 const recoveries: readonly TraceEntry['what'][] = ['boot', 'resume', 'recover', 'mend', 'disk-fault', 'clock'];
 
-/** Whether a partition or a lossy link dropped the packet. The line of that outage stands for all its packets. */
+/** Whether a partition or a lossy (grey) link dropped the packet. That outage's line stands for all its packets. */
 function isLostToOutage({ what, name }: TraceEntry): boolean {
   return what === 'lost' && (name === 'cut' || name === 'grey-drop');
 }

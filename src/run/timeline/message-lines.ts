@@ -28,6 +28,7 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
   const servers = [...new Set(about.map(({ node }) => node).filter((node) => !isClient(node)))].slice(0, maxServers);
   const sender = about.find(({ what }) => what === 'perform')?.node;
   const affectedClients = affectedClientsOf(about, failure);
+  // `other` is the other end of a packet. Node 0 stands for none.
   const shown = new Set([0, sender, ...affectedClients, ...finding.nodes, ...servers]);
   const amongShown = about.filter(({ node, other }) => shown.has(node) && shown.has(other));
   const reports = reportLines(messageId, about, failure);
@@ -36,6 +37,7 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
   const packets = amongShown.filter(
     ({ other, node, event, what }) => other !== 0 && !(what === 'receive' && isClient(node) && reported.has(event)),
   );
+  // A disk operation has a `detail` only if it failed.
   const writes = amongShown.filter(({ what, detail }) => what === 'disk' && detail === undefined);
   return [
     ...reports,
@@ -177,7 +179,7 @@ function withSync(write: Line, { entries, nameOf }: TracedFailure): readonly Lin
     if (eventKinds[entry.what].endsProcess) break;
     const [file, newName] = entry.inputs ?? [];
     if (entry.detail !== undefined || !files.includes(file)) continue;
-    // A sync covers only the writes that were complete when it was issued.
+    // A sync covers only the writes that were complete when it was issued, in the event `cause`.
     if (entry.name === 'sync' && entry.cause >= event) sync ??= { entry, text: `${nameOf(node)} syncs ${file}` };
     if (entry.name === 'rename') {
       rename ??= { entry, text: `${nameOf(node)} renames ${file} to ${newName}` };

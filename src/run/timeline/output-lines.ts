@@ -1,4 +1,7 @@
-/** The output of processes in a timeline, without the lines that a server prints at each start. */
+/**
+ * The output of processes in a timeline, without the lines that a server prints at each start. A timeline lists the
+ * events that led to a violation (the `finding`). A *note* is a line of output that tutti adds about a process.
+ */
 import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import type { TracedFailure } from './types.ts';
@@ -51,6 +54,7 @@ function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntr
   });
 }
 
+/** An `observe` entry is a report of a node. For `printed`, its `detail` is the text, and then `note` for a note. */
 function isOutput({ what, name }: TraceEntry): boolean {
   return what === 'observe' && name === 'printed';
 }

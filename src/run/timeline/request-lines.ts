@@ -1,6 +1,10 @@
 /**
  * What a client asked for, and what the server answered: the poll or the reconnect that skipped or repeated a message.
  * A wrong cursor shows only there. Requests are found by their place on a TCP connection, not by their content.
+ *
+ * The `finding` is the violation; `nodes[0]` is the affected client. A `Write` is the bytes that one side sends in one
+ * event. An `Exchange` is one HTTP request with its response, or a whole connection of another protocol. An *upload* is
+ * an HTTP request that sends a message.
  */
 
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -31,14 +35,17 @@ export class RequestLines {
     this.#sentEvent = Math.min(...messageLines.map(({ entry }) => entry.event));
   }
 
-  /** The requests and responses that explain the lines. A returned line replaces a given one of the same entry. */
+  /**
+   * The requests and responses that explain the lines. A returned line replaces a given one of the same entry.
+   * `violating` is the entry at which the guarantee broke, if there is one.
+   */
   explain(lines: readonly Line[], violating: TraceEntry | undefined): readonly Line[] {
     const { finding } = this.#failure;
     const entries = lines.map(({ entry }) => entry);
     const isRepeated = (entry: TraceEntry) =>
       finding.kind === 'duplicated' && isDelivery(entry) && entry.node === finding.nodes[0];
     return [
-      ...entries.filter(isTcpAccept).flatMap((accept) => this.#openingOf(accept)),
+      ...entries.filter(isTcpAccept).flatMap((accept) => this.#openingRequestLines(accept)),
       ...(isMissing(this.#failure) ? entries.flatMap((entry) => this.#confirmation(entry)) : []),
       ...entries.filter(isRepeated).flatMap((delivery) => this.#poll(delivery)),
       ...(violating === undefined ? this.#lastPoll() : []),
@@ -61,8 +68,8 @@ export class RequestLines {
 
   /** The requests that led to a delivery, and the response if the delivery is its first. */
   #poll(delivery: TraceEntry): readonly Line[] {
-    const carrier = this.#connections.carrierOf(delivery);
-    const { exchange, response } = (carrier && this.#connections.originOf(carrier)) ?? {};
+    const segment = this.#connections.segmentCarrying(delivery);
+    const { exchange, response } = (segment && this.#connections.responseWith(segment)) ?? {};
     if (exchange === undefined || response === undefined) return [];
     const requests = this.#requestsOf(exchange).filter(({ entry }) => entry.event < response.entry.event);
     const last = requests.at(-1);
@@ -70,11 +77,12 @@ export class RequestLines {
     const answer = exchange.responses.filter(
       ({ entry }) => entry.event > last.entry.event && entry.event <= response.entry.event,
     );
-    const isAnswer = this.#connections.messagesIn(answer.slice(0, -1)).length === 0;
+    const isFirstMessageOfAnswer = this.#connections.messagesIn(answer.slice(0, -1)).length === 0;
     const shown = [...requests.slice(0, openingRequests), last].filter(
-      (request) => request.entry.event > this.#sentEvent || (request === last && isAnswer),
+      (request) => request.entry.event > this.#sentEvent || (request === last && isFirstMessageOfAnswer),
     );
-    return [...shown.map((write) => this.#requestLine(write)), ...(isAnswer ? [this.#responseLine(answer)] : [])];
+    const requestLines = shown.map((write) => this.#requestLine(write));
+    return [...requestLines, ...(isFirstMessageOfAnswer ? [this.#responseLine(answer)] : [])];
   }
 
   /** For a client that waits in vain: its last request, and the response to it. */
@@ -90,7 +98,7 @@ export class RequestLines {
     return [this.#requestLine(request), ...(response === undefined ? [] : [this.#responseLine([response])])];
   }
 
-  #openingOf(accept: TraceEntry): readonly Line[] {
+  #openingRequestLines(accept: TraceEntry): readonly Line[] {
     const exchange = this.#connections.firstExchange(accept);
     const requests = exchange === undefined ? [] : this.#requestsOf(exchange);
     return requests.slice(0, openingRequests).map((write) => this.#requestLine(write));
@@ -99,13 +107,15 @@ export class RequestLines {
   /** The confirmation of a missing message often has the id that the server gave it. */
   #confirmation(entry: TraceEntry): readonly Line[] {
     if (entry.what !== 'send' || !isSegment(entry.detail)) return [];
-    const { exchange, response } = this.#connections.originOf(entry) ?? {};
-    return response?.entry === entry && this.#connections.isUpload(exchange!) ? [this.#responseLine([response])] : [];
+    const { exchange, response } = this.#connections.responseWith(entry) ?? {};
+    return response?.entry === entry && this.#connections.isMessageUpload(exchange!)
+      ? [this.#responseLine([response])]
+      : [];
   }
 
   /** The writes of a client that ask for something, and do not send a message. */
   #requestsOf(exchange: Exchange): readonly Write[] {
-    if (this.#connections.isUpload(exchange)) return [];
+    if (this.#connections.isMessageUpload(exchange)) return [];
     return exchange.requests.filter(
       (write) => !routineWrite.test(write.segments[0]!.summary) && this.#connections.messagesIn([write]).length === 0,
     );

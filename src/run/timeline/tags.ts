@@ -1,4 +1,7 @@
-/** The tags at the end of a timeline's lines, for clients on TCP: `[position 7, connection 2]`. */
+/**
+ * The tags at the end of a timeline's lines, for clients on TCP: `[position 7, connection 2]`. A position is the
+ * sequence number of a delivered message in its room.
+ */
 import type { NodeId } from '../../contract/index.ts';
 import { type Connections, connectionOf } from './connections.ts';
 import { isDelivery, positionOf } from './deliveries.ts';
@@ -8,14 +11,14 @@ import type { Line } from './types.ts';
  * A connection is named only if the lines show another one of the same client. For clients other than the affected
  * one, only the packets that servers receive count: two connections explain why their messages changed order.
  */
-export function tagsOf(
+export function lineSuffixesOf(
   lines: readonly Line[],
   affected: NodeId | undefined,
   connections: Connections,
 ): readonly string[] {
   if (connections.exchanges.length === 0) return lines.map(() => '');
   const ofLines = lines.map(({ entry }) => {
-    const connection = connectionOf((isDelivery(entry) && connections.carrierOf(entry)) || entry);
+    const connection = connectionOf((isDelivery(entry) && connections.segmentCarrying(entry)) || entry);
     const client = connections.clientOf(connection);
     const matters = client === affected || (entry.what === 'receive' && entry.other === client);
     return client !== undefined && matters ? { client, number: connections.numberOf(connection!) } : undefined;

@@ -1,7 +1,8 @@
 /**
- * The timeline of a failure. It follows the message of the finding from its sender to its last node, and shows the
- * faults in between, and the requests of the affected client. A finding without a message gets the causes of its event instead. In a trace, `perform` is a
- * request of the workload, `observe` is a report of a node, and `fire` is a timer.
+ * The timeline of a failure. It follows the message of the finding (the reported violation) from its sender to its last
+ * node, and shows the faults in between, and the requests of the affected client. A finding without a message gets the
+ * causes of its event instead. In a trace, `perform` is a request of the workload, `observe` is a report of a node, and
+ * `fire` is a timer.
  */
 import type { Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -14,7 +15,7 @@ import { mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
 import { latestOutput } from './output-lines.ts';
 import { RequestLines } from './request-lines.ts';
-import { tagsOf } from './tags.ts';
+import { lineSuffixesOf } from './tags.ts';
 import { isMissing, type Line, type TracedFailure } from './types.ts';
 
 /** How many causes are followed back from the violating event. */
@@ -40,18 +41,19 @@ export function timelineOf(given: TracedFailure): readonly PathStep[] {
       ...asked,
       ...own,
       ...asked.filter(({ entry }) => entry.what === 'send'),
+      // `other` is the peer of a packet, so these faults are not about packets.
       ...faults.filter(({ entry }) => entry.other === 0),
     ].map((line) => [line.entry, line]),
   );
   const ordered = entries.flatMap((entry) => byEntry.get(entry) ?? []);
-  const lines = failure.needsAllFaults ? ordered : foldFaults(ordered);
-  const tags = tagsOf(lines, finding.nodes[0], connections);
+  const lines = failure.showsAllFaults ? ordered : foldFaults(ordered);
+  const suffixes = lineSuffixesOf(lines, finding.nodes[0], connections);
   const steps = lines.map(({ entry, text, role }, nth): PathStep => {
     const { atUs, event, name } = entry;
     const mark = entry === last ? 'violation' : role === 'fault' ? role : undefined;
     const skips = entry === last && isMissing(failure) && name === 'delivered' && finding.related !== undefined;
     const lack = skips ? `, a later message, without having got ${finding.messageId}` : '';
-    return { atUs, event, text: text + lack + tags[nth], mark, detail: describeEvent(entry, nameOf) };
+    return { atUs, event, text: text + lack + suffixes[nth], mark, detail: describeEvent(entry, nameOf) };
   });
   if (last !== undefined) return steps;
   return [...steps, { atUs: finding.atUs, event: finding.event, text: describeEnd(failure), mark: 'violation' }];
@@ -100,6 +102,7 @@ function findingLines(failure: TracedFailure): readonly Line[] {
   const { messageId, related, kind } = failure.finding;
   const causes = isOverdue(failure) ? [] : causeChain(failure).map((entry) => plainLine(entry, failure));
   if (messageId === undefined) return causes;
+  // The `related` message overtook or replaced that of the finding.
   const followRelated = kind === 'out-of-order' ? messageLines : relatedMessageLines;
   return [
     ...(kind === undefined ? causes : []),

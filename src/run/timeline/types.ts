@@ -13,7 +13,7 @@ export interface TracedFailure {
   /** Damage to a disk that the trace does not show, in words, by the number of its event. */
   readonly damage: ReadonlyMap<number, string>;
   /** Whether every fault is shown. True if the run replays a list of faults, as a shrunk failure does. */
-  readonly needsAllFaults: boolean;
+  readonly showsAllFaults: boolean;
   readonly nameOf: NameOf;
   isClient(node: NodeId): boolean;
 }

@@ -1,6 +1,7 @@
 /**
- * The content of a request or response, short enough for one line. A cursor can be in the path, a header or the body of
- * an HTTP message, so all three are shown. Other protocols have the summary that the trace gives their segments.
+ * The content of a request or response, short enough for one line. A cursor (where a client resumes reading) can be in
+ * the path, a header or the body of an HTTP message, so all three are shown. Other protocols have the summary that the
+ * trace gives their TCP segments.
  */
 import type { Message } from '../../contract/index.ts';
 import { printable } from '../describe.ts';

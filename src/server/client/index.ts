@@ -1,6 +1,7 @@
 /**
  * `tutti/client`: a chat client for Node and browsers. It runs the client of the protocol, the same code as in the
- * simulator. That code retries, changes gateways, and delivers each message once and in order.
+ * simulator. That code retries, changes gateways (the servers that accept clients), and delivers each message once and
+ * in order.
  */
 import {
   type AnyPacket,
@@ -53,7 +54,7 @@ export interface ConnectOptions {
   readonly onStatus?: (status: 'online' | 'offline' | 'closed', reason?: string) => void;
   /** The timeout of `connect`. Default: 10,000. Reconnects have no timeout. */
   readonly timeoutMs?: number;
-  /** The cluster's protocol, if it is not `rooms`. Its clients get no disk. */
+  /** The cluster's protocol, if it is not `rooms`, the built-in Raft chat. Its clients get no disk. */
   readonly protocol?: Protocol;
   /** Receives all events that the protocol reports, for example to record them for `tutti check`. */
   readonly observer?: Partial<Observer>;
@@ -101,6 +102,7 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
         problem = description;
         if (isFinal) fail(description);
       },
+      // The gateway's answer to a login. Its `shape` is the topology: the numbers of nodes, the rooms and the settings.
       onWelcome(welcome) {
         if (welcome.protocol !== (protocol?.name ?? 'rooms'))
           return fail(`the cluster runs ${welcome.protocol}: pass it as the option protocol`);
@@ -152,8 +154,8 @@ class Session implements ChatClient {
     });
     this.#process = boot(this.#host, welcome, options);
     // A position from another cluster would silently skip messages. So read each room's last position, and compare.
-    for (const [read, [room, from]] of Object.entries(options.after ?? {}).entries()) {
-      if (from > 0) this.#process.perform?.({ kind: 'read', read, room, from, limit: 1 });
+    for (const [readId, [room, from]] of Object.entries(options.after ?? {}).entries()) {
+      if (from > 0) this.#process.perform?.({ kind: 'read', read: readId, room, from, limit: 1 });
     }
   }
 
@@ -164,6 +166,7 @@ class Session implements ChatClient {
 
   async send(room: string, text: string, { timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<SendResult> {
     const id = `${this.user}:${Array.from(crypto.getRandomValues(new Uint32Array(3)), (word) => word.toString(36)).join('')}`;
+    // Its bytes are the id, a space and the text.
     const message = makeMessage(id, text);
     const reason =
       typeof text !== 'string'
@@ -217,9 +220,9 @@ class Session implements ChatClient {
         const [sender = ''] = id.split(':', 1);
         later(() => onMessage?.({ room, position, id, sender, text: decoder.decode(bytes.subarray(id.length + 1)) }));
       },
-      readReturned: (read, _from, _items, head) =>
+      readReturned: (readId, _from, _messages, head) =>
         later(() => {
-          const [room, position = 0] = [...known][read] ?? [];
+          const [room, position = 0] = [...known][readId] ?? [];
           if (position > head) this.fail(`${room} ends at position ${head}, so ${position} is from another cluster`);
         }),
       truncated: (room, from, to) => later(() => onGap?.(room, from, to)),
@@ -234,19 +237,21 @@ const overheadBytes = maxIdBytes + 256;
 
 function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }: ConnectOptions): Process<AnyPacket> {
   const { id, shape, urls, maxFrameBytes, maxTextBytes } = welcome;
-  const own = protocol?.layout(topologyOf(shape))[id - 1];
-  if (own !== undefined) return own.boot(host);
+  // A layout is the list of a protocol's nodes. Their ids count from 1.
+  const ownNode = protocol?.layout(topologyOf(shape))[id - 1];
+  if (ownNode !== undefined) return ownNode.boot(host);
   const settings = shape.settings as Settings;
   // `flight` is the most requests in one packet. They must fit into a frame.
   const flight = Math.min(settings.flight, Math.floor(maxFrameBytes / (maxTextBytes + overheadBytes)));
   return new Client(host, {
-    // Tests replace these safety functions with buggy ones.
+    // The functions on which the protocol's safety depends. Tests replace them with buggy ones.
     rules: correctRules,
     settings: { ...settings, flight },
     rooms: shape.rooms,
     isDurable: false,
     gateways: urls.map(([gateway]) => gateway),
-    // Every user is a member from the start, which is join number 0.
+    // A cursor is the last delivered position in a room. `joinNumber` tells a user's memberships of a room apart: every
+    // user is a member from the start, which is number 0.
     cursors: Object.entries(after).map(([room, position]) => ({ room, joinNumber: 0, position })),
   });
 }

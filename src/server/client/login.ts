@@ -16,7 +16,7 @@ export const maxIdBytes = 100;
 export const closeCodes = { token: 4001, version: 4002, packet: 4003, taken: 4004 } as const;
 
 /** A topology with a fixed number of client nodes, called slots. Every slot is a member of every room. */
-export interface ClusterShape extends Omit<Topology, 'clients' | 'rooms'> {
+export interface ClusterTopology extends Omit<Topology, 'clients' | 'rooms'> {
   readonly slots: number;
   readonly rooms: readonly string[];
 }
@@ -30,12 +30,12 @@ export interface Welcome {
   /** All nodes that accept clients. */
   readonly urls: readonly (readonly [NodeId, string])[];
   readonly protocol: string;
-  readonly shape: ClusterShape;
+  readonly shape: ClusterTopology;
   readonly maxTextBytes: number;
   readonly maxFrameBytes: number;
 }
 
-export function topologyOf({ slots, rooms, ...rest }: ClusterShape): Topology {
+export function topologyOf({ slots, rooms, ...rest }: ClusterTopology): Topology {
   const members = Array.from({ length: slots }, (_, nth) => nth + 1);
   return { ...rest, clients: slots, rooms: rooms.map((name) => ({ name, members })) };
 }

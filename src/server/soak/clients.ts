@@ -8,10 +8,12 @@ import type { HistoryFile } from '../history.ts';
 const textOf = (user: string) => `Hello from ${user}`;
 
 export class SoakClients {
+  /** How many sends were confirmed, were rejected, or ended without the client learning which. */
   readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
   /** Messages are numbered from 1. */
   sent = 0;
-  newestAccepted = 0;
+  /** The highest number of an accepted message. */
+  highestAcceptedNumber = 0;
   /** For each user, the ids of the delivered messages. */
   readonly #delivered = new Map<string, Set<string>>();
   /** The ids of all messages that were accepted or delivered. Every user must get them. */
@@ -46,6 +48,7 @@ export class SoakClients {
       url,
       token: this.#config.users[user]!.token,
       ...(this.#protocol && { protocol: this.#protocol }),
+      // Writes the client's events to the history file. The callback rebuilds a sent message from its id.
       observer: this.#history.observer(user, (id) => makeMessage(id, textOf(user))),
       onMessage: ({ id }) => {
         delivered.add(id);
@@ -61,7 +64,7 @@ export class SoakClients {
   }
 
   /** One message from each client to each room. */
-  sendEverywhere(): void {
+  sendToAllRooms(): void {
     for (const client of this.#clients) for (const room of client.rooms) void this.#send(client, room);
   }
 
@@ -75,6 +78,6 @@ export class SoakClients {
     this.outcomes[outcome]++;
     if (outcome !== 'accepted') return;
     this.#expected.add(id);
-    this.newestAccepted = Math.max(this.newestAccepted, number);
+    this.highestAcceptedNumber = Math.max(this.highestAcceptedNumber, number);
   }
 }

@@ -17,7 +17,7 @@ export class SoakCluster {
   readonly names: readonly string[];
   readonly proxies: TcpProxy[] = [];
   readonly urls: string[] = [];
-  /** The history file of each process, oldest first. */
+  /** The files in which the processes record their events for the checker, oldest first. */
   readonly histories: string[] = [];
   /** A description of each unexpected exit of a server. */
   readonly crashes: string[] = [];

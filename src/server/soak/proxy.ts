@@ -8,6 +8,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 type ProxyState = 'open' | 'silent' | 'reset';
 
 export class TcpProxy {
+  /** The names of its two ends: a process or `clients`, and the process that they connect to. */
   readonly from: string;
   readonly to: string;
   readonly #server = createServer();

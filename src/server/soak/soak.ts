@@ -166,7 +166,8 @@ class Soak {
     await sleep(fault.durationMs);
     await fault.end();
     const { sent } = this.#clients;
-    return this.#waitFor('a new message to be accepted', () => Math.max(0, sent + 1 - this.#clients.newestAccepted));
+    const missing = () => Math.max(0, sent + 1 - this.#clients.highestAcceptedNumber);
+    return this.#waitFor('a new message to be accepted', missing);
   }
 
   async #restartAndRead(): Promise<boolean> {
@@ -174,7 +175,7 @@ class Soak {
     this.#write(`${new Date().toISOString()} kill of all servers`);
     await this.#cluster.killAll();
     if (!(await this.#start([newcomer]))) return false;
-    clients.sendEverywhere();
+    clients.sendToAllRooms();
     await this.#waitFor('answers and deliveries after the restart', () => clients.unanswered + clients.undelivered);
     return !this.#isStopped;
   }

@@ -54,7 +54,7 @@ export class LinkControl {
       }
       this.#endFault(fault);
     }
-    this.#network.endFullBuffers();
+    this.#network.endFullBufferOutages();
   }
 
   #startFault<Fault extends LinkFault>(kind: EventKind<Fault['kind']>, fault: Fault): Fault {

@@ -181,7 +181,9 @@ export class NodeControl {
     this.#serviceQueues.resume(node, 'work');
   }
 
-  /** `costUs` is the time for one handler, or for reading one packet; at least 1. */
+  /**
+   * `costUs` is the time for one handler (the queue `work`), or for reading one packet (the queue `inbox`); at least 1.
+   */
   slowDown(id: NodeId, slowdown: Slowdown, costUs = 1): void {
     const node = this.#node(id);
     if (node.state === 'down' || isSlowed(node, slowdown)) return;

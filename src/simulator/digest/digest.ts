@@ -70,7 +70,10 @@ export class RunDigest {
     }
   }
 
-  /** `timeUs` is an integer from 0 to 2^53 - 1; the others are 32-bit integers. */
+  /**
+   * `timeUs` is an integer from 0 to 2^53 - 1; the others are 32-bit integers. `other` depends on the kind: for
+   * example the sender of a packet, or the boot count of a process.
+   */
   addEvent(timeUs: number, kind: number, node: number, other: number, contentHash: number): void {
     if (this.events === this.#nextCheckpoint) this.#keepCheckpoint();
     this.events++;
@@ -79,7 +82,7 @@ export class RunDigest {
 
   /**
    * Adds a detail of the last event, as 32-bit integers. `tag` identifies the kind of detail, and is greater than any
-   * event kind's number.
+   * event kind's number. `number` depends on the tag: for example the position of a delivered message.
    */
   addDetail(tag: number, node: number, number: number, contentHash: number): void {
     this.#mix(0, 0, tag, node, number, contentHash);

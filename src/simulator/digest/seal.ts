@@ -64,7 +64,7 @@ const NO_PACKET: Sealable = { kind: '' };
  * shared memory and foreign prototypes, at several times the cost. Use it for the first packets of a kind and for
  * samples: code that builds one bad packet usually builds many.
  *
- * Bytes cannot be frozen. `audit` finds bytes that were changed after sealing.
+ * Bytes cannot be frozen. `rehash` finds bytes that were changed after sealing.
  */
 export class Sealer {
   /** The last sealed packets and their hashes, as a ring buffer. */
@@ -93,7 +93,7 @@ export class Sealer {
   }
 
   /** Hashes a sealed packet again. The result differs from that of `seal` if its bytes were mutated. */
-  audit(packet: Sealable): number {
+  rehash(packet: Sealable): number {
     return auditObject(packet, 1);
   }
 

@@ -45,10 +45,10 @@ export function hashKey(key: string): number {
 }
 
 export function hashBytes(bytes: Uint8Array): number {
-  const whole = bytes.length & ~3;
+  const wholeWordsEnd = bytes.length & ~3;
   let h = bytes.length ^ BYTES;
   let i = 0;
-  for (; i < whole; i += 4) {
+  for (; i < wholeWordsEnd; i += 4) {
     const word =
       (bytes[i] as number) |
       ((bytes[i + 1] as number) << 8) |
@@ -82,7 +82,10 @@ export function finishRecordHash(sum: number, properties: number): number {
   return mix32(sum ^ (RECORD + properties));
 }
 
-/** Tags for the details of an event in the hash of a run. Event kinds and reports of processes use other numbers. */
+/**
+ * The digest is the running hash of a run's events. These tags precede the details of a disk operation or of a violated
+ * guarantee in it. They differ from all other tags in the digest.
+ */
 export const DigestTag = { disk: 47, violation: 48 } as const;
 
 /** Hashes the message id and the bytes. Bytes from a packet were already hashed when it was sent. */

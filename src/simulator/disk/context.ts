@@ -31,7 +31,8 @@ export interface DurableChangeListener {
 
 /**
  * Damage that the process gets no error for. A lying sync reports success and makes nothing durable. `rot` is bit rot,
- * and the last batch is the data of the last sync. `roll-back` returns a file to an older state.
+ * and the last batch is the data of the last sync. `roll-back` returns a file to an older state. `wipe` loses the
+ * whole disk.
  */
 export type DiskDamage = 'lying-sync' | 'misdirected-write' | 'rot' | 'rot-of-last-batch' | 'roll-back' | 'wipe';
 
@@ -52,6 +53,7 @@ export interface DiskOutcome {
 }
 
 export interface DiskCompletion {
+  /** Identifies the process that issued the operation: each restart of a node begins a new incarnation. */
   readonly incarnation: number;
   /** Digest of the operation. */
   readonly requestHash: number;
@@ -61,6 +63,7 @@ export interface DiskCompletion {
 
 /**
  * Disk operations that have been issued and are not complete, by slot: the index that their event in the queue carries.
+ * `cause` is the number of the event during which the operation was issued.
  */
 export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: number }> {
   readonly #queue: EventQueue;
@@ -74,6 +77,7 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
 
   /** With an `operationId`, the completion may be reordered among the events of its microsecond. */
   schedule(node: NodeId, delayUs: number, completion: DiskCompletion, operationId?: string): void {
+    // Each deferral moves the completion behind the other events of its microsecond.
     const deferrals = operationId === undefined ? 0 : this.#queue.decideDeferrals(operationId);
     this.#log.digest.addDetail(DigestTag.disk, node, 0, completion.requestHash);
     // In Node 20 each `{ ...completion, cause }` gets a hidden class of its own, which took 3% of a run.
@@ -89,5 +93,6 @@ export interface PowerLoss {
   isKept(decisionId: string): boolean;
   /** Whether only the first half (1) or the second (2) of a sector is new, or all or nothing (0). */
   tornHalf(decisionId: string): 0 | 1 | 2;
+  /** `lost-name`: a change of a directory is lost. */
   count(counter: 'lost-sector' | 'kept-sector' | 'torn-sector' | 'torn-write' | 'lost-name'): void;
 }

@@ -19,7 +19,7 @@ import {
   DurableChangeFeed,
   noFaults,
 } from './operations.ts';
-import { type DiskParts, lastSafeBatch, ProcessDisk } from './process-disk.ts';
+import { type DiskParts, lastBatchWithDurableName, ProcessDisk } from './process-disk.ts';
 import type { Device, StoredFiles, Volume } from './volume.ts';
 
 export interface DiskModel {
@@ -146,7 +146,7 @@ export class SimDisk {
   /** All durable files, by name. */
   durable(): ReadonlyMap<string, Uint8Array> {
     const files = [...(this.#files?.durable() ?? [])];
-    return new Map(files.map(([name, file]) => [name, file.reportedBytes()]));
+    return new Map(files.map(([name, file]) => [name, file.uncorruptedBytes()]));
   }
 
   /** All files as a process would read them, by name. */
@@ -287,7 +287,7 @@ export class SimDisk {
   #lastBatch(name: string): ReadonlySet<number> {
     if (this.#volume !== undefined) return new Set(this.#volume.lastBatch(name));
     const { names, directory, lastBatches } = this.#parts();
-    const last = lastSafeBatch(lastBatches.get(names.classOf(name)));
+    const last = lastBatchWithDurableName(lastBatches.get(names.classOf(name)));
     return new Set(last !== undefined && last.file === directory.durable().get(name) ? last.sectors : []);
   }
 
@@ -296,7 +296,7 @@ export class SimDisk {
     names.classOf(name);
     const file = new DiskFile(sectorBytes, bytes);
     directory.format(name, file);
-    changeFeed.changed(file, [file.reportedContent()]);
+    changeFeed.changed(file, [file.uncorruptedContent()]);
   }
 
   get #files(): StoredFiles | undefined {

@@ -1,8 +1,9 @@
 /**
  * One file of a simulated disk: its content in the cache and its durable content, in sectors. At a power loss each
  * unsynced sector, and each unsynced truncation, is kept or lost as a whole, unless the disk tears sectors. The file
- * also keeps the bytes as reported to the checker, which differ from the durable bytes after bit rot, a misdirected
- * write or a rollback. Background write-back is left out: it looks like a sector that a power loss kept.
+ * also keeps the *uncorrupted* content: the durable bytes as they would be without bit rot, misdirected writes and
+ * rollbacks to an older state. Background write-back is left out: it looks like a sector that a power loss kept. An
+ * `operationId` names a write or a truncation, and begins the ids of the random choices about it.
  */
 
 import { copyOf, newBytes } from '../../bytes/index.ts';
@@ -67,42 +68,42 @@ export class DiskFile {
   durableName: string | undefined;
   readonly #sectorBytes: number;
   readonly #durable: DiskContent;
-  /** The content as reported to the checker; the same object as `#durable` until a fault makes them differ. */
-  #reported: DiskContent;
-  #current: DiskContent;
+  /** The same object as `#durable` until a fault makes them differ. */
+  #uncorrupted: DiskContent;
+  #cached: DiskContent;
   /** Invariant: each sector begins below the current size. */
   readonly #dirty = new UnsyncedSectors();
   /** Unsynced truncations, in order. */
   #truncations: readonly CachedTruncation[] = [];
-  #snapshots = 0;
+  #snapshotCount = 0;
   #lastDurableSnapshot = 0;
 
   /** The `initial` bytes are durable. */
   constructor(sectorBytes: number, initial: Uint8Array) {
     this.#sectorBytes = sectorBytes;
     this.#durable = new DiskContent(initial);
-    this.#reported = this.#durable;
-    this.#current = new DiskContent(initial);
+    this.#uncorrupted = this.#durable;
+    this.#cached = new DiskContent(initial);
   }
 
   /** The size in the cache. */
   get size(): number {
-    return this.#current.size;
+    return this.#cached.size;
   }
 
   /** Copies bytes from the cache. The range must lie within the size. */
   read(offset: number, length: number): Uint8Array {
-    return this.#current.read(offset, offset + length);
+    return this.#cached.read(offset, offset + length);
   }
 
-  /** The reported content, as a change of an empty file. */
-  reportedContent(): DurableChange {
-    const to = this.#reported.size;
-    return { from: 0, to, bytes: this.#reported.read(0, to) };
+  /** The durable content without silent corruption, as a change of an empty file. */
+  uncorruptedContent(): DurableChange {
+    const to = this.#uncorrupted.size;
+    return { from: 0, to, bytes: this.#uncorrupted.read(0, to) };
   }
 
-  reportedBytes(): Uint8Array {
-    return this.reportedContent().bytes;
+  uncorruptedBytes(): Uint8Array {
+    return this.uncorruptedContent().bytes;
   }
 
   cachedBytes(): Uint8Array {
@@ -121,7 +122,7 @@ export class DiskFile {
 
   /** A digest of the cache, the durable content, and the unsynced changes. */
   get digest(): number {
-    const digest = [this.#durable, this.#reported, this.#current].reduce(
+    const digest = [this.#durable, this.#uncorrupted, this.#cached].reduce(
       (sum, { digest }) => hashAppend(sum, digest),
       0,
     );
@@ -129,7 +130,7 @@ export class DiskFile {
     return [...this.#dirty.all(), -1, ...sizes].reduce(hashAppend, digest);
   }
 
-  /** The ids of the random decisions about unsynced changes at a power loss. */
+  /** The ids of the random choices that a power loss would make now: whether each unsynced change is kept. */
   get powerLossDecisions(): readonly string[] {
     const sectors = this.#dirty.all().map((sector) => `${sectorIdOf(sector, this.#dirty.get(sector)!)} kept`);
     return [...this.#truncations.map(({ operationId }) => `${operationId} kept`), ...sectors];
@@ -141,13 +142,13 @@ export class DiskFile {
 
   /** The number of sectors in the cache, including an incomplete last one. */
   get sectorCount(): number {
-    return Math.ceil(this.#current.size / this.#sectorBytes);
+    return Math.ceil(this.#cached.size / this.#sectorBytes);
   }
 
-  /** Writes to the cache. `targetSector` is set for a misdirected write, which goes wrong only at the sync. */
+  /** Writes to the cache. A misdirected write has a `targetSector`, where the sync puts its first sector. */
   write(offset: number, bytes: Uint8Array, operationId: string, targetSector?: number): void {
     if (bytes.length === 0) return;
-    this.#current.write(offset, bytes);
+    this.#cached.write(offset, bytes);
     const firstSector = Math.floor(offset / this.#sectorBytes);
     const write = { operationId, firstSector, targetSector: targetSector ?? firstSector };
     const end = offset + bytes.length;
@@ -155,8 +156,8 @@ export class DiskFile {
   }
 
   truncate(size: number, operationId: string): void {
-    if (size === this.#current.size) return;
-    this.#current.resize(size);
+    if (size === this.#cached.size) return;
+    this.#cached.resize(size);
     this.#truncations = [...this.#truncations, { operationId, size }];
     this.#dirty.deleteFrom(Math.ceil(size / this.#sectorBytes));
   }
@@ -165,10 +166,10 @@ export class DiskFile {
     const sectors = this.#dirty.all();
     const writes = sectors.map((sector) => this.#dirty.get(sector));
     return {
-      number: ++this.#snapshots,
+      number: ++this.#snapshotCount,
       truncations: this.#truncations,
       sectorRanges: this.#sectorRangesOf(sectors),
-      size: this.#current.size,
+      size: this.#cached.size,
       sectors,
       writes,
     };
@@ -193,27 +194,27 @@ export class DiskFile {
     for (const sector of this.#clean(snapshot)) {
       if (!evicted) continue;
       const from = sector * this.#sectorBytes;
-      this.#current.write(from, this.#durable.read(from, Math.min(from + this.#sectorBytes, this.#current.size)));
+      this.#cached.write(from, this.#durable.read(from, Math.min(from + this.#sectorBytes, this.#cached.size)));
     }
   }
 
   /** Flips bits of a durable byte. Processes see this at once, unless the cache holds a newer sector. */
   rot(offset: number, bits: number): void {
-    this.#separateReported();
+    this.#separateUncorrupted();
     const flip = (content: DiskContent): void => {
       const [byte] = content.view(offset, offset + 1);
       if (byte !== undefined) content.write(offset, Uint8Array.of(byte ^ bits));
     };
     flip(this.#durable);
-    if (this.#dirty.get(Math.floor(offset / this.#sectorBytes)) === undefined) flip(this.#current);
+    if (this.#dirty.get(Math.floor(offset / this.#sectorBytes)) === undefined) flip(this.#cached);
   }
 
-  /** Replaces the durable bytes without a report. Called without power, when there is no cache. */
+  /** Replaces the durable bytes, but not the uncorrupted ones. Called without power, when there is no cache. */
   rollBack(bytes: Uint8Array): void {
-    this.#separateReported();
+    this.#separateUncorrupted();
     this.#durable.resize(0);
     this.#durable.write(0, bytes);
-    this.#current = new DiskContent(bytes);
+    this.#cached = new DiskContent(bytes);
   }
 
   /** Keeps or loses each unsynced change. Afterwards the cache equals the durable content. */
@@ -228,12 +229,11 @@ export class DiskFile {
     const sectorRanges = this.#sectorRangesOf(kept);
     for (const [sector, half] of torn) this.#tear(sectorRanges, sector, half);
     let size = truncations.at(-1)?.size ?? this.#durable.size;
-    for (const { from, bytes } of sectorRanges)
-      size = Math.max(size, Math.min(from + bytes.length, this.#current.size));
+    for (const { from, bytes } of sectorRanges) size = Math.max(size, Math.min(from + bytes.length, this.#cached.size));
     const changes = this.#writeBack({ truncations, sectorRanges, size }, kept, writes);
     this.#dirty.deleteFrom(0);
     this.#truncations = [];
-    this.#current = new DiskContent(this.#durable.read(0, this.#durable.size));
+    this.#cached = new DiskContent(this.#durable.read(0, this.#durable.size));
     return changes;
   }
 
@@ -259,16 +259,16 @@ export class DiskFile {
     sectorRange.bytes.set(this.#durable.read(from, to), from - sectorRange.from);
   }
 
-  /** Changes the durable content, and the reported content as if no write were misdirected. */
+  /** Changes the durable content, and the uncorrupted content as if no write were misdirected. */
   #writeBack(
     writeback: Writeback,
     sectors: readonly number[],
     writes: readonly (CachedWrite | undefined)[],
   ): readonly DurableChange[] {
     const isMisdirected = writes.some((write) => write !== undefined && write.targetSector !== write.firstSector);
-    if (isMisdirected) this.#separateReported();
-    const changes = applyWriteback(this.#reported, writeback);
-    if (this.#reported === this.#durable) return changes;
+    if (isMisdirected) this.#separateUncorrupted();
+    const changes = applyWriteback(this.#uncorrupted, writeback);
+    if (this.#uncorrupted === this.#durable) return changes;
     applyWriteback(
       this.#durable,
       isMisdirected
@@ -296,9 +296,10 @@ export class DiskFile {
     return inOrder.map(([sector, bytes]) => ({ from: sector * this.#sectorBytes, bytes }));
   }
 
-  /** Called before the durable and the reported content begin to differ. */
-  #separateReported(): void {
-    if (this.#reported === this.#durable) this.#reported = new DiskContent(this.#durable.read(0, this.#durable.size));
+  /** Called before the durable and the uncorrupted content begin to differ. */
+  #separateUncorrupted(): void {
+    if (this.#uncorrupted === this.#durable)
+      this.#uncorrupted = new DiskContent(this.#durable.read(0, this.#durable.size));
   }
 
   /** The cached bytes of these ascending sectors. Adjacent sectors form one range. */
@@ -308,7 +309,7 @@ export class DiskFile {
     for (let next = 1; next <= sectors.length; next++) {
       if (sectors[next] === sectors[next - 1]! + 1) continue;
       const from = sectors[first]! * this.#sectorBytes;
-      sectorRanges.push({ from, bytes: this.#current.read(from, (sectors[next - 1]! + 1) * this.#sectorBytes) });
+      sectorRanges.push({ from, bytes: this.#cached.read(from, (sectors[next - 1]! + 1) * this.#sectorBytes) });
       first = next;
     }
     return sectorRanges;

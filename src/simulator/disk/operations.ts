@@ -93,7 +93,10 @@ export class DiskOperations {
     this.#context = context;
   }
 
-  /** Begins an operation. Its effect and then `done` follow, unless a crash comes first. */
+  /**
+   * Begins an operation. Its effect and then `done` follow, unless a crash comes first. `incarnation` identifies the
+   * calling process among the node's restarts.
+   */
   issue<Value>(incarnation: number, operation: DiskOperation<Value>, done: DiskCallback<Value>): void {
     const { kind } = operation;
     const series = this.#seriesOf(kind, operation.fileClass);
@@ -343,7 +346,7 @@ export class DurableChangeFeed {
   renamed({ removed, added }: DurableNames): void {
     if (removed.length === 0 && added.size === 0) return;
     for (const name of removed) this.#listener?.removed(this.#node.id, name);
-    for (const [name, file] of added) this.#report(name, [file.reportedContent()]);
+    for (const [name, file] of added) this.#report(name, [file.uncorruptedContent()]);
     this.#listener?.synced(this.#node.id);
   }
 

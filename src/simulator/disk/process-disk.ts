@@ -1,6 +1,7 @@
 /**
- * The `Disk` of one incarnation of a process. It checks and copies the arguments, and turns each call into an operation
- * that takes effect later. A wrong argument throws at once; a disk failure is passed to the callback.
+ * The `Disk` of one incarnation of a process, from boot to crash. It checks and copies the arguments, and turns each
+ * call into an operation whose `effect` runs later. A wrong argument throws at once; a disk failure is passed to the
+ * callback, with the operation's `emptyValue` in place of a result.
  */
 import { copyOf } from '../../bytes/index.ts';
 import type { Disk, DiskCallback, DiskError } from '../../contract/index.ts';
@@ -25,7 +26,7 @@ export interface DiskParts {
 }
 
 /** The last synced batch that is sure to survive a power loss: its file's name must be durable too. */
-export function lastSafeBatch(last: LastBatch | undefined): LastBatch | undefined {
+export function lastBatchWithDurableName(last: LastBatch | undefined): LastBatch | undefined {
   return last?.file.durableName === undefined ? last?.previous : last;
 }
 
@@ -44,7 +45,10 @@ export class ProcessDisk implements Disk {
   readonly #incarnation: number;
   readonly #check: (call: keyof Disk) => void;
 
-  /** `parts` creates the disk's parts on first use, so that an unused disk costs nothing. */
+  /**
+   * `parts` creates the disk's parts on first use, so that an unused disk costs nothing. `check` rejects a call from
+   * outside the process's own event handlers.
+   */
   constructor(parts: () => DiskParts, incarnation: number, check: (call: keyof Disk) => void) {
     this.#check = check;
     this.#parts = parts;
@@ -104,8 +108,9 @@ export class ProcessDisk implements Disk {
         found = new DiskFile(sectorBytes, noBytes);
         directory.create(file, found, operationId);
       }
-      const own = Math.floor(offset / sectorBytes);
-      found.write(offset, copy, operationId, faultInjector.misdirectedSector(operationId, own, found.sectorCount));
+      const intendedSector = Math.floor(offset / sectorBytes);
+      const wrongSector = faultInjector.misdirectedSector(operationId, intendedSector, found.sectorCount);
+      found.write(offset, copy, operationId, wrongSector);
       return succeeded(undefined);
     };
     this.#issue({ kind: 'write', fileClass, inputs: [file, offset, copy], emptyValue: undefined, effect }, done);
@@ -133,13 +138,15 @@ export class ProcessDisk implements Disk {
     const { names, directory, changeFeed, faultInjector, lastBatches } = this.#parts();
     const fileClass = names.classOf(file);
     const found = directory.find(file);
+    // The sync covers only the sectors that are dirty now.
     const snapshot = found?.snapshot();
     const effect = (operationId: string) => {
       if (found === undefined || snapshot === undefined) return fileMissing(file, undefined);
       if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
       changeFeed.changed(found, found.makeDurable(snapshot));
       if (snapshot.sectors.length > 0) {
-        const previous = found.durableName === undefined ? lastSafeBatch(lastBatches.get(fileClass)) : undefined;
+        const previous =
+          found.durableName === undefined ? lastBatchWithDurableName(lastBatches.get(fileClass)) : undefined;
         lastBatches.set(fileClass, {
           file: found,
           sectors: snapshot.sectors,

@@ -11,11 +11,12 @@ export interface StoredFile {
   cachedBytes(): Uint8Array;
   durableBytes(): Uint8Array;
   /** The bytes as reported to the checker: the durable bytes without silent corruption. */
-  reportedBytes(): Uint8Array;
+  uncorruptedBytes(): Uint8Array;
   /** The byte ranges of the durable sectors, ascending. */
   durableSectors(): readonly { readonly from: number; readonly length: number }[];
   /** Bit rot: XORs one durable byte with `bits`. */
   rot(offset: number, bits: number): void;
+  /** Replaces the durable bytes with those of an older state. */
   rollBack(bytes: Uint8Array): void;
 }
 

@@ -41,7 +41,7 @@ export class EventLog {
 
   /**
    * Begins a new event. `other` is the sender of a packet, or another number that the digest should cover. `cause` is
-   * the number of the event that led to it.
+   * the number of the event that led to it. The rest is for the trace; `inputs` are the arguments of a disk operation.
    */
   recordEvent(
     kind: EventKind<TraceEntry['what']>,

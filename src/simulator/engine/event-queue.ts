@@ -109,7 +109,7 @@ export class TimingWheel {
   }
 
   /** Whether more events are pending at the time of the one last popped. */
-  get hasMoreNow(): boolean {
+  get hasMoreEventsNow(): boolean {
     return this.#slots[2 * (this.#low & DIGIT_MASK)] !== 0;
   }
 

@@ -2,6 +2,9 @@
  * Decides the fate of each packet. Packets are datagrams: each may be lost, duplicated, delayed, corrupted, or followed
  * minutes later by a copy (a straggler). A link fault affects only packets that are sent while it is active, not those
  * already in flight. Loopback packets take a microsecond and never fail.
+ *
+ * Each `Aspect` of a packet (loss, latency, …) is a separate random decision. A *word* is 32 random bits, and `Ppm` is
+ * a probability in parts per million.
  */
 import type { LinkOutage, NodeId, Role } from '../../contract/index.ts';
 import { Aspect, bernoulli, mix32, type PacketDecisions, uniformBelow } from '../../random/index.ts';
@@ -104,11 +107,16 @@ export class Network {
   hasBandwidthLimit: boolean;
   readonly #links: LinkTable;
   readonly #stragglerUs: NetworkModel['stragglerUs'];
-  readonly #packets: PacketDecisions;
+  /**
+   * `begin` selects the packet. `resolve(aspect, default, drawn)` returns the drawn value, unless a replay fixes
+   * another one. A run without a seed gets the default.
+   */
+  readonly #decisions: PacketDecisions;
   readonly #counters: Counters;
   readonly #linkQueues = new LinkQueues();
   readonly #fullBuffers: FullBuffers;
   readonly #queue: EventQueue;
+  /** Whether events of the same microsecond happen in random order. */
   readonly #hasRandomOrder: boolean;
   #hasNoRandomFaults = false;
   #sizeBytes = 0;
@@ -138,7 +146,7 @@ export class Network {
     this.#queue = queue;
     this.#links = new LinkTable(options.roles, options.model);
     this.#stragglerUs = options.model.stragglerUs;
-    this.#packets = options.packets;
+    this.#decisions = options.packets;
     this.#counters = log.counters;
     this.#fullBuffers = new FullBuffers(queue, log, this.#linkQueues);
     this.#hasRandomOrder = queue.hasRandomOrder;
@@ -152,7 +160,7 @@ export class Network {
   }
 
   /** Ends the outages of links whose buffer is full. */
-  endFullBuffers(): void {
+  endFullBufferOutages(): void {
     this.#fullBuffers.endAll();
   }
 
@@ -161,7 +169,10 @@ export class Network {
     this.#sizeBytes = sizeBytes;
   }
 
-  /** The fate of a packet that is sent now. The result is reused by the next call. */
+  /**
+   * The fate of a packet that is sent now. `kind` is its type, and `key` tells packets of one type apart in a replay.
+   * The result is reused by the next call.
+   */
   decide(from: NodeId, to: NodeId, kind: string, key: string | undefined): Readonly<Fate> {
     const fate = this.#fate;
     if (!fate.isDefault) resetFate(fate);
@@ -169,8 +180,8 @@ export class Network {
       fate.arrivalUs = 1;
       return fate;
     }
-    const packets = this.#packets;
-    packets.begin(from, to, kind, key);
+    const decisions = this.#decisions;
+    decisions.begin(from, to, kind, key);
     const hasLinkFaults = this.linkFaults.hasAny;
     if (hasLinkFaults && this.linkFaults.isCut(from, to)) return this.#lose('cut');
     const link = this.#links.modelOf(from, to);
@@ -235,22 +246,22 @@ export class Network {
 
   #greyDelayUs({ lossPpm, delayUs: { min, max } }: GreyLink): number {
     if (this.#happens(Aspect.greyLoss, lossPpm)) return -1;
-    const packets = this.#packets;
-    return packets.resolve(Aspect.greyDelay, 0, min + uniformBelow(packets.word(Aspect.greyDelay), max - min + 1));
+    const decisions = this.#decisions;
+    return decisions.resolve(Aspect.greyDelay, 0, min + uniformBelow(decisions.word(Aspect.greyDelay), max - min + 1));
   }
 
   /** A Bernoulli trial. `aspect` selects one of the independent random decisions about the current packet. */
   #happens(aspect: number, ppm: number): boolean {
-    const drawn = ppm > 0 && bernoulli(this.#packets.word(aspect), ppm) ? 1 : 0;
-    return this.#packets.resolve(aspect, 0, drawn) !== 0;
+    const drawn = ppm > 0 && bernoulli(this.#decisions.word(aspect), ppm) ? 1 : 0;
+    return this.#decisions.resolve(aspect, 0, drawn) !== 0;
   }
 
   /** The delay of the straggler; -1 if there is none. The random decision records none as 0. */
   #drawStragglerUs(ppm: number): number {
-    const word = this.#packets.word(Aspect.straggle);
+    const word = this.#decisions.word(Aspect.straggle);
     const { min, max } = this.#stragglerUs;
     const drawnUs = bernoulli(word, ppm) ? min + uniformBelow(mix32(word), max - min + 1) : 0;
-    const lateUs = this.#packets.resolve(Aspect.straggle, 0, drawnUs);
+    const lateUs = this.#decisions.resolve(Aspect.straggle, 0, drawnUs);
     if (lateUs === 0) return -1;
     this.#fate.isDefault = false;
     this.#counters.count('straggler');
@@ -259,24 +270,25 @@ export class Network {
 
   /** A random word that selects the bits to flip; 0 for none. */
   #drawFlips(aspect: number, ppm: number): number {
-    const word = this.#packets.word(aspect);
-    const flips = this.#packets.resolve(aspect, 0, bernoulli(word, ppm) ? mix32(word) >>> 0 || 1 : 0);
+    const word = this.#decisions.word(aspect);
+    const flips = this.#decisions.resolve(aspect, 0, bernoulli(word, ppm) ? mix32(word) >>> 0 || 1 : 0);
     if (flips !== 0) this.#fate.isDefault = false;
     return flips;
   }
 
   #drawDeferrals(aspect: number): number {
-    const packets = this.#packets;
-    const deferrals = packets.resolve(aspect, 0, drawDeferrals(packets.word(aspect)));
+    const decisions = this.#decisions;
+    const deferrals = decisions.resolve(aspect, 0, drawDeferrals(decisions.word(aspect)));
     if (deferrals > 0) this.#fate.isDefault = false;
     return deferrals;
   }
 
   #drawLatencyUs(link: LinkModel, aspect: number, reorder: number): number {
-    const packets = this.#packets;
-    const latencyUs = packets.resolve(aspect, link.latency.medianUs, link.latency.draw(packets.word(aspect)));
+    const decisions = this.#decisions;
+    const latencyUs = decisions.resolve(aspect, link.latency.medianUs, link.latency.draw(decisions.word(aspect)));
     if (this.#hasNoRandomFaults) return latencyUs;
-    const heldUs = packets.resolve(reorder, 0, link.reorderPpm > 0 ? reorderDelayUs(link, packets.word(reorder)) : 0);
+    const drawnUs = link.reorderPpm > 0 ? reorderDelayUs(link, decisions.word(reorder)) : 0;
+    const heldUs = decisions.resolve(reorder, 0, drawnUs);
     if (heldUs > 0) this.#counters.count('reorder');
     return latencyUs + heldUs;
   }

@@ -181,7 +181,7 @@ export class Transport {
 
   /** Whether the packet's bytes were mutated after it was sent. Checks only one event in 64. */
   isTampered(event: number, packet: AnyPacket, contentHash: number): boolean {
-    return (event & sampleMask) === 0 && this.sealer.audit(packet) !== contentHash;
+    return (event & sampleMask) === 0 && this.sealer.rehash(packet) !== contentHash;
   }
 
   /** Whether the packet is among the first of its kind. It is not validated yet, and may be any value. */
@@ -200,6 +200,7 @@ export class Transport {
   /**
    * `wirePacket` is the packet as it travels: encoded, or as it is. A straggler is a copy that arrives much later. A
    * deferral moves a packet behind the other events of its microsecond. `flips` selects the bits to corrupt.
+   * The arrival times of a fate count from now; -1 is never.
    */
   #sendWithFaults(
     from: NodeId,
@@ -334,6 +335,7 @@ class Wire {
         );
       read = decoded;
     });
+    // The kernel of a `machine` receives packets even while its program is down.
     return node.state === 'up' || node.machine !== undefined ? read : undefined;
   }
 }

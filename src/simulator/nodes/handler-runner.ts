@@ -157,6 +157,7 @@ export class HandlerRunner {
     // The kernel is tutti's code, so its exception is not the program's fault.
     if (this.#node?.spec.program !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;
+    // Sealing (freezing) a sent packet fails if the packet is not plain data.
     if (thrown instanceof SealError) this.recordContractViolation('impure', thrown.message, thrown);
     else this.recordContractViolation('threw', `throws ${describeThrown(thrown)}`, thrown);
   }

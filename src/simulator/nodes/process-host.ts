@@ -1,7 +1,7 @@
 /**
  * The host of a process: its API for clocks, randomness, packets, timers, disk and observations. An observation is a
  * report to the checker, such as `delivered`. Each one is validated, added to the digest (a running hash of the run),
- * and passed on.
+ * and passed on. A *position* is the sequence number of a message in its room; *sparse* positions may have gaps.
  */
 import {
   type AnyPacket,

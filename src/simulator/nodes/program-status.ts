@@ -7,9 +7,9 @@ export interface ProgramStatus {
   /** The program's name in the scenario. */
   readonly name: string;
   /** The kinds of operations that the program listens for. */
-  readonly handles: ReadonlySet<string>;
+  readonly handledRequests: ReadonlySet<string>;
   /** By room, the messages that the program has reported as delivered. */
-  readonly shown: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;
+  readonly deliveredIds: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;
   /** The last lines that it printed, oldest first. */
   readonly output: readonly string[];
   /** Host names that it has looked up, and that belong to no program. */

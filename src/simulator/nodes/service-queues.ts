@@ -33,7 +33,7 @@ export class ServiceQueues {
       );
   }
 
-  /** Accounts for an operation of the workload, which takes as long as an event. */
+  /** Accounts for an operation of the workload, which keeps a slow node busy for as long as an event does. */
   charge({ work }: SimNode): void {
     work?.charge(this.#queue.nowUs);
   }

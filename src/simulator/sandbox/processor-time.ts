@@ -1,6 +1,6 @@
 /**
  * The CPU time of this thread. It does not advance while other programs use the CPUs, the process is stopped or the
- * machine sleeps. So it distinguishes a handler that never returns from a slow machine.
+ * machine sleeps. So it distinguishes an event handler that never returns from a slow machine.
  */
 import { openSync, readSync } from 'node:fs';
 

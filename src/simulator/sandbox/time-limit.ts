@@ -1,8 +1,11 @@
 /**
- * Aborts protocol code that does not return. JavaScript cannot interrupt itself, but `node:vm` can abort a script after
- * a wall-clock timeout. So events are handled in batches, each called from a script. Aborted code skips its `catch` and
- * `finally`. If it got too little CPU time before the timeout, the whole run is retried. SIGINT can abort a whole run
- * in the same way.
+ * Aborts protocol code (the user's event handlers, which run in this thread) that does not return. JavaScript cannot
+ * interrupt itself, but `node:vm` can abort a script after a wall-clock timeout. So events are handled in batches, each
+ * called from a script. Aborted code skips its `catch` and `finally`. If it got too little CPU time before the timeout,
+ * the whole run is retried. SIGINT can abort a whole run in the same way.
+ *
+ * The *guard* bans nondeterministic functions in protocol code. It `isGuarding` while such code runs, and `isRecording`
+ * while contract violations (breaches of the rules for such code) can be reported.
  */
 
 import { promiseHooks } from 'node:v8';
@@ -27,9 +30,10 @@ let isLimitShared = false;
 /** Ends `watchPromises` for the running batch. */
 let stopWatchingPromises: (() => void) | undefined;
 
-/** Saved before the guard replaces it. The guard bans nondeterministic functions in protocol code. */
+/** Saved before the guard replaces it. */
 const nowMs = performance.now.bind(performance);
-const processor = processorClock();
+/** Reads CPU time in milliseconds. Its `tolerance` is a factor for limits, above 1 if it counts other threads too. */
+const cpuClock = processorClock();
 
 /** A batch starts no events after this time, so a handler that hits the timeout has had its full limit. */
 const batchMs = 50;
@@ -118,13 +122,13 @@ export function runWithTimeLimit(
 ): 'done' | 'endless' {
   lastLimitMs = ms;
   const endMs = nowMs() + batchMs;
-  const allowedMs = (ms + batchMs) * processor.tolerance;
-  const usedMs = processor.read();
+  const allowedMs = (ms + batchMs) * cpuClock.tolerance;
+  const cpuStartMs = cpuClock.read();
   let events = 0;
   const isOver = () => ++events % clockInterval === 0 && nowMs() >= endMs;
   const isDone = runInScript(() => batch(isOver), enforcesOwnLimit ? longestMs : allowedMs * timeoutFactor);
   if (isDone) return 'done';
-  const wasBusy = processor.read() - usedMs < allowedMs;
+  const wasBusy = cpuClock.read() - cpuStartMs < allowedMs;
   if (wasBusy || (events > 0 && clockInterval > 1)) throw new Starved(wasBusy);
   return 'endless';
 }

@@ -37,7 +37,7 @@ function loopOn(
   onFailure: (caught: CaughtFailure) => void = () => undefined,
 ): SeedLoop {
   return new SeedLoop(subjects, seedWorkersOf(pool), {
-    explainsRuns: false,
+    buildsTimelines: false,
     failuresOf: (ran) => failedRunsOf(ran, subjects[0]),
     tool: 't',
     selfCheckPpm: 0,

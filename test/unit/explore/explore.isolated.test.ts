@@ -60,7 +60,7 @@ describe('an exploration', () => {
     await exploredWith(
       (task) => {
         if (task.kind !== 'run') return undefined;
-        if (task.isChecked) twice.push(`${task.subject}:${task.seed}`);
+        if (task.hasSelfCheck) twice.push(`${task.subject}:${task.seed}`);
         return held(task.seed);
       },
       { seeds: 5, selfCheckPpm: 300_000 },

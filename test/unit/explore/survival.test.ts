@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { classesOfSeed } from '../../../src/chaos/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
-import { type Shard, wholeShard } from '../../../src/explore/findings.ts';
+import { type Shard, unsharded } from '../../../src/explore/findings.ts';
 import { SeedOrder } from '../../../src/explore/seed-order.ts';
 import { survivalOf } from '../../../src/explore/survival.ts';
 import type { RunResult } from '../../../src/index.ts';
@@ -31,7 +31,7 @@ function runOf(seed: string, system: System, idle?: FaultClass): RunResult {
   return resultWith({ seed, violations, faults: new Map(classes.map((name) => [faultOf[name], 1])) });
 }
 
-function explore(count: number, system: System, given = subject, shard: Shard = wholeShard): RunResult[] {
+function explore(count: number, system: System, given = subject, shard: Shard = unsharded): RunResult[] {
   const order = new SeedOrder(given, 1, shard);
   const results: RunResult[] = [];
   while (results.length < count) {

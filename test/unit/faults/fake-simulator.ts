@@ -62,7 +62,7 @@ export class FakeSimulator implements SimulatorControl {
     this.#acts.push({ atUs, act });
   }
 
-  get hasMoreNow(): boolean {
+  get hasMoreEventsNow(): boolean {
     return this.#acts.some(({ atUs }) => atUs === this.nowUs);
   }
 

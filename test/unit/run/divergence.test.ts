@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { execute, type RunOptions } from '../../../src/run/execution.ts';
-import { divergenceView, type Execute } from '../../../src/run/self-check.ts';
+import { type Execute, firstDivergence } from '../../../src/run/self-check.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 // A run of more than 4096 events has a checkpoint for each second event, or fewer.
@@ -37,14 +37,14 @@ const laterTimer = (atUs: number): Partial<RunOptions> => ({
 
 describe('two runs', () => {
   it('have no difference if they are equal', () => {
-    expect(divergenceView(executed(), executed())).toBeUndefined();
+    expect(firstDivergence(executed(), executed())).toBeUndefined();
   });
 
   it('differ first at one event, however late, and the events around it are described', () => {
     const events = times.size;
     expect(events).toBeGreaterThan(5001);
     const atUs = timeOf(events - 15) + 1;
-    const closeUp = divergenceView(executed(), executed(laterTimer(atUs)), 2);
+    const closeUp = firstDivergence(executed(), executed(laterTimer(atUs)), 2);
     const event = closeUp?.event ?? 0;
     expect(event).toBeGreaterThan(events - 20);
     expect(closeUp?.second.get(event)).toEqual([{ atUs, text: 'gw1: timer later fires' }]);
@@ -54,7 +54,7 @@ describe('two runs', () => {
 
   it('differ where one of them ends', () => {
     const shorter = { scenario: { ...scenario, limits: { ...scenario.limits, events: 5001 } } };
-    const closeUp = divergenceView(executed(shorter), executed(), 1);
+    const closeUp = firstDivergence(executed(shorter), executed(), 1);
     expect(closeUp?.event).toBe(5002);
     expect([...(closeUp?.first.keys() ?? [])]).toEqual([5001]);
     expect([...(closeUp?.second.keys() ?? [])]).toEqual([5001, 5002, 5003]);
@@ -67,14 +67,14 @@ describe('two runs', () => {
       const limits = { ...scenario.limits, events: 5001 };
       return executed({ ...changed, scenario: { ...scenario, limits } });
     };
-    expect(divergenceView(ending({}), ending(laterTimer(timeOf(5001) - 1)))?.event).toBe(5001);
+    expect(firstDivergence(ending({}), ending(laterTimer(timeOf(5001) - 1)))?.event).toBe(5001);
   });
 
   it('have no difference if it does not show again', () => {
     let times = 0;
     const once: Execute = (wanted) =>
       execute(times++ === 0 ? { ...options, schedule: scheduleOfSeed('2') } : options, wanted);
-    expect(divergenceView(executed(), once)).toBeUndefined();
+    expect(firstDivergence(executed(), once)).toBeUndefined();
   });
 
   it('do not report another difference than the first one', () => {
@@ -83,6 +83,6 @@ describe('two runs', () => {
       const changed = times++ === 0 ? { schedule: scheduleOfSeed('2') } : laterTimer(timeOf(4500));
       return execute({ ...options, ...changed }, wanted);
     };
-    expect(divergenceView(executed(), moving)).toBeUndefined();
+    expect(firstDivergence(executed(), moving)).toBeUndefined();
   });
 });

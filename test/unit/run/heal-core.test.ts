@@ -38,7 +38,7 @@ function leftBehind({ shards, ill = [], full = [], retired = [], bad = [], leads
         return isLed && ids.filter((id) => shardOf[id - 1] === shard).length * 2 > (shards[shard - 1] ?? 0);
       },
     },
-    budget: { holdsBadCopy: (id: NodeId) => bad.includes(id) },
+    budget: { hasDamagedDisk: (id: NodeId) => bad.includes(id) },
   };
   const outside = excludedFromCore(options as unknown as CoreOptions);
   return { outside, asked: decisions.recorded?.map(({ decisionId }) => decisionId) };

@@ -8,7 +8,7 @@ import type { TraceEntry } from '../../../src/simulator/index.ts';
 type Entry = Partial<TraceEntry>;
 
 /** Unless stated, each entry is an event of q1 that the previous one caused. The finding is in the last event. */
-function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, needsAllFaults = false) {
+function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, showsAllFaults = false) {
   const entries = trace.map(
     (entry, at): TraceEntry => ({ event: at + 1, cause: at, atUs: 0, node: 1, other: 0, what: 'disk', ...entry }),
   );
@@ -16,7 +16,7 @@ function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, nee
     finding: { nodes: [], event: trace.length, atUs: 0, ...finding },
     entries,
     damage: new Map(),
-    needsAllFaults,
+    showsAllFaults,
     nameOf: (node) => ['the environment', 'q1', 'c1', 'c2'][node] ?? '?',
     isClient: (node) => node > 1,
   });

@@ -1,4 +1,7 @@
-/** `tutti cluster soak`: injects real faults into a local cluster of processes, then checks what its clients saw. */
+/**
+ * `tutti cluster soak`: injects real faults into a local cluster of processes, then checks what its clients saw (the
+ * history). The cluster runs the built-in Raft chat, or a *mutant* of it: a variant with a deliberate bug.
+ */
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +21,10 @@ import { defaultFolder, defineCommand, mutantOption, parseMs } from '../../optio
 import { stopSignals, watchInterrupts } from '../../terminal.ts';
 import { checkFiles } from '../check.ts';
 
-/** By verdict. `held`: no guarantee was broken. `vacuous`: too little happened to prove anything. */
+/**
+ * By verdict. `held`: no guarantee was broken. `failed`: there were `problems` that a history cannot show, such as a
+ * server that ended by itself. `vacuous`: too little happened to prove anything.
+ */
 const exitCodes = {
   held: ExitCode.asExpected,
   violated: ExitCode.notAsExpected,
@@ -56,6 +62,7 @@ export const soakCommand = defineCommand({
       terminal.progress(`starting a cluster in ${folder}`);
       const onProgress = (stats: SoakStats) => terminal.progress(faultsText(stats));
       const result = await soak({ folder, forMs, mutant, signal: stop.signal, onProgress });
+      // A soak is finished once its clients have had time to read every message.
       const checked = checkFiles([result.history], { isUnfinished: !result.isFinished }, terminal);
       const verdict = verdictOf(result, checked, forMs);
       terminal.print(soakText(verdict, result, checked, forMs, terminal.colors));

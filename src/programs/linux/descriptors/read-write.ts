@@ -28,9 +28,9 @@ export const readWriteCalls: CallTable = {
 };
 
 /** read(2), pread(2), readv(2) */
-function* read(call: Call, vectors: Vectors, at?: number): Blocking<Result> {
+function* read(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Result> {
   const description = openFor('read', call, call.int(0));
-  const offset = checkedOffset(description, at);
+  const offset = checkedOffset(description, givenOffset);
   const length = totalLength(vectors);
   const bytes = yield* new Transfer(call, description, 'read').whenReady(() => description.read(call, length, offset));
   scatter(call.memory, vectors, bytes);
@@ -38,9 +38,9 @@ function* read(call: Call, vectors: Vectors, at?: number): Blocking<Result> {
 }
 
 /** write(2), pwrite(2), writev(2) */
-function write(call: Call, vectors: Vectors, at?: number): Blocking<Result> {
+function write(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Result> {
   const description = openFor('write', call, call.int(0));
-  const offset = checkedOffset(description, at);
+  const offset = checkedOffset(description, givenOffset);
   const bytes = gather(call.memory, vectors);
   return new Transfer(call, description, 'write').writeAll(bytes, (rest) => description.write(call, rest, offset));
 }

@@ -1,4 +1,7 @@
-/** The steps that all reads and writes share: access checks, I/O vectors, waiting for readiness, and SIGPIPE. */
+/**
+ * The steps that all reads and writes share: access checks, I/O vectors, waiting for readiness, and SIGPIPE. A step
+ * that may sleep is a generator (`Blocking`): it yields the wait queues to sleep on, and gets the reason of its wakeup.
+ */
 
 import type { Call } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
@@ -86,6 +89,7 @@ export class Transfer {
   *whenReady<Value>(attempt: () => MaybeBlocking<Value | undefined>): Blocking<Value> {
     const description = this.#description.retain();
     const deadlineNs = this.#deadlineNs;
+    // After a signal, `SA_RESTART` repeats the call (`restart`), unless it has a timeout (`eintr`): see signal(7).
     const interruption = deadlineNs === undefined ? 'restart' : 'eintr';
     try {
       for (let wakeup = 'woken'; ; wakeup = yield { queues: [description.changes], deadlineNs, interruption }) {

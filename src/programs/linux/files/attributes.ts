@@ -5,7 +5,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { programUid } from '../kernel/kernel.ts';
 import { array, i64, timespec, timeval } from '../kernel/struct.ts';
-import { AT_EMPTY_PATH, lookUp, pathIn, type Target, targetAt, targetOf } from './paths.ts';
+import { AT_EMPTY_PATH, lookUp, pathArgument, type Target, targetAt, targetOf } from './paths.ts';
 
 const UTIME_NOW = 2 ** 30 - 1;
 const UTIME_OMIT = 2 ** 30 - 2;
@@ -15,16 +15,16 @@ const extendedAttributeCalls = ['get', 'set', 'list', 'remove'].flatMap((verb) =
 );
 
 export const attributeCalls: CallTable = {
-  chmod: (call) => chmod(call, lookUp(call.process, pathIn(call, 0)), call.int(1)),
+  chmod: (call) => chmod(call, lookUp(call.process, pathArgument(call, 0)), call.int(1)),
   fchmod: (call) => chmod(call, targetOf(call.process, call.int(0)), call.int(1)),
   fchmodat: (call) => chmod(call, targetAt(call, 0), call.int(2)),
   fchmodat2: (call) => chmod(call, targetAt(call, call.int(3)), call.int(2)),
-  chown: (call) => chown(call, lookUp(call.process, pathIn(call, 0)), 1),
-  lchown: (call) => chown(call, lookUp(call.process, pathIn(call, 0), false), 1),
+  chown: (call) => chown(call, lookUp(call.process, pathArgument(call, 0)), 1),
+  lchown: (call) => chown(call, lookUp(call.process, pathArgument(call, 0), false), 1),
   fchown: (call) => chown(call, targetOf(call.process, call.int(0)), 1),
   fchownat: (call) => chown(call, targetAt(call, call.int(4)), 2),
   utime,
-  utimes: (call) => utimes(call, lookUp(call.process, pathIn(call, 0)), call.pointer(1)),
+  utimes: (call) => utimes(call, lookUp(call.process, pathArgument(call, 0)), call.pointer(1)),
   futimesat: (call) => utimes(call, targetAt(call, AT_EMPTY_PATH), call.pointer(2)),
   utimensat,
   ...Object.fromEntries(extendedAttributeCalls),
@@ -60,7 +60,7 @@ function setTimes(call: Call, target: Target, [atimeUs = wallUs(call), mtimeUs =
 function utime(call: Call): Result {
   const times = call.pointer(1) === 0 ? [] : call.memory.get(call.pointer(1), array(i64, 2));
   const timesUs = times.map((seconds) => seconds * 1e6);
-  return setTimes(call, lookUp(call.process, pathIn(call, 0)), timesUs);
+  return setTimes(call, lookUp(call.process, pathArgument(call, 0)), timesUs);
 }
 
 /** utimes(2) */

@@ -13,6 +13,7 @@ interface Request {
 }
 
 export class DiskRequests implements Subsystem {
+  /** By request id, which answers and events carry in their field `pending`. */
   readonly pending = new Map<number, Request>();
 
   onEvent(event: MachineEvent): void {

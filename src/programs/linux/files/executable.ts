@@ -1,4 +1,7 @@
-/** Finds the file of execve(2), and hands it to the real kernel. */
+/**
+ * Finds the file of execve(2) in the simulated file system, and hands it to the real kernel. Each simulated process is
+ * a real one under ptrace(2) (the `tracee`), in a sandbox that shows only some of the host's files.
+ */
 import { writeFileSync } from 'node:fs';
 import { Inode } from '../../machine/files/inode.ts';
 import { fail } from '../kernel/errno.ts';
@@ -25,9 +28,11 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
   const start = Buffer.from(process.kernel.machine.inodes.read(file, 0, BINPRM_BUF_SIZE)).toString();
   if (start.startsWith('\x7fELF')) return { file, firstArgs: [] };
   const [, interpreter, argument] = /^#![ \t]*(\S+)[ \t]*(.*\S)?/.exec(start) ?? fail('ENOEXEC');
-  const outer = depth < maxInterpreters ? findExecutable(process, interpreter!, depth + 1) : fail('ELOOP');
-  const command = outer.firstArgs.length > 0 ? outer.firstArgs : [interpreter!];
-  return { file: outer.file, firstArgs: [...command, ...(argument === undefined ? [] : [argument]), path] };
+  const interpreterExecutable =
+    depth < maxInterpreters ? findExecutable(process, interpreter!, depth + 1) : fail('ELOOP');
+  const command = interpreterExecutable.firstArgs.length > 0 ? interpreterExecutable.firstArgs : [interpreter!];
+  const firstArgs = [...command, ...(argument === undefined ? [] : [argument]), path];
+  return { file: interpreterExecutable.file, firstArgs };
 }
 
 /** Copies the binary into a memfd of the real process. Returns the real descriptor, which execveat(2) closes. */

@@ -20,4 +20,5 @@ export const fileCalls: CallTable = {
   ...statusCalls,
 };
 
+/** The kernel's state for files: waits for the disk, each process's working directory and umask, and mapped files. */
 export const fileSubsystems = [DiskRequests, PathContexts, PageCache];

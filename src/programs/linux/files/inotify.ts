@@ -8,7 +8,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { alignUp, i32, struct, u32 } from '../kernel/struct.ts';
-import { asDirectory, lookUp, pathIn } from './paths.ts';
+import { asDirectory, lookUp, pathArgument } from './paths.ts';
 
 const eventBits: Readonly<Record<InodeEvent['type'], number>> = {
   modify: 0x2,
@@ -38,16 +38,18 @@ export const inotifyCalls: CallTable = {
 
 interface Watch {
   readonly node: Inode;
+  /** The id of this watch in the simulated machine's file system. The program sees another id. */
   readonly machineWatchId: number;
   mask: number;
 }
 
 class Inotify extends OpenDescription {
+  /** As `anon_inode` in Linux. */
   readonly kind = 'anonymous';
   readonly #kernel: Kernel;
   readonly #watches = new Map<number, Watch>();
   readonly #events: Buffer[] = [];
-  #count = 0;
+  #lastWatchId = 0;
 
   constructor(kernel: Kernel, flags: number) {
     super(flags);
@@ -60,7 +62,7 @@ class Inotify extends OpenDescription {
       watch.mask = mask & IN_MASK_ADD ? watch.mask | mask : mask;
       return id;
     }
-    const id = ++this.#count;
+    const id = ++this.#lastWatchId;
     const machineWatchId = this.#kernel.machine.inodes.watch(node, (event) => this.#onEvent(id, event));
     this.#watches.set(id, { node, mask, machineWatchId });
     return id;
@@ -130,7 +132,8 @@ function init(call: Call, flags: number): Result {
 /** inotify_add_watch(2) */
 function addWatch(call: Call): Result {
   const mask = call.int(2);
-  const target = lookUp(call.process, pathIn(call, 1), !(mask & IN_DONT_FOLLOW));
+  const target = lookUp(call.process, pathArgument(call, 1), !(mask & IN_DONT_FOLLOW));
+  // Fails with ENOTDIR for any other file.
   if (mask & IN_ONLYDIR) asDirectory(target);
   return target instanceof Inode ? instanceOf(call).add(target, mask) : fail('EACCES');
 }

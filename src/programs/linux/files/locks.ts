@@ -26,9 +26,11 @@ const LOCK_UN = 8;
 
 const flockStruct = struct({ type: u16, whence: u16, start: i64, length: i64, pid: i32 });
 
+/** An open file description. It owns the locks of flock(2) and of the `F_OFD_` commands. */
 interface LockedFile {
   readonly node: Inode;
   readonly flags: number;
+  /** The file offset. */
   readonly position: number;
 }
 
@@ -36,12 +38,13 @@ interface Lock {
   readonly owner: Process | LockedFile;
   readonly type: number;
   readonly start: number;
-  /** Exclusive. */
+  /** The first byte after the locked range. */
   readonly end: number;
 }
 
 /** The locks of one kind on one file. */
 class LockList {
+  /** Woken when a lock is released or changed. */
   readonly changes = new WaitQueue();
   #locks: Lock[] = [];
 

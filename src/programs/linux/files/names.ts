@@ -14,10 +14,10 @@ import {
   AT_EMPTY_PATH,
   AT_SYMLINK_NOFOLLOW,
   asDirectory,
-  contextOf,
   lookUp,
+  pathArgument,
   pathAt,
-  pathIn,
+  pathContextOf,
   type Target,
   targetAt,
   targetOf,
@@ -34,23 +34,23 @@ const direntTypeShift = 12;
 const files = (call: Call) => call.kernel.machine.files;
 
 export const nameCalls: CallTable = {
-  mkdir: (call) => mkdir(call, pathIn(call, 0), call.int(1)),
+  mkdir: (call) => mkdir(call, pathArgument(call, 0), call.int(1)),
   mkdirat: (call) => mkdir(call, pathAt(call, 0), call.int(2)),
-  mknod: (call) => mknod(call, pathIn(call, 0), call.int(1)),
+  mknod: (call) => mknod(call, pathArgument(call, 0), call.int(1)),
   mknodat: (call) => mknod(call, pathAt(call, 0), call.int(2)),
-  rmdir: (call) => unlink(call, pathIn(call, 0), AT_REMOVEDIR),
-  unlink: (call) => unlink(call, pathIn(call, 0), 0),
+  rmdir: (call) => unlink(call, pathArgument(call, 0), AT_REMOVEDIR),
+  unlink: (call) => unlink(call, pathArgument(call, 0), 0),
   unlinkat: (call) => unlink(call, pathAt(call, 0), call.int(2)),
-  link: (call) => link(call, pathIn(call, 0), pathIn(call, 1), 0),
+  link: (call) => link(call, pathArgument(call, 0), pathArgument(call, 1), 0),
   linkat: (call) => link(call, pathAt(call, 0), pathAt(call, 2), call.int(4)),
-  symlink: (call) => symlink(call, pathIn(call, 1)),
+  symlink: (call) => symlink(call, pathArgument(call, 1)),
   symlinkat: (call) => symlink(call, pathAt(call, 1)),
-  rename: (call) => rename(call, pathIn(call, 0), pathIn(call, 1), 0),
+  rename: (call) => rename(call, pathArgument(call, 0), pathArgument(call, 1), 0),
   renameat: (call) => rename(call, pathAt(call, 0), pathAt(call, 2), 0),
   renameat2: (call) => rename(call, pathAt(call, 0), pathAt(call, 2), call.int(4)),
-  readlink: (call) => readlink(call, lookUp(call.process, pathIn(call, 0), false), 1),
+  readlink: (call) => readlink(call, lookUp(call.process, pathArgument(call, 0), false), 1),
   readlinkat: (call) => readlink(call, targetAt(call, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH), 2),
-  chdir: (call) => chdir(call, lookUp(call.process, pathIn(call, 0))),
+  chdir: (call) => chdir(call, lookUp(call.process, pathArgument(call, 0))),
   fchdir: (call) => chdir(call, targetOf(call.process, call.int(0))),
   getcwd,
   getdents64,
@@ -59,13 +59,13 @@ export const nameCalls: CallTable = {
 
 /** mkdir(2) */
 function mkdir(call: Call, path: string, mode: number): Blocking<Result> {
-  return awaitDisk(call, files(call).mkdir(path, mode & ~contextOf(call.process).umask));
+  return awaitDisk(call, files(call).mkdir(path, mode & ~pathContextOf(call.process).umask));
 }
 
 /** mknod(2), only for FIFOs. */
 function mknod(call: Call, path: string, mode: number): Blocking<Result> {
   if ((mode & kindMask) !== kindBits.fifo) fail('EPERM');
-  return awaitDisk(call, call.kernel.machine.inodes.mkfifo(path, mode & ~contextOf(call.process).umask));
+  return awaitDisk(call, call.kernel.machine.inodes.mkfifo(path, mode & ~pathContextOf(call.process).umask));
 }
 
 /** unlink(2) and rmdir(2) */
@@ -101,13 +101,13 @@ function readlink(call: Call, link: Target, index: number): Result {
 
 /** chdir(2) */
 function chdir(call: Call, target: Target): Result {
-  contextOf(call.process).cwd = asDirectory(target);
+  pathContextOf(call.process).cwd = asDirectory(target);
   return 0;
 }
 
 /** getcwd(2) */
 function getcwd(call: Call): Result {
-  const { cwd } = contextOf(call.process);
+  const { cwd } = pathContextOf(call.process);
   if (cwd.status.nlink === 0) fail('ENOENT');
   const bytes = Buffer.from(`${cwd.path}\0`);
   if (bytes.length > call.long(1)) fail('ERANGE');
@@ -117,7 +117,7 @@ function getcwd(call: Call): Result {
 
 /** umask(2) */
 function umask(call: Call): Result {
-  const context = contextOf(call.process);
+  const context = pathContextOf(call.process);
   const previous = context.umask;
   context.umask = call.int(0) & 0o777;
   return previous;

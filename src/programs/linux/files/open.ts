@@ -1,4 +1,4 @@
-/** The calls that open files. */
+/** The calls that open files. Those of /proc, /sys and /dev/fd are *synthetic*: no disk holds them. */
 
 import { openFlags } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
@@ -12,7 +12,7 @@ import { UserDescription } from '../user-device.ts';
 import { InodeDescription, O_PATH, SyntheticDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
 import { openFifo } from './fifos.ts';
-import { asDirectory, contextOf, lookUp, pathAt, pathIn } from './paths.ts';
+import { asDirectory, lookUp, pathArgument, pathAt, pathContextOf } from './paths.ts';
 import { isSynthetic } from './synthetic.ts';
 
 const { O_CREAT, O_EXCL, O_TRUNC, O_DIRECTORY, O_NOFOLLOW } = openFlags;
@@ -24,9 +24,9 @@ export const MFD_CLOEXEC = 1;
 const standardStreams = ['stdin', 'stdout', 'stderr'];
 
 export const openCalls: CallTable = {
-  open: (call) => open(call, pathIn(call, 0), call.int(1), call.int(2)),
+  open: (call) => open(call, pathArgument(call, 0), call.int(1), call.int(2)),
   openat: (call) => open(call, pathAt(call, 0), call.int(2), call.int(3)),
-  creat: (call) => open(call, pathIn(call, 0), O_CREAT | O_WRONLY | O_TRUNC, call.int(1)),
+  creat: (call) => open(call, pathArgument(call, 0), O_CREAT | O_WRONLY | O_TRUNC, call.int(1)),
   memfd_create: memfdCreate,
   openat2: 'ENOSYS',
   name_to_handle_at: 'EOPNOTSUPP',
@@ -38,9 +38,10 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
   const { kernel, process } = call;
   const add = (description: OpenDescription) => descriptorsOf(process).add(description, flags);
   if (flags & O_PATH || isSynthetic(path)) return add(openTarget(call, path, flags));
-  const file = yield* awaitDisk(call, kernel.machine.files.open(path, flags, mode & ~contextOf(process).umask));
+  const file = yield* awaitDisk(call, kernel.machine.files.open(path, flags, mode & ~pathContextOf(process).umask));
   const { node } = kernel.machine.inodes.opened(file);
   kernel.machine.files.close(file);
+  // A program that keeps opening other files is not in an endless loop.
   if (node.kind === 'file') kernel.get(Watchdog).onOpen(node, (flags & O_CREAT) !== 0);
   if (node.kind === 'fifo') return yield* openFifo(call, node, statusFlags(flags));
   return add(

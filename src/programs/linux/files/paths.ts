@@ -36,6 +36,7 @@ export class PathContexts implements Subsystem {
   of(process: Process): PathContext {
     const { parent, kernel } = process;
     if (!this.#contexts.has(process)) {
+      // `image` holds the settings with which the program starts.
       const first = () => ({ cwd: orFail(kernel.machine.inodes.find(kernel.image.cwd, true)), umask: 0o022 });
       this.#contexts.set(process, parent === undefined ? first() : { ...this.of(parent) });
     }
@@ -43,13 +44,13 @@ export class PathContexts implements Subsystem {
   }
 }
 
-export function contextOf(process: Process): PathContext {
+export function pathContextOf(process: Process): PathContext {
   return process.kernel.get(PathContexts).of(process);
 }
 
 /** The file behind a descriptor, or the working directory. */
 export function targetOf(process: Process, descriptor: number): Target {
-  if (descriptor === AT_FDCWD) return contextOf(process).cwd;
+  if (descriptor === AT_FDCWD) return pathContextOf(process).cwd;
   const description = descriptorsOf(process).get(descriptor);
   return description instanceof PathDescription ? description.node : description;
 }
@@ -67,7 +68,7 @@ export function absolutePath(process: Process, path: string, directory = AT_FDCW
 }
 
 /** The absolute path in an argument. */
-export function pathIn(call: Call, index: number): string {
+export function pathArgument(call: Call, index: number): string {
   return absolutePath(call.process, call.string(index));
 }
 

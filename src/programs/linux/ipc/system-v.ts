@@ -18,7 +18,10 @@ const IPC_NOWAIT = 0o4000;
 const shmInfo = struct({ segments: i32, totalPages: i64, residentPages: i64, rest: chars(24) });
 const sembuf = struct({ index: u16, change: u16, flags: u16 });
 
-/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
+/**
+ * `passed`: the real kernel runs the call. With an errno name, the call fails. With `inject`, a handler makes the
+ * calling thread run another call in the real kernel.
+ */
 export const systemVCalls: CallTable = {
   shmget,
   shmat: 'passed',

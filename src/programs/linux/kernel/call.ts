@@ -1,4 +1,4 @@
-/** A system call as its handler sees it, and the tables of handlers. */
+/** A system call as its handler in the simulated kernel sees it, and the tables of handlers. */
 import type { ErrnoName } from './errno.ts';
 import type { Kernel, Process, Thread } from './kernel.ts';
 import type { Argument, Memory } from './memory.ts';
@@ -7,10 +7,12 @@ import type { Blocking } from './wait.ts';
 /** A negative result is an error number. */
 export type Result = number;
 
+/** A handler that may block returns a generator (`Blocking`), which yields each time its thread must wait. */
 export type Handler = (call: Call) => Result | Blocking<Result>;
 
 /** If an argument has one of `bits` set, the real kernel runs the call. Otherwise `handler` runs. */
 export interface PassedIf {
+  /** The index of the argument, from 0. */
   readonly argument: number;
   readonly bits: number;
   readonly handler: Handler;

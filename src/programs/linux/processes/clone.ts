@@ -44,7 +44,7 @@ function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
     unsupported(`clone with the flags 0x${flags.toString(16)}`);
   const { thread, process } = call;
   const isThread = (flags & CLONE_THREAD) !== 0;
-  // The other arguments stay in their registers.
+  // The real kernel runs the injected call. The other arguments stay in their registers.
   const id = call.inject('clone', (flags & ~(CLONE_VFORK | CLONE_CHILD_CLEARTID)) | CLONE_PARENT, stack);
   if (id < 0) return id;
   const table = call.kernel.get(ProcessTable);

@@ -5,7 +5,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';
-import { prepareProgram, startRandomBytes } from '../tracer/new-program.ts';
+import { auxvRandomBytes, prepareProgram } from '../tracer/new-program.ts';
 import { processorEnvironment } from '../x86-64.ts';
 import { ProcessTable } from './process-table.ts';
 
@@ -49,12 +49,13 @@ function execute(call: Call, path: string, givenArgs: Words, env: Words): Result
   const args = firstArgs.length === 0 ? givenArgs : [...firstArgs, ...givenArgs.slice(1)];
   const texts = args.map((word) => (typeof word === 'string' ? word : memory.string(word, MAX_ARG_STRLEN)));
   const realPath = sandboxPathOf(kernel, file);
+  // `inject` makes the thread run a call in the real kernel, which cannot see files on the simulated disk.
   const result =
     realPath === undefined
       ? executeCopy(call, copyIntoMemfd(thread, file), args, env)
       : call.inject('execve', realPath, args, env);
   if (result < 0) return result;
-  prepareProgram(thread.tracee, kernel.randomBytes(startRandomBytes));
+  prepareProgram(thread.tracee, kernel.randomBytes(auxvRandomBytes));
   process.executable = file.path;
   process.args = texts;
   kernel.get(ProcessTable).replaceProgram(thread);

@@ -47,7 +47,7 @@ export class ProcessTable {
     const { process } = thread;
     for (const other of process.threads) {
       if (other === thread) continue;
-      other.tracee.forget();
+      other.tracee.markGone();
       this.#removeThread(other);
     }
     thread.tid = process.pid;
@@ -80,7 +80,7 @@ export class ProcessTable {
       const threads = [...process.threads];
       for (const thread of threads) this.#removeThread(thread);
       threads[0]!.tracee.killProcess();
-      for (const thread of threads) thread.tracee.forget();
+      for (const thread of threads) thread.tracee.markGone();
       process.status = status;
       process.addressSpace = {};
       this.processes.delete(process.pid);

@@ -5,10 +5,10 @@ import { WaitQueue } from '../kernel/wait.ts';
 import { SA_NOCLDSTOP, SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGCONT, siginfoFrom } from '../signals/signal.ts';
 import { signalsOf } from '../signals/signals.ts';
 
-/** The sandbox's init. It adopts orphans, and leads the first group and session. */
+/** The init process of the simulated machine. It adopts orphans, and leads the first group and session. */
 export const initPid = 1;
 
-/** More zombies fail the run, with the violation `endless`. */
+/** More zombies fail the run, with the violation `endless`, which stands for any exceeded limit. */
 const maxZombies = 1024;
 
 export const CLD_EXITED = 1;
@@ -29,6 +29,7 @@ interface Relations {
   parentDeathSignal: number;
   /** `PR_SET_CHILD_SUBREAPER` */
   isSubreaper: boolean;
+  /** Woken when a child exits, stops or continues. */
   readonly childChanges: WaitQueue;
 }
 
@@ -74,6 +75,7 @@ export class ProcessTree implements Subsystem {
       isSubreaper: false,
       childChanges: new WaitQueue(),
     });
+    // The wait queue `jobControl` is woken when the process stops or continues.
     signalsOf(process).jobControl.add(() => this.#notifyParent(process));
   }
 
@@ -116,9 +118,9 @@ export function stateChange(child: Process): StateChange | undefined {
     const status = child.status!;
     return 'code' in status ? { code: CLD_EXITED, status: status.code } : { code: CLD_KILLED, status: status.signal };
   }
-  const { jobSignal } = signalsOf(child);
-  if (jobSignal === undefined) return undefined;
-  return { code: jobSignal === SIGCONT ? CLD_CONTINUED : CLD_STOPPED, status: jobSignal };
+  const { jobControlSignal } = signalsOf(child);
+  if (jobControlSignal === undefined) return undefined;
+  return { code: jobControlSignal === SIGCONT ? CLD_CONTINUED : CLD_STOPPED, status: jobControlSignal };
 }
 
 export function childInfo(child: Process, { code, status }: StateChange): Buffer {

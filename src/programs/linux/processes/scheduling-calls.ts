@@ -17,6 +17,7 @@ export const schedulingCalls: CallTable = {
   getcpu,
   /** sched_yield(2) */
   *sched_yield({ kernel }) {
+    // Sleeps for no time, on no wait queue, so that other threads run. Signals do not interrupt the sleep.
     yield { queues: [], deadlineNs: kernel.clock.nowNs, interruption: 'none' };
     return 0;
   },

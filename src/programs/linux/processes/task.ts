@@ -147,7 +147,7 @@ export class Task {
     const { tracee } = this.thread;
     const { clock } = this.#context;
     const address = tracee.get(registers.instruction);
-    const read = tscReads.find(({ bytes }) => tracee.memory.holds(address, bytes));
+    const read = tscReads.find(({ bytes }) => tracee.memory.hasBytesAt(address, bytes));
     if (read === undefined) return false;
     clock.spend(tscReadNs);
     tracee.set(registers.counter.low, clock.nowNs % 2 ** 32);

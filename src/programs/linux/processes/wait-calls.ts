@@ -80,7 +80,7 @@ function* waitForChild(
       if (change === undefined || !(options & optionFor[change.code])) continue;
       if (options & WNOWAIT) return { child, change };
       if (isZombie(child)) tree.reap(child);
-      signalsOf(child).jobSignal = undefined;
+      signalsOf(child).jobControlSignal = undefined;
       return { child, change };
     }
     if (options & WNOHANG) return undefined;

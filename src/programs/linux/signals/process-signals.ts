@@ -38,8 +38,9 @@ export class ProcessSignals {
   /** Woken when the process stops or continues. */
   readonly jobControl = new WaitQueue();
   /** The signal that has stopped or continued the process, until wait(2) reports it. */
-  jobSignal: number | undefined;
+  jobControlSignal: number | undefined;
   readonly #process: Process;
+  /** Woken by each signal, for sigtimedwait(2) and signalfd(2). */
   readonly #arrivals: WaitQueue;
   readonly #actions: Map<number, Action>;
   readonly #masks = new Map<Thread, bigint>();
@@ -198,7 +199,7 @@ export class ProcessSignals {
 
   #changeJobState(signal: number): void {
     this.#process.isStopped = signal !== SIGCONT;
-    this.jobSignal = signal;
+    this.jobControlSignal = signal;
     this.jobControl.wake();
   }
 

@@ -37,11 +37,11 @@ interface Reply {
 }
 
 export class NetlinkSocket extends Socket {
-  readonly #inbox = new Inbox();
+  readonly #receiveBuffer = new Inbox();
   #port = 0;
 
   override poll(): number {
-    return POLLOUT | (this.#inbox.first ? POLLIN : 0);
+    return POLLOUT | (this.#receiveBuffer.first ? POLLIN : 0);
   }
 
   bind(call: Call): void {
@@ -64,7 +64,7 @@ export class NetlinkSocket extends Socket {
   send(call: Call, message: Message): number {
     const request = Buffer.from(message.bytes);
     if (request.length < nlmsghdr.size) fail('EINVAL');
-    if (this.#inbox.freeBytes === 0) fail('ENOBUFS');
+    if (this.#receiveBuffer.freeBytes === 0) fail('ENOBUFS');
     this.bind(call);
     const { sequence } = nlmsghdr.decode(request);
     const replies = repliesTo(request, interfacesOf(call.kernel)).flatMap(({ type, parts }) => {
@@ -72,13 +72,13 @@ export class NetlinkSocket extends Socket {
       const flags = type === NLMSG_ERROR ? 0 : NLM_F_MULTI;
       return [encode(nlmsghdr, { length: nlmsghdr.size + body.length, type, flags, sequence, port: this.#port }), body];
     });
-    this.#inbox.add({ bytes: Buffer.concat(replies), name: this.peerName() });
+    this.#receiveBuffer.add({ bytes: Buffer.concat(replies), name: this.peerName() });
     this.notify(POLLIN);
     return request.length;
   }
 
   receive(_length: number, isPeek: boolean): Message | undefined {
-    return this.#inbox.takeDatagram(isPeek);
+    return this.#receiveBuffer.takeDatagram(isPeek);
   }
 }
 

@@ -10,7 +10,7 @@ export type ClockKind = 'wall' | 'monotonic' | 'processor';
 
 export const TIMER_ABSTIME = 1;
 export const secondNs = 1e9;
-/** `USER_HZ` is 100. */
+/** A clock tick, the unit of times(2) and of /proc/stat. `USER_HZ` is 100. */
 export const tickNs = 1e7;
 
 export const rusage = struct({ user: timeval, system: timeval, maxResidentKiB: i64, counters: array(i64, 13) });

@@ -2,7 +2,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Memory } from '../kernel/memory.ts';
 import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
-import { bootstrap, callNumbers, jumpTo, registers, sharedAddress, sharedCode } from '../x86-64.ts';
+import { callNumbers, jumpTo, mmapStub, registers, sharedAddress, sharedCode } from '../x86-64.ts';
 import { sharedMapping } from './shared-pages.ts';
 import type { Tracee } from './tracee.ts';
 
@@ -11,7 +11,7 @@ const auxiliaryEntry = struct({ type: i64, value: i64 });
 const AT_NULL = 0;
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;
-export const startRandomBytes = 16;
+export const auxvRandomBytes = 16;
 
 /** elf(5) */
 const elfHeader = struct({ start: chars(40), sectionsOffset: i64, sizes: chars(12), sectionCount: u16 });
@@ -47,8 +47,8 @@ export function prepareProgram(tracee: Tracee, randomBytes: Buffer): void {
   const patch = (address: number, bytes: Buffer) => writeSync(file, bytes, 0, bytes.length, address);
   try {
     const entry = tracee.get(registers.instruction);
-    const original = memory.read(entry, bootstrap.length);
-    patch(entry, bootstrap);
+    const original = memory.read(entry, mmapStub.length);
+    patch(entry, mmapStub);
     tracee.callAt(entry, callNumbers.get('mmap')!, sharedMapping);
     patch(entry, original);
     for (const { type, value } of auxiliaryVector(memory, tracee.get(registers.stack))) {

@@ -1,4 +1,7 @@
-/** Requests and stops of ptrace(2), and waiting for the threads of one sandbox. */
+/**
+ * Requests and stops of ptrace(2), and waiting for the threads of one sandbox (the namespaces in which the processes of
+ * one simulated machine run). *Real* means of the host's kernel, not of the simulated one.
+ */
 import { ProgramViolation } from '../kernel/errno.ts';
 import { lastError, libc } from './libc.ts';
 
@@ -26,7 +29,10 @@ export const SIGSEGV = 11;
 export const SIGCHLD = 17;
 export const SIGSTOP = 19;
 
-/** Reasons for a stop. Any other reason is the number of a signal. */
+/**
+ * Reasons for a stop. `gone`: the thread has exited. `callExit`: a syscall-exit-stop. Any other reason is the number of
+ * a signal.
+ */
 export const stops = { gone: 0, callExit: 0x85, fork: 0x105, clone: 0x305, exec: 0x405, seccomp: 0x705 } as const;
 
 /** `__WALL` and `__WNOTHREAD` */
@@ -40,6 +46,7 @@ export function killedFromOutside(): ProgramViolation {
 }
 
 export function request(type: number, realTid: number, address: number, data: number | Uint8Array): void {
+  // Both are ptrace(2), declared with a number and with a buffer as the last argument.
   const ptrace = typeof data === 'number' ? libc().ptrace : libc().ptraceBytes;
   if (ptrace(type, realTid, address, data) >= 0) return;
   throw lastError() === 'ESRCH' ? killedFromOutside() : new Error(`ptrace request ${type} fails with ${lastError()}`);
@@ -53,7 +60,7 @@ export class TracedGroup {
   readonly id: number;
   stopCount = 0;
   /** New threads that stopped while the tracer waited for another thread. */
-  readonly #early = new Set<number>();
+  readonly #stoppedEarly = new Set<number>();
 
   constructor(id: number) {
     this.id = id;
@@ -71,14 +78,14 @@ export class TracedGroup {
 
   /** The first stop of a new thread may come before its creator's. */
   awaitStart(realTid: number): void {
-    if (!this.#early.delete(realTid)) this.awaitStop(realTid);
+    if (!this.#stoppedEarly.delete(realTid)) this.awaitStop(realTid);
   }
 
   awaitStop(realTid: number): number {
     for (let next = this.next(); next !== undefined; next = this.next()) {
       // execve(2) changes the id of a thread. Only one thread runs, so the stop is its own.
       if (next.realTid === realTid || next.stop === stops.exec) return next.stop;
-      if (next.stop !== stops.gone) this.#early.add(next.realTid);
+      if (next.stop !== stops.gone) this.#stoppedEarly.add(next.realTid);
     }
     return stops.gone;
   }

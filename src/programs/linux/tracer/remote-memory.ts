@@ -40,7 +40,7 @@ export class RemoteMemory extends Memory {
   }
 
   /** False also for a bad address. */
-  holds(address: number, bytes: Buffer): boolean {
+  hasBytesAt(address: number, bytes: Buffer): boolean {
     return (
       this.#copy(libc().process_vm_readv, address, bytes.length) &&
       bytes.compare(transfer, layout.data, layout.data + bytes.length) === 0

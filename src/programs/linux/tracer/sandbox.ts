@@ -1,13 +1,14 @@
 /**
  * The namespaces of one machine, built by bubblewrap: no network, and only read-only folders. Process 1 is a stub that
  * never runs its own code. It dies with the simulator's thread, and the real kernel then kills all other processes.
+ * That thread is the *tracer*: it controls them with ptrace(2), and can *inject* system calls into them.
  */
 import { readFileSync, writeSync } from 'node:fs';
 import { programUid } from '../kernel/kernel.ts';
 import { array, encode, i64 } from '../kernel/struct.ts';
 import { unpinTracer } from './affinity.ts';
 import { checked, libc, memoryFile } from './libc.ts';
-import { prepareProgram, startRandomBytes } from './new-program.ts';
+import { auxvRandomBytes, prepareProgram } from './new-program.ts';
 import { PTRACE, request, SIGCHLD, SIGKILL, stops, TracedGroup, traceOptions } from './ptrace.ts';
 import { SharedPages, sharedDescriptor } from './shared-pages.ts';
 import { Tracee } from './tracee.ts';
@@ -31,6 +32,7 @@ interface SandboxOptions {
 }
 
 const stub = '/usr/bin/env';
+/** bubblewrap inherits these after `sharedDescriptor`, the file behind `Sandbox.pages`. */
 const filterDescriptor = sharedDescriptor + 1;
 const optionsDescriptor = sharedDescriptor + 2;
 const isolation = `--unshare-all --unshare-user --uid ${programUid} --gid ${programUid} --cap-drop ALL --as-pid-1 --die-with-parent`;
@@ -57,7 +59,8 @@ export class Sandbox {
   start(options: SandboxOptions): Tracee {
     const group = this.#launch(options);
     const init = new Tracee({ group, pages: this.pages, onTick: options.onTick }, this.#initId!, this.#initId!);
-    prepareProgram(init, Buffer.alloc(startRandomBytes));
+    // Maps the shared pages, which injected calls need, and zeroes the bytes of `AT_RANDOM`.
+    prepareProgram(init, Buffer.alloc(auxvRandomBytes));
     const call: Tracee['inject'] = (name, ...args) => {
       const result = init.inject(name, ...args);
       if (result < 0) throw new SandboxError('namespaces', `${name} fails with error ${-result}`);
@@ -120,7 +123,7 @@ export class Sandbox {
   }
 }
 
-/** Follows the child of bubblewrap until it has executed the stub. */
+/** Follows the child of bubblewrap until it has executed the stub. Returns its id in the real kernel. */
 function awaitStub(group: TracedGroup): number | undefined {
   for (let next = group.next(); next !== undefined; next = group.next()) {
     const { realTid, stop } = next;

@@ -30,11 +30,13 @@ const uncheckedCalls: CallTable = { mmap: 'passed', close: 'passed' };
 const load = (operand: number) => encode(sockFilter, { code: BPF_LD_W_ABS, operand });
 const end = (operand: number) => encode(sockFilter, { code: BPF_RET, operand });
 
+/** Runs `steps` if the test `code` holds between the loaded value and `operand`. */
 function when(code: number, operand: number, ...steps: readonly Buffer[]): Buffer {
   const body = Buffer.concat(steps);
   return Buffer.concat([encode(sockFilter, { code, operand, skipIfFalse: body.length / sockFilter.size }), body]);
 }
 
+/** An entry is a handler that emulates the call, `passed`, an errno name, or `bits` in an `argument` that pass it. */
 function verdictOf(entry: CallTable[string]): readonly Buffer[] {
   if (typeof entry === 'function') return [];
   if (typeof entry === 'string')

@@ -1,6 +1,7 @@
 /**
- * The memory shared by the tracer and its tracees: code, the clock, and the arguments of system calls that the tracer
- * injects into a tracee.
+ * The memory shared by the tracer and its tracees: machine code that the tracees run (`sharedCode`, such as a
+ * replacement for the vDSO), the simulated clock, and the arguments of system calls that the tracer injects into a
+ * tracee.
  */
 import { ftruncateSync } from 'node:fs';
 import { fail } from '../kernel/errno.ts';
@@ -14,7 +15,7 @@ const PROT_EXEC = 4;
 const MAP_SHARED = 1;
 const MAP_FIXED_NOREPLACE = 0x100000;
 
-/** The real descriptor of the pages in each tracee. */
+/** The descriptor of the pages in each tracee, in the host's kernel and not the simulated one. */
 export const sharedDescriptor = 3;
 
 const argumentsOffset = 2 * pageBytes;
@@ -36,7 +37,7 @@ const unused: SharedPages[] = [];
 
 export class SharedPages {
   readonly descriptor = memoryFile();
-  /** The monotonic time and the wall clock's offset, in nanoseconds. */
+  /** The monotonic time and the wall clock's offset from it, in nanoseconds. */
   readonly clockWords: BigInt64Array;
   readonly #bytes: Buffer;
   #end = argumentsOffset;

@@ -1,7 +1,8 @@
 /**
  * A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. To
- * inject a call is to make the thread run a system call of the tracer's choice. A `ProgramViolation` fails the run:
- * `banned` for something unsupported, `endless` for an exceeded limit.
+ * inject a call is to make the thread run a system call of the tracer's choice; `injection` has the addresses of the
+ * code that does so. A `ProgramViolation` fails the run: `banned` for something unsupported, `endless` for an exceeded
+ * limit.
  */
 
 import { ProgramViolation } from '../kernel/errno.ts';
@@ -168,11 +169,11 @@ export class Tracee {
       this.#prepareCall(injection.start, callNumbers.get('exit')!, [0]);
       while (this.#resumeOnce(PTRACE.CONT, 0) !== stops.gone);
     }
-    this.forget();
+    this.markGone();
   }
 
   /** The real thread is gone, and another may get its id. */
-  forget(): void {
+  markGone(): void {
     this.memory.realTid = 0;
   }
 

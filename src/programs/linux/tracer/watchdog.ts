@@ -51,8 +51,12 @@ export class Watchdog {
     if (this.#processes.size % processesPerCheck === 0) this.#checkMemory();
   }
 
-  /** Counts the tracer's own time, because short-lived processes exit before their first tick. */
+  /**
+   * Called periodically while the program makes system calls. Counts the tracer's own time, because short-lived
+   * processes exit before their first tick.
+   */
   onManyCalls(): void {
+    // `tolerance` is above 1 if the clock also counts other threads.
     const nowMs = tracerClock.read() / tracerClock.tolerance;
     this.#charge(nowMs - (this.#checkedMs ?? nowMs));
     this.#checkedMs = nowMs;
@@ -60,7 +64,7 @@ export class Watchdog {
 
   /**
    * RabbitMQ loads modules for many seconds without a wait. The number of existing files is finite, so opening another
-   * one counts as progress.
+   * one counts as progress. `mayBeNew`: the call has O_CREAT.
    */
   onOpen(file: object, mayBeNew: boolean): void {
     if (!mayBeNew && !this.#openedFiles.has(file)) this.#busyMs = 0;

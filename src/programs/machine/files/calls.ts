@@ -97,9 +97,9 @@ export interface FileCalls {
   watch(path: string): number | Failure;
   unwatch(watch: number): void;
   /**
-   * The paths at which the files may differ from those that the machine started with, skipping the first `known` paths.
+   * The paths at which the files may differ from those that the machine started with, skipping the first `knownCount`.
    * The caller may read all other paths directly from the real disk, through a `SourceTree`. A path covers everything
    * below it; with a final slash it covers only that directory.
    */
-  changedPaths(known: number): readonly string[];
+  changedPaths(knownCount: number): readonly string[];
 }

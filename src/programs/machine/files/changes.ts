@@ -13,16 +13,17 @@ export interface InodeEvent {
   readonly name?: string;
 }
 
-/** Called at once, before the program gets `file-change`. */
+/** Called at once. The program gets its own event, `file-change`, only at the next `flush`. */
 export type InodeListener = (event: InodeEvent) => void;
 
 export class ChangeNotifier {
+  /** The wall clock at the last system call. */
   nowUs = 0;
   readonly #wallClockUs: () => number;
   readonly #events: FileEvent[] = [];
   readonly #notify: (event: FileEvent) => void;
   readonly #watches = new Map<number, { readonly node: Inode; readonly listener: InodeListener | undefined }>();
-  #count = 0;
+  #lastWatchId = 0;
 
   constructor(wallClockUs: () => number, notify: (event: FileEvent) => void) {
     this.#wallClockUs = wallClockUs;
@@ -42,8 +43,8 @@ export class ChangeNotifier {
   }
 
   watch(node: Inode, listener?: InodeListener): number {
-    this.#watches.set(++this.#count, { node, listener });
-    return this.#count;
+    this.#watches.set(++this.#lastWatchId, { node, listener });
+    return this.#lastWatchId;
   }
 
   unwatch(watch: number): void {
@@ -66,7 +67,7 @@ export class ChangeNotifier {
     this.#emit(inode, { type, inode });
   }
 
-  /** `previous` is the inode that the entry referred to before the edit. */
+  /** The directory entry `name` referred to `previous`, and now refers to `node`. Undefined means no entry. */
   entryChanged({ directory, name, node }: EntryEdit, previous: Inode | undefined, isRename: boolean): void {
     directory.metadata.mtimeUs = this.nowUs;
     for (const each of [directory, node, previous]) if (each !== undefined) each.metadata.ctimeUs = this.nowUs;

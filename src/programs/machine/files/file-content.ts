@@ -140,7 +140,7 @@ export class FileContent implements StoredFile {
   /** Does nothing if a later snapshot is durable already. */
   makeDurable(snapshot: Snapshot): void {
     if (snapshot.nth <= this.#durableNth) return;
-    this.#commit(snapshot.nth);
+    this.#makeTruncationsDurable(snapshot.nth);
     this.#durable.resize(snapshot.size);
     for (const { sector, write, bytes } of snapshot.sectors) {
       this.#store(sector, write, bytes);
@@ -163,7 +163,7 @@ export class FileContent implements StoredFile {
 
   losePower(loss: PowerLoss): void {
     const firstLost = this.#truncations.find(({ operationId }) => !loss.isKept(`${operationId} kept`))?.nth ?? Infinity;
-    this.#commit(firstLost - 1);
+    this.#makeTruncationsDurable(firstLost - 1);
     const candidates = [...this.#dirty].filter(([, { nth }]) => nth < firstLost);
     const { kept, torn } = survivingSectors(candidates, this.#sectorBytes, loss);
     for (const sector of kept) {
@@ -199,8 +199,8 @@ export class FileContent implements StoredFile {
     return this.#durable.read(0, maxContiguousBytes);
   }
 
-  /** The bytes that the checker sees. */
-  reportedBytes(): Uint8Array {
+  /** For the check of the guarantees. This class keeps no undamaged copy, so corruption is included. */
+  uncorruptedBytes(): Uint8Array {
     return this.durableBytes();
   }
 
@@ -228,8 +228,8 @@ export class FileContent implements StoredFile {
     this.#cache = this.#durable.clone();
   }
 
-  /** Makes the truncations up to change `nth` durable. */
-  #commit(nth: number): void {
+  /** Up to and including change `nth`. */
+  #makeTruncationsDurable(nth: number): void {
     for (const truncation of this.#truncations) if (truncation.nth <= nth) this.#durable.resize(truncation.size);
     this.#truncations = this.#truncations.filter((truncation) => truncation.nth > nth);
     this.#durableNth = nth;

@@ -78,7 +78,7 @@ export class FileSystem {
     rename: (from, to) => this.#byName(() => this.#directories.rename(from, to)),
     watch: (path) => this.#withNode({ path, follows: true }, (node) => this.#changes.watch(node)),
     unwatch: (watch) => this.#changes.unwatch(watch),
-    changedPaths: (known) => [...this.#overlay.changedPaths].slice(known),
+    changedPaths: (knownCount) => [...this.#overlay.changedPaths].slice(knownCount),
   };
 
   readonly inodes: InodeCalls = {
@@ -97,6 +97,7 @@ export class FileSystem {
     cancel: (pending) => this.#dispatcher.cancel(pending),
     writtenBytes: () => this.#writtenBytes(),
     map: (file, memory) => this.#map(file, memory),
+    // A store is a write to a file through a shared memory mapping.
     allowStores: (file) => {
       this.#overlay.copyUp(file);
       this.#overlay.mappings.allowStores(file);
@@ -170,7 +171,7 @@ export class FileSystem {
   /** A failure leaves the pages dirty. So does a lying sync, a fault that only reports success. */
   #syncAll(): DiskWork<0> {
     const { device, journal, mappings, writeBack } = this.#overlay;
-    mappings.collectAllStores();
+    mappings.collectAllMappedWrites();
     return new DiskWork<0>('sync', ['/'], (operationId) => {
       if (device.faultInjector.isLyingSync(operationId)) return 0;
       for (const file of writeBack.files) file.makeDurable(file.snapshot());
@@ -180,7 +181,7 @@ export class FileSystem {
   }
 
   #writtenBytes(): number {
-    const nodes = new Set([...this.#overlay.linked(), ...Array.from(this.#files.values(), ({ node }) => node)]);
+    const nodes = new Set([...this.#overlay.linkedInodes(), ...Array.from(this.#files.values(), ({ node }) => node)]);
     return [...nodes].reduce((sum, { content }) => sum + (content?.writtenBytes ?? 0), 0);
   }
 

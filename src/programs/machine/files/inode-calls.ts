@@ -1,6 +1,6 @@
 /**
  * File system calls for callers on the simulator's thread, such as the emulated Linux kernel. They pass objects, which
- * the caller must not change.
+ * the caller must not change. An `Answer` is a result, a failure, or the id of a call `pending` on the disk.
  */
 import type { Failure } from '../failure.ts';
 import type { Answer, Attributes } from './calls.ts';

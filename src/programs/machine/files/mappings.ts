@@ -41,11 +41,11 @@ export class Mappings {
   /** Call this for a writable shared mapping. The file must be on the simulated disk. */
   allowStores(file: Inode): void {
     this.#writable.add(file);
-    if (!file.isOnTmpfs) this.#writeBack.poll(() => this.collectAllStores());
+    if (!file.isOnTmpfs) this.#writeBack.beforeEachFlush(() => this.collectAllMappedWrites());
   }
 
   /** Moves the stores within a range into the page cache. */
-  collectStores(file: Inode, offset = 0, length = Infinity): void {
+  collectMappedWrites(file: Inode, offset = 0, length = Infinity): void {
     if (!this.#writable.has(file)) return;
     const content = file.content!;
     const { sectorBytes } = this.#device;
@@ -58,17 +58,17 @@ export class Mappings {
     }
   }
 
-  collectAllStores(): void {
-    for (const file of this.#writable) if (file.metadata.nlink > 0) this.collectStores(file);
+  collectAllMappedWrites(): void {
+    for (const file of this.#writable) if (file.metadata.nlink > 0) this.collectMappedWrites(file);
   }
 
   /** Call this when the process ends. The mapped memory is not accessed afterwards. */
   clear(): void {
-    this.collectAllStores();
+    this.collectAllMappedWrites();
     for (const { content } of this.#memories.keys()) if (content !== undefined) content.mirror = undefined;
     this.#memories.clear();
     this.#writable.clear();
-    this.#writeBack.poll(undefined);
+    this.#writeBack.beforeEachFlush(undefined);
   }
 
   #compare(content: FileContent, offset: number, mapped: Buffer): void {

@@ -11,6 +11,7 @@ import { find, type Location, locate } from './resolve-path.ts';
 import { childPath } from './source-tree.ts';
 
 export class DirectoryCalls {
+  /** The machine's inodes, layered over the user's read-only project folder. */
   readonly #overlay: Overlay;
   readonly #changes: ChangeNotifier;
 

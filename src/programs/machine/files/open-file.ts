@@ -105,7 +105,8 @@ export class OpenFile {
     const { node } = this;
     if (node.kind === 'device') return { errno: 'EINVAL' };
     if (node.isOnTmpfs) return 0;
-    this.#overlay.mappings.collectStores(node);
+    // The sync also covers writes through mmap(2).
+    this.#overlay.mappings.collectMappedWrites(node);
     if (node.kind === 'file') return node.content === undefined ? 0 : this.#syncContent<0>(node.content, 0);
     const { journal, device } = this.#overlay;
     const { lastSequence } = journal;

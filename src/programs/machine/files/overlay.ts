@@ -39,6 +39,7 @@ export interface DiskImage {
   readonly mountPoint: string;
   /** Absolute paths within the machine, with their text. A path that ends with a slash is a directory. */
   readonly initialFiles: readonly (readonly [path: string, text: string])[];
+  /** The files of the operating system, outside the project. */
   readonly system?: SystemLayer | undefined;
   /** The files after the program's `setup` command. They include `initialFiles`. */
   readonly saved?: SavedNode | undefined;
@@ -143,7 +144,7 @@ export class Overlay implements Volume {
 
   /** The result must not be changed. */
   bytesOf(file: Inode): Uint8Array {
-    this.mappings.collectStores(file);
+    this.mappings.collectMappedWrites(file);
     if (file.content !== undefined) return file.content.read(0, Infinity);
     file.lowerBytes ??= (file.source && this.#source.read(file.source)) ?? noBytes;
     return file.lowerBytes;
@@ -151,7 +152,7 @@ export class Overlay implements Volume {
 
   /** Reads from the page cache. A loader reads only the header of a library, so large real files are read in parts. */
   read(file: Inode, offset: number, length: number): Uint8Array {
-    this.mappings.collectStores(file, offset, length);
+    this.mappings.collectMappedWrites(file, offset, length);
     if (file.content !== undefined) return file.content.read(offset, length);
     const available = Math.max(0, Math.min(length, file.metadata.size - offset));
     if (file.source !== undefined && file.metadata.size > largeFileBytes)
@@ -159,8 +160,7 @@ export class Overlay implements Volume {
     return new Uint8Array(this.bytesOf(file).subarray(offset, offset + length));
   }
 
-  /** The inodes that have a link. */
-  linked(): readonly Inode[] {
+  linkedInodes(): readonly Inode[] {
     return linksBelow(this.root, 'entries').map(({ node }) => node);
   }
 

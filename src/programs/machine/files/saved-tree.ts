@@ -11,6 +11,7 @@ import { applyEdit, type Inode } from './inode.ts';
 export interface SavedNode {
   readonly kind: FileKind;
   readonly mode: number;
+  /** The target of a symbolic link. */
   readonly target: string;
   readonly bytes: Uint8Array | undefined;
   /** A directory that also exists in the lower layer. Its entries there stay visible. */
@@ -31,6 +32,7 @@ interface Tree {
 
 export function saveTree(tree: Tree): SavedNode {
   const saved = new Map<Inode, SavedNode>();
+  // `source` is the node's original in the lower layer.
   const isInPlace = (node: Inode) => node.source?.path === node.path;
   const isChanged = (node: Inode | undefined): boolean =>
     node === undefined ||

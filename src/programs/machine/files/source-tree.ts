@@ -40,7 +40,7 @@ const defaultModes = { file: 0o644, directory: 0o755, symlink: 0o777, device: 0o
 
 export const blockBytes = 4_096;
 
-/** 2020-01-01. */
+/** The timestamp of the files in this tree: 2020-01-01. */
 const sourceTimeUs = 1_577_836_800_000_000;
 
 /** A tmpfs: its files never reach the disk, get no disk faults, and are gone after a power loss. */
@@ -51,8 +51,10 @@ export function isTmpfsPath(path: string): boolean {
 }
 
 const standardDirectories = [tmpfsDirectory, '/etc', '/home/app', '/run', '/tmp', '/var/lib', '/var/log', '/var/tmp'];
+/** Client programs talk to the simulator through `/dev/tutti`. */
 const devices = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr', 'tutti'];
 
+/** A file, directory, link or device of the read-only tree. */
 export class SourceNode {
   readonly name: string;
   readonly kind: FileKind;
@@ -61,9 +63,11 @@ export class SourceNode {
   readonly path: string;
   /** The real file, or the real directories that are merged here, in order of precedence. */
   realPaths: readonly string[] = [];
+  /** Of a symbolic link. */
   target = '';
   size = 0;
   isExecutable = false;
+  /** Whether it lies in one of the `mounts` of the `SystemLayer`. */
   isSystem = false;
   mtimeUs = sourceTimeUs;
   /** The content of a generated file, which has no real path. */
@@ -154,19 +158,19 @@ export class SourceTree {
   #mount(path: string): void {
     const directory = this.#add(posix.dirname(path), 'directory');
     const name = posix.basename(path);
-    directory.children.set(name, this.#describe(directory, name, path, true));
+    directory.children.set(name, this.#nodeOfRealPath(directory, name, path, true));
   }
 
   #load(directory: SourceNode, name: string): SourceNode | undefined {
     if (name.includes(sep)) return undefined;
-    const found = directory.realPaths.flatMap((path) => this.#describe(directory, name, join(path, name)) ?? []);
+    const found = directory.realPaths.flatMap((path) => this.#nodeOfRealPath(directory, name, join(path, name)) ?? []);
     const [first] = found;
     // The packages of one scope may lie in several `node_modules`.
     if (first?.kind === 'directory' && name.startsWith('@')) first.realPaths = found.flatMap((each) => each.realPaths);
     return first;
   }
 
-  #describe(
+  #nodeOfRealPath(
     directory: SourceNode,
     name: string,
     realPath: string,
@@ -175,25 +179,25 @@ export class SourceTree {
     const { mode = 0, size = 0, mtimeMs = 0 } = orUndefined(() => this.#real.lstat(realPath)) ?? {};
     const bits = mode & kindMask;
     if (bits === kindBits.symlink && isSystem) return linkTo(this.#real.readlink!(realPath), directory, name);
-    if (bits === kindBits.symlink) return this.#describeLink(directory, name, realPath);
+    if (bits === kindBits.symlink) return this.#nodeOfRealLink(directory, name, realPath);
     if (bits !== kindBits.file && bits !== kindBits.directory) return undefined;
     const node = new SourceNode(directory, name, bits === kindBits.file ? 'file' : 'directory');
     node.realPaths = [realPath];
     node.size = size;
     node.isExecutable = (mode & 0o100) !== 0;
     node.isSystem = isSystem;
-    // Python and Java compare these times with those in their compiled files. A package has the same times everywhere.
+    // Python and Java compare these times with those in their compiled files. OS packages have equal times everywhere.
     if (isSystem && node.kind === 'file') node.mtimeUs = Math.floor(mtimeMs / 1_000) * 1_000_000;
     return node;
   }
 
-  #describeLink(directory: SourceNode, name: string, realPath: string): SourceNode | undefined {
+  #nodeOfRealLink(directory: SourceNode, name: string, realPath: string): SourceNode | undefined {
     const realTarget = orUndefined(() => this.#real.realpath(realPath));
     if (realTarget === undefined) return undefined;
     const target = this.#visiblePath(realTarget, directory);
     if (target === undefined && this.#isMounted(realTarget)) return linkTo(realTarget, directory, name);
     if (target === undefined || target === childPath(directory.path, name))
-      return this.#bind(directory, name, realTarget);
+      return this.#bindMount(directory, name, realTarget);
     return linkTo(posix.relative(directory.path, target) || '.', directory, name);
   }
 
@@ -202,8 +206,8 @@ export class SourceTree {
   }
 
   /** A linked package also needs the `node_modules` above its real directory. */
-  #bind(directory: SourceNode, name: string, realTarget: string): SourceNode | undefined {
-    const node = this.#describe(directory, name, realTarget);
+  #bindMount(directory: SourceNode, name: string, realTarget: string): SourceNode | undefined {
+    const node = this.#nodeOfRealPath(directory, name, realTarget);
     if (node?.kind !== 'directory' || this.child(node, 'package.json') === undefined) return node;
     const packages = new SourceNode(node, 'node_modules', 'directory');
     packages.realPaths = this.#packageDirectories(realTarget).filter((path) => !this.#visiblePath(path, directory));

@@ -16,7 +16,7 @@ export class WriteBack {
   readonly #journal: Journal;
   /** The round that flushes each file. */
   readonly #files = new Map<FileContent, number>();
-  /** For each round, the last journal entry that it commits. */
+  /** The journal holds the changes of directories. For each round, the sequence number up to which it commits them. */
   readonly #commits = new Map<number, number>();
   #round = 0;
   #isScheduled = false;
@@ -40,7 +40,7 @@ export class WriteBack {
   }
 
   /** Calls `findChanges` in each round, for stores to mapped memory, which need no system call. */
-  poll(findChanges: (() => void) | undefined): void {
+  beforeEachFlush(findChanges: (() => void) | undefined): void {
     this.#findChanges = findChanges;
     if (findChanges !== undefined) this.#schedule();
   }
@@ -54,6 +54,7 @@ export class WriteBack {
     const isIdle = this.#files.size + this.#commits.size === 0 && this.#findChanges === undefined;
     if (this.#isScheduled || isIdle) return;
     this.#isScheduled = true;
+    // A timer of the simulated disk. If the disk stalls, it fires at the end of the stall.
     this.#device.operations.inBackground(intervalUs, () => this.#flush());
   }
 

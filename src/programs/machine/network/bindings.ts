@@ -17,6 +17,7 @@ export class Bindings {
   readonly #ports = new Map<Socket, InetAddress>();
   /** An inode number, or an abstract name. */
   readonly #paths = new Map<Socket, number | string>();
+  /** Counts 1, 2, 3 and so on, to choose ephemeral ports in turn. */
   readonly #nextSerial: () => number;
 
   constructor(ownAddress: string, files: SocketFiles, nextSerial: () => number) {

@@ -69,7 +69,7 @@ export class Hosts {
     if (ports.length > 0) this.#haveListened.add(node);
   }
 
-  connected(client: NodeId): void {
+  recordSuccessfulConnect(client: NodeId): void {
     this.#earlyTargets.delete(client);
   }
 

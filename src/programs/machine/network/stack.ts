@@ -74,7 +74,8 @@ export class NetworkStack {
   }
 
   receive(from: NodeId, packet: Packet): void {
-    if (packet.kind === 'syn-ack') this.#options.hosts.connected(this.#options.host.id);
+    if (packet.kind === 'syn-ack') this.#options.hosts.recordSuccessfulConnect(this.#options.host.id);
+    // A `silent` link drops packets without any error. One that is `down` resets connections.
     if (this.#table.link === 'silent' || this.#table.deliver(packet) || packet.kind === 'rst') return;
     if (packet.kind !== 'syn' || !this.#acceptSyn(from, packet)) this.#options.host.send(from, resetFor(packet));
   }

@@ -3,10 +3,12 @@ import { ByteQueue } from './byte-queue.ts';
 import { maxPacketBytes, mssBytes, receiveBufferBytes } from './tcp-defaults.ts';
 
 export class TcpReceiver {
+  /** The unread bytes. Its `start` and `end` are sequence numbers, which count the stream's bytes from 0. */
   readonly #buffer = new ByteQueue();
   /** Segments after a gap, by ascending sequence number. */
   readonly #outOfOrder: { readonly sequence: number; readonly bytes: Uint8Array }[] = [];
   #capacityBytes = receiveBufferBytes.initial;
+  /** The right edge of the window that the peer knows. */
   #advertisedEnd = 0;
   #finSequence: number | undefined;
 
@@ -56,6 +58,7 @@ export class TcpReceiver {
     const bytes = this.peek(maxBytes);
     this.#buffer.dropUntil(this.#buffer.start + bytes.length);
     // Autotuning: the buffer grows while the application keeps up with a bulk transfer.
+    // A simulated packet holds many segments, up to `maxPacketBytes`, as with segmentation offload.
     if (bytes.length >= maxPacketBytes && this.unreadBytes === 0) {
       this.#capacityBytes = Math.min(receiveBufferBytes.max, this.#capacityBytes + bytes.length);
     }

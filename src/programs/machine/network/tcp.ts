@@ -79,6 +79,7 @@ export class TcpConnection {
       isReadable: this.isReadable,
       isWritable: this.isWritable,
       hasEnded: this.#receiver.hasEnded || this.state === 'closed',
+      // A counter that shows pollers whether anything has arrived since they last looked.
       progress: this.state === 'closed' ? Infinity : this.#receiver.next,
       hasError: this.#errno !== undefined,
       unreadBytes: this.#receiver.unreadBytes,

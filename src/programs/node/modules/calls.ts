@@ -37,7 +37,7 @@ export interface ModuleCalls {
   /** The paths that a specifier stands for, by `paths` and `baseUrl` of the importer's `tsconfig.json`. */
   aliases(specifier: string, importer: string): readonly string[];
   /** Replaces positions in compiled TypeScript with those in the source. */
-  mapStack(stack: string): string;
+  applySourceMaps(stack: string): string;
   /** Cached module resolutions and sources of installed packages. All are dropped when one of their files changes. */
   loadLookups(): ReadonlyMap<string, unknown>;
   saveLookup(key: string, value: unknown, realPath: string | undefined): void;

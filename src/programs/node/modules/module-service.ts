@@ -45,7 +45,7 @@ export class ModuleService implements ModuleCalls {
   readonly #image: ProcessImage;
   readonly #cache: ProgramCache;
   readonly #tsconfigs = new Map<string, TsConfigResult | null>();
-  readonly #maps = new Map<string, SourceMap>();
+  readonly #sourceMaps = new Map<string, SourceMap>();
 
   constructor(image: ProcessImage) {
     this.#image = image;
@@ -62,13 +62,14 @@ export class ModuleService implements ModuleCalls {
           ? known.output
           : runUnguarded(() => compileTypeScript({ file, source, format, options }));
       this.#cache.compilations.set(file, { input, output });
-      this.#maps.set(file, output.map);
+      this.#sourceMaps.set(file, output.map);
       return { code: output.code, format: output.format };
     } catch (error) {
       return compileErrorOf(error);
     }
   }
 
+  /** The paths that a specifier stands for, by `paths` and `baseUrl` of the importer's `tsconfig.json`. */
   aliases(specifier: string, importer: string): readonly string[] {
     const { sourceRoot, mountPoint } = this.#image;
     try {
@@ -81,9 +82,9 @@ export class ModuleService implements ModuleCalls {
     }
   }
 
-  mapStack(stack: string): string {
+  applySourceMaps(stack: string): string {
     return stack.replace(/(?<=\(|at |async |file:\/\/)(\/.+?):(\d+):(\d+)/g, (position, file: string, line, column) => {
-      const entry = this.#maps.get(file.replaceAll('%20', ' '))?.findEntry(line - 1, column - 1);
+      const entry = this.#sourceMaps.get(file.replaceAll('%20', ' '))?.findEntry(line - 1, column - 1);
       if (entry === undefined || !('originalLine' in entry)) return position;
       return `${file}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
     });
@@ -112,6 +113,7 @@ export class ModuleService implements ModuleCalls {
     for (const [name, entry] of code) this.#cache.code.set(name, entry);
   }
 
+  /** Keeps V8's code cache of the bundle: tutti's own code, which runs in the thread of each process. */
   readonly saveBundleCode = saveBundleCode;
 
   #tsconfigOf(file: string): TsConfigResult | null {

@@ -1,7 +1,8 @@
 /**
  * libuv's event loop on virtual time, under Node's own timers: timers, poll, check, close (docs.libuv.org, "Design
  * overview"). A turn is one iteration, and it is busy if it does not wait. It runs within one callback of the real
- * loop, so no real I/O callback can run in between.
+ * loop, so no real I/O callback can run in between. Events from the simulator wait in the `inbox`. `spend` lets virtual
+ * time pass, and `block` waits for an event or a deadline.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { MachineEvent } from '../../machine/guest.ts';
@@ -133,6 +134,7 @@ function drainTicks(): void {
   while (!runCatching(runNextTicks));
 }
 
+/** The virtual time since the start of the process. */
 const loopTimeMs = (): number => Math.floor((monotonicUs() - startUs) / 1_000);
 
 function scheduleTimer(delayMs: number): void {
@@ -166,7 +168,7 @@ export function countClockRead(): void {
   );
 }
 
-/** Node keeps one list of timers for each duration. */
+/** The simulator derives the durations of faults from these. Node keeps one list of timers for each duration. */
 function reportTimerDurations(): void {
   if (reportedTimersMs.size >= maxReportedTimers) return;
   for (const durationMs in timerListMap) {
@@ -205,7 +207,7 @@ function runImmediates(): void {
   drainTicks();
 }
 
-/** The heap has a limit of its own, and buffers lie outside the heap. */
+/** `memoryMb` limits the heap. Buffers lie outside the heap, and get the same limit. */
 function checkBuffers(): void {
   if (memoryUsage().arrayBuffers <= memoryMb * 2 ** 20) return;
   exit({ code: 1, error: errorOf(new RangeError(`more than ${memoryMb} MB of buffers`)) });

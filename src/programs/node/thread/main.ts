@@ -1,7 +1,7 @@
 /**
- * The worker thread of one process. Replaces Node's bindings with the simulated machine, then runs the program. This
- * code adds to every process's startup, so patch Node's modules with `beforeLoad` and `whenLoaded`, and do not import
- * them.
+ * The worker thread of one simulated process. Replaces Node's bindings with the simulated machine, then runs the
+ * program. This code adds to every process's startup, so do not import Node's modules: patch them when they load, with
+ * the hooks `beforeLoad` and `whenLoaded`.
  */
 import { installClocks } from './clocks.ts';
 import { runEventLoop } from './event-loop.ts';
@@ -15,18 +15,20 @@ import { emitBeforeExit, exitNaturally, installProcess } from './process.ts';
 import { receiveImage } from './system.ts';
 import { installThreadPool } from './thread-pool.ts';
 import { startTime } from './time.ts';
-import { installUser } from './user.ts';
+import { installUserApi } from './user.ts';
 
 function start(): void {
-  const [, clocks] = receiveImage();
-  startTime(clocks);
+  // Blocks until the simulator sends a process image: the program's file, arguments and environment.
+  const [, clockReadings] = receiveImage();
+  startTime(clockReadings);
   installFiles();
   installNetwork();
   installProcess();
   installClocks();
   installThreadPool();
   installMessaging();
-  installUser();
+  // `tutti/user`, through which a client gets the requests of its simulated user.
+  installUserApi();
   const runProgram = installModules();
   installIsolation();
   runProgram();

@@ -1,4 +1,7 @@
-/** Makes `process` look as on Node's main thread: arguments, environment, standard streams, signals and exit. */
+/**
+ * Makes `process` in a worker thread look as on Node's main thread: arguments, environment, standard streams, signals
+ * and exit. `image` has the main file, arguments, environment and random seed of the simulated process.
+ */
 import { activeHandles, queueTask, subscribe } from './event-loop.ts';
 import {
   BuiltinModule,
@@ -28,7 +31,7 @@ const credentialSetters = ['setuid', 'seteuid', 'setgid', 'setegid', 'setgroups'
 export function installProcess(): void {
   Object.assign(process.env, image.env);
   replace(process, {
-    // Programs use their id to tell copies apart.
+    // Replicas of a program use their pids to tell each other apart.
     pid: 2 + (Math.abs(image.seed) % 32_766),
     ppid: 1,
     title: 'node',
@@ -51,7 +54,7 @@ export function installProcess(): void {
   subscribe('signal', ({ name }) => receiveSignal(name));
 }
 
-function output(fd: number): object {
+function outputStream(fd: number): object {
   const { Writable } = internal<typeof import('node:stream')>('stream');
   // A character may straddle two writes.
   const decoder = new (internal('string_decoder').StringDecoder)();
@@ -73,7 +76,7 @@ function replaceStreams(): void {
   const { Readable } = internal<typeof import('node:stream')>('stream');
   // Like /dev/null.
   const stdin = new Readable({ read: () => queueTask(() => void stdin.push(null)) });
-  replace(process, { stdin: Object.assign(stdin, { fd: 0 }), stdout: output(1), stderr: output(2) });
+  replace(process, { stdin: Object.assign(stdin, { fd: 0 }), stdout: outputStream(1), stderr: outputStream(2) });
 }
 
 function hideThread(): void {

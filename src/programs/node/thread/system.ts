@@ -193,13 +193,14 @@ function readError(thrown: unknown): ThrownError {
     // A failed connection to several addresses has no message of its own.
     message: String(message || errors?.[0]?.message || name),
     stack: String(stack),
+    // `refuse` has already reported the violation.
     isReported: thrown instanceof RefusedCall,
   };
 }
 
 /** Advice that shows the `exec:` line for running this program as a Linux process. */
 export function execAdvice(): string {
-  const command = `node ${/\.[cm]?tsx?$/.test(image.file) ? '--import tsx ' : ''}${image.fileFromExec}`;
+  const command = `node ${/\.[cm]?tsx?$/.test(image.file) ? '--import tsx ' : ''}${image.fileInExecAdvice}`;
   return `on Linux, \`exec: ${command}\` in place of \`run\` allows it`;
 }
 

@@ -8,7 +8,7 @@ import { errorOf, systemNoReply } from './system.ts';
 
 type Listener = (request: object) => unknown;
 
-export function installUser(): void {
+export function installUserApi(): void {
   const listeners = new Map<string, readonly Listener[]>();
   const simulation = {
     listen(kind: string, listener: Listener) {

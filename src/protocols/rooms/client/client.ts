@@ -29,7 +29,7 @@ export interface ClientOptions {
   readonly rooms: readonly RoomId[];
   /** Whether the client stores delivered messages on disk. */
   readonly isDurable: boolean;
-  /** For a client without a disk: the positions that its application has already delivered. */
+  /** For a client without a disk: the last position (sequence number) that it has delivered in each room. */
   readonly cursors?: readonly Cursor[];
 }
 
@@ -173,7 +173,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
         if (packet.nonce === this.#nonce) this.#outboxes?.get(packet.room)?.onSessionStatus(packet);
         break;
       case 'typing':
-        if (this.#connection.isCurrent(packet)) this.#host.observe.sometimes('typing-shown');
+        if (this.#connection.isSentSinceAccept(packet)) this.#host.observe.sometimes('typing-shown');
         break;
       case 'presenceResponse':
         if (this.#connection.isCurrentConnection(packet)) this.#host.observe.sometimes('presence-shown');
@@ -226,11 +226,11 @@ export class Client implements Process<Packet>, ConnectionOwner {
   #addRequest(request: Request): void {
     const { room } = request;
     const outbox = this.#outboxOf(room);
-    const head = this.#rooms.headOf(room);
+    const position = this.#rooms.lastKnownPosition(room);
     // A session expires after `settings.sessions` requests of other clients.
-    const isIdle = outbox !== undefined && head - outbox.lastUsedAt >= this.#options.settings.sessions;
+    const isIdle = outbox !== undefined && position - outbox.positionAtLastRequest >= this.#options.settings.sessions;
     if (isIdle || !this.#rooms.isFollowing(room)) outbox?.renewSession();
-    outbox?.add(request, head);
+    outbox?.add(request, position);
   }
 
   #reportOutcome(request: Request, outcome: Outcome, reason?: string): void {

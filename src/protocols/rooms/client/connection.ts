@@ -79,13 +79,13 @@ export class ClientConnection {
 
   /** Whether the packet of messages is for this connection. If so, it also counts as an answer of the gateway. */
   accepts(page: PacketOf<'page'>): boolean {
-    const isAccepted = this.isCurrent(page);
+    const isAccepted = this.isSentSinceAccept(page);
     if (isAccepted) this.onGatewayHeard();
     return isAccepted;
   }
 
   /** Whether a packet for all members of a room was sent after this connection was accepted. */
-  isCurrent({ gatewayId, connectionEpoch }: GatewayEpoch): boolean {
+  isSentSinceAccept({ gatewayId, connectionEpoch }: GatewayEpoch): boolean {
     return this.#isUp && gatewayId === this.#gatewayId && connectionEpoch >= this.#connectionEpoch;
   }
 

@@ -35,7 +35,7 @@ interface PendingRequest {
 export class Outbox {
   isRoomDeleted = false;
   /** The newest position of the room that the client knew at its last request. */
-  lastUsedAt = 0;
+  positionAtLastRequest = 0;
   readonly #options: OutboxOptions;
   /** Numbered from `#first`, oldest first. */
   readonly #pending: PendingRequest[] = [];
@@ -79,7 +79,7 @@ export class Outbox {
   /** `floor`: a position that the room has reached. */
   add(request: Request, floor: number): void {
     this.#pending.push({ request, floor });
-    this.lastUsedAt = floor;
+    this.positionAtLastRequest = floor;
     if (this.#session === 0 ? this.#pending.length === 1 : this.#canSendMore) this.send();
   }
 

@@ -91,7 +91,7 @@ export class ClientRooms {
   }
 
   /** A position that the room has reached. */
-  headOf(room: RoomId): number {
+  lastKnownPosition(room: RoomId): number {
     return this.#rooms.get(room)?.head ?? 0;
   }
 
@@ -192,22 +192,22 @@ export class ClientRooms {
   #take(room: RoomCursor, items: readonly Message[]): void {
     if (items.length === 0) return;
     const before = room.received;
-    const taken = this.#rules.cursorAfterPage(before + items.length, room.head);
-    room.received = taken;
-    if (this.#store === undefined) this.#report(room, before, items, taken);
+    const cursorAfter = this.#rules.cursorAfterPage(before + items.length, room.head);
+    room.received = cursorAfter;
+    if (this.#store === undefined) this.#report(room, before, items, cursorAfter);
     else {
       const { room: name, joinNumber } = room;
       const kept = items.map(({ bytes }, nth) => ({ room: name, joinNumber, position: before + nth + 1, bytes }));
-      this.#store.append(kept, () => this.#report(room, before, items, taken));
+      this.#store.append(kept, () => this.#report(room, before, items, cursorAfter));
     }
   }
 
   /** Reports messages as delivered. The first has position `before + 1`. */
-  #report(room: RoomCursor, before: number, items: readonly Message[], taken: number): void {
+  #report(room: RoomCursor, before: number, items: readonly Message[], cursorAfter: number): void {
     for (let nth = 0; nth < items.length; nth++) {
       this.#observe.delivered(room.room, before + nth + 1, items[nth]!);
     }
-    room.delivered = taken;
+    room.delivered = cursorAfter;
     if (room.delivered - room.reported >= this.#window / 2)
       this.#connection.acknowledge(this.#reportedCursor(room), false);
   }

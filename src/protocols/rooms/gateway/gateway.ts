@@ -151,6 +151,7 @@ export class Gateway implements Process<Packet> {
     const { connection, isNew } = this.#clients.connect(client, packet) ?? {};
     if (connection === undefined) return;
     const { nonce, connectionNumber, rooms } = connection;
+    // `connectionEpoch` counts accepted connections, so that a client can ignore packets for its earlier ones.
     const { gatewayId, connectionEpoch } = this.#clients;
     this.#host.send(client, { kind: 'helloResponse', nonce, connectionNumber, gatewayId, connectionEpoch });
     if (isNew) for (const shard of this.#shards) shard.lookUpMemberships(connection);
@@ -202,10 +203,13 @@ export class Gateway implements Process<Packet> {
         if (connection.hasUnreportedProgress(room)) this.#sendProgress(connection, room);
     }
     this.#applyEffects(shard, this.#rules.effectsSince(effectsSinceLookup));
-    for (const room of changedRooms) room.advance();
+    for (const room of changedRooms) room.sendPages();
   }
 
-  /** Records a client's membership in a room of this shard. Returns the room if the client is a member. */
+  /**
+   * Records a client's membership in a room of this shard. Returns the room if the client is a member. `head` is the
+   * position (sequence number) of the room's newest message.
+   */
   #addMembership(
     shard: GatewayShard,
     connection: Connection,
@@ -236,7 +240,7 @@ export class Gateway implements Process<Packet> {
       const room = this.#rooms.get(name);
       if (room !== undefined) rooms.add(room);
     }
-    for (const room of rooms) room.advance();
+    for (const room of rooms) room.sendPages();
     for (const { room, sender } of effects) {
       const connection = sender && this.#clients.get(sender.client);
       if (connection?.hasUnreportedProgress(room)) this.#sendProgress(connection, room);
@@ -373,7 +377,7 @@ export class GatewaySignals {
     return true;
   }
 
-  /** Starts a new window if the last one is over. */
+  /** Starts a new window if the last one is over. A window lasts as long as a client's keep-alive interval. */
   #renewWindow(): void {
     const { host, settings } = this.#options;
     const nowUs = host.monotonicUs();

@@ -1,9 +1,9 @@
 /**
- * A room at a gateway: its newest messages, and the members connected here. Each member has one cursor, for catching up
- * and for live messages alike. The gateway sends pages (runs of consecutive messages) from there, at most a window
- * ahead of what the client has acknowledged. A slow client misses nothing and delays nobody. Messages that the gateway
- * does not have are fetched from a replica, once for all members. `observe.sometimes` marks rare paths, to measure test
- * coverage.
+ * A room at a gateway (a server between clients and replicas): its newest messages, and the members connected here.
+ * Each member has one cursor, for catching up and for live messages alike. The gateway sends pages (runs of consecutive
+ * messages) from there, at most a window ahead of what the client has acknowledged. A slow client misses nothing and
+ * delays nobody. Messages that the gateway does not have are fetched from a replica, once for all members.
+ * `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import { messageOf } from '../../../bytes/index.ts';
 import type { Host, Message, NodeId, RoomId } from '../../../contract/index.ts';
@@ -42,7 +42,10 @@ export interface GatewayRoomOptions {
   /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   readonly room: RoomId;
-  /** Put on each page, so that a client can tell pages for its earlier connections. */
+  /**
+   * The id of the gateway's process, and the number of connections that it has accepted (`connectionEpoch`). Each page
+   * carries both, so that a client can ignore pages for its earlier connections.
+   */
   readonly gatewayEpoch: GatewayEpoch;
   readonly requestPage: (packet: PacketOf<'fetch'>) => void;
 }
@@ -98,7 +101,7 @@ export class GatewayRoom {
     }
   }
 
-  /** Forgets the room, but keeps the cursors of its members for when it is looked up again. */
+  /** Forgets the room, but keeps the cursors of its members in case the gateway opens the room again. */
   close(): void {
     const { room } = this.#options;
     for (const { acknowledged: position, connection, joinNumber } of this.#subscribers.values()) {
@@ -150,7 +153,7 @@ export class GatewayRoom {
     if (subscriber?.joinNumber !== joinNumber) return;
     advanceCursor(subscriber, cursor);
     if (isIncomplete) subscriber.sent = subscriber.acknowledged;
-    this.#advance(subscriber);
+    this.#sendPagesTo(subscriber);
   }
 
   /**
@@ -163,7 +166,7 @@ export class GatewayRoom {
     const cursor = reportedCursor(this.#options.room, connection);
     if (cursor?.joinNumber === subscriber.joinNumber) advanceCursor(subscriber, cursor.position);
     if (subscriber.acknowledged < subscriber.sentAtHello) subscriber.sent = subscriber.acknowledged;
-    this.#advance(subscriber);
+    this.#sendPagesTo(subscriber);
     subscriber.sentAtHello = subscriber.sent;
   }
 
@@ -178,15 +181,15 @@ export class GatewayRoom {
     this.#options.host.observe.sometimes('page-fetched');
     if (items.length > 0)
       this.#fetchedPages = [...this.#fetchedPages.slice(1 - maxFetchedPages), { from, items: items.map(messageOf) }];
-    this.advance();
+    this.sendPages();
   }
 
   /** Sends each member its next pages. */
-  advance(): void {
-    for (const subscriber of this.#subscribers.values()) this.#advance(subscriber);
+  sendPages(): void {
+    for (const subscriber of this.#subscribers.values()) this.#sendPagesTo(subscriber);
   }
 
-  #advance(subscriber: Subscriber): void {
+  #sendPagesTo(subscriber: Subscriber): void {
     const { host, settings, room, rules } = this.#options;
     const { page, window } = settings;
     while (subscriber.sent < this.#head) {
@@ -194,6 +197,7 @@ export class GatewayRoom {
       const inFlight = from - 1 - Math.max(subscriber.acknowledged, this.#oldest - 1);
       const limit = Math.min(page, window - inFlight, this.#head + 1 - from);
       if (limit <= 0) {
+        // The window is full. A correct `resumePoint` returns `acknowledged`, so no message is skipped.
         advanceCursor(subscriber, rules.resumePoint(subscriber.acknowledged, this.#head));
         return;
       }
@@ -203,6 +207,7 @@ export class GatewayRoom {
         return;
       }
       subscriber.sent = from + packet.page.items.length - 1;
+      // The page says which of the client's requests are committed (its progress). Mark that as reported.
       subscriber.connection.takeProgress(room);
       host.send(subscriber.connection.client, packet);
     }
@@ -263,6 +268,7 @@ export class GatewayRoom {
   }
 }
 
+/** The cursor that the client sent in its last hello. */
 function reportedCursor(room: RoomId, { cursors }: Connection): Cursor | undefined {
   return cursors.find((cursor) => cursor.room === room);
 }

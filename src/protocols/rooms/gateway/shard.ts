@@ -1,8 +1,9 @@
 /**
- * A gateway's view of one shard: its leader, and the newest effects (changes that committed entries made to rooms). The
- * gateway subscribes at the leader periodically; if the leader is silent, at all replicas. When a client connects, the
- * gateway looks up its memberships, and from then on follows the effects. Lookup and effects both carry a log index, so
- * a client that has left never sees later messages. `observe.sometimes` marks rare paths, to measure test coverage.
+ * A gateway (a server that clients connect to) has this view of each shard (a Raft group that stores some rooms): its
+ * leader, and the newest effects (changes that committed entries made to rooms). The gateway subscribes at the leader
+ * periodically; if the leader is silent, at all replicas. When a client connects, the gateway looks up the rooms that
+ * it is a member of, and from then on follows the effects. Lookup and effects both carry a log index, so a client that
+ * has left never sees later messages. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
@@ -13,7 +14,7 @@ import type { ClientProcess, Packet, PacketOf } from '../wire/packets.ts';
 
 /** The leader is considered silent after this many unanswered subscriptions. */
 const maxUnanswered = 1;
-/** While effects arrive, the gateway renews its subscription only after this many heartbeats. */
+/** While effects arrive, the gateway renews its subscription only after this many heartbeats (calls of `#tick`). */
 const subscribeHeartbeats = 4;
 /** Clients that connect within this time are looked up together. */
 const lookupDelayUs = 2_000;
@@ -27,6 +28,7 @@ export interface ShardOptions {
 export class GatewayShard {
   readonly #host: Host<Packet>;
   readonly #options: ShardOptions;
+  /** Its `through` is the log index up to which the effects are known. */
   readonly #recentEffects: RecentEffects;
   #isSubscribed = false;
   /** Clients whose memberships are not known yet. A `nonce` identifies the client's process. */
@@ -41,7 +43,7 @@ export class GatewayShard {
   #hadEffects = false;
   /** Heartbeats since the last subscription. */
   #heartbeats = 0;
-  /** At most one extra subscription per heartbeat. */
+  /** Whether it has subscribed without waiting for the next heartbeat. It does so at most once per heartbeat. */
   #hasSubscribedEarly = false;
   #isLookupScheduled = false;
 
@@ -68,7 +70,8 @@ export class GatewayShard {
   }
 
   /**
-   * Returns the new effects. Undefined if some are missing: then the memberships of all clients have to be
+   * The packet has the effects of the log indexes above `after`, up to `through`. `isReset`: earlier ones are not
+   * available. Returns the new effects. Undefined if some are missing: then the memberships of all clients have to be
    * looked up again.
    */
   addEffects(
@@ -169,8 +172,8 @@ interface Route {
 }
 
 /**
- * Maps rooms to shards. A room starts on the shard given by its name. After moves, the report with the highest `epoch`
- * counts, from any shard.
+ * Maps rooms to shards. A room starts on the shard given by a hash of its name. After moves, the route with the
+ * highest `epoch` counts, whichever shard announces it.
  */
 export class RoutingTable {
   readonly #shards: readonly GatewayShard[];

@@ -19,7 +19,8 @@ export class Admission {
 
   openSession(gateway: NodeId, { client, nonce, room, previousSession }: PacketOf<'openSession'>): void {
     const { queries, host, state } = this.#replica;
-    if (queries.redirect(gateway, room) || queries.reportDeleted(gateway, { client, nonce, room, session: 0 })) return;
+    if (queries.redirectIfMoved(gateway, room)) return;
+    if (queries.reportDeleted(gateway, { client, nonce, room, session: 0 })) return;
     const hostedRoom = state.rooms.get(room);
     if (hostedRoom === undefined && !state.migrations.movingIn.has(room))
       host.send(gateway, { kind: 'roomNotFound', client, nonce, room });
@@ -36,7 +37,7 @@ export class Admission {
   /** Creates or deletes a room. */
   ensureRoom(gateway: NodeId, { room, exists }: PacketOf<'ensureRoom'>): void {
     const { queries, host, state } = this.#replica;
-    if (queries.redirect(gateway, room)) return;
+    if (queries.redirectIfMoved(gateway, room)) return;
     if (state.rooms.has(room) === exists || state.deletedRooms.has(room)) {
       host.send(gateway, { kind: 'ensureRoomResponse', room, exists });
       return;
@@ -51,23 +52,25 @@ export class Admission {
   submit(gateway: NodeId, packet: PacketOf<'submit'>): void {
     const { client, nonce, room, session, first, requests } = packet;
     const { queries, host, options, state } = this.#replica;
-    if (queries.redirect(gateway, room) || queries.reportDeleted(gateway, { client, nonce, room, session })) return;
+    if (queries.redirectIfMoved(gateway, room)) return;
+    if (queries.reportDeleted(gateway, { client, nonce, room, session })) return;
     if (state.rooms.get(room)?.targetShard !== undefined) return;
-    const known = state.rooms.get(room)?.sessions.find(client, nonce);
-    if (known?.number !== session) {
+    const applied = state.rooms.get(room)?.sessions.find(client, nonce);
+    if (applied?.number !== session) {
       host.send(gateway, { kind: 'unknownSession', client, nonce, room, session });
       return;
     }
+    // `rules` holds the decisions that tests replace with deliberate bugs.
     const { rules } = options;
     const proposed = this.#newestProposed(room, session);
-    const digestAt = (number: number) => (number === known.last ? known.digest : (proposed?.digest ?? 0));
-    const through = rules.committedThrough(known.last, proposed?.number ?? 0);
+    const digestAt = (number: number) => (number === applied.last ? applied.digest : (proposed?.digest ?? 0));
+    const through = rules.committedThrough(applied.last, proposed?.number ?? 0);
     if (through >= first) {
       // The session's requests are committed up to `through`, and its messages have positions above `floor`.
-      const progress = { room, session, floor: known.floor, through, digest: digestAt(through) };
+      const progress = { room, session, floor: applied.floor, through, digest: digestAt(through) };
       host.send(gateway, { kind: 'submitResponse', client, nonce, progress });
     }
-    let last = rules.lastKnownRequest(known.last, proposed?.number ?? 0);
+    let last = rules.lastKnownRequest(applied.last, proposed?.number ?? 0);
     const digests = runningDigests(packet.digest, requests);
     // A digest is a running hash of the session's requests. A different digest means that the client has lost count, or
     // that another process has used these numbers.

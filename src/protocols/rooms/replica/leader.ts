@@ -2,7 +2,7 @@
  * The leader of a shard for one term (Raft, section 5.3). It appends requests to its log, replicates them in batches,
  * and commits what a majority has on disk. It steps down if it does not hear from a majority for an election timeout
  * (thesis, section 6.2). "Thesis" is Ongaro's dissertation on Raft (2014). `observe.sometimes` marks rare paths, to
- * measure test coverage.
+ * measure test coverage. `rules` are the decisions that safety depends on; a test can replace one to plant a bug.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from '../state/configuration.ts';
@@ -32,6 +32,7 @@ export class Leader implements Role {
   readonly #reads: LeaderReads;
   /** Decides which client requests enter the log. */
   readonly #admission: Admission;
+  /** Moves rooms between shards. */
   readonly #migrations: RoomMigrator;
   readonly #reconfiguration: Reconfiguration;
   readonly #transfer: LeadershipTransfer;
@@ -285,7 +286,7 @@ export class Leader implements Role {
     if (leavesJoint) host.observe.sometimes('voters-changed');
     this.#replica.commitThrough(rules.leaderApplyIndex(index, log.durable));
     this.#subscriptions.publish();
-    this.#migrations.advance();
+    this.#migrations.acknowledgeAppliedParts();
   }
 }
 

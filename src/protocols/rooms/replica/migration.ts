@@ -37,7 +37,7 @@ export class RoomMigrator {
   prepareMove(gateway: NodeId, { room, requestId, targetShard }: PacketOf<'prepareMove'>): void {
     const { queries, host, options, state } = this.#replica;
     const hostedRoom = state.rooms.get(room);
-    if (queries.redirect(gateway, room) || hostedRoom?.targetShard !== undefined) return;
+    if (queries.redirectIfMoved(gateway, room) || hostedRoom?.targetShard !== undefined) return;
     const epoch = targetShard === options.shard ? undefined : hostedRoom?.epoch;
     host.send(gateway, { kind: 'prepareMoveResponse', room, requestId, epoch });
   }
@@ -46,7 +46,7 @@ export class RoomMigrator {
   startMigration(gateway: NodeId, { room, epoch, targetShard }: PacketOf<'moveRoom'>): void {
     const { queries, host, state } = this.#replica;
     const hostedRoom = state.rooms.get(room);
-    queries.redirect(gateway, room);
+    queries.redirectIfMoved(gateway, room);
     if (state.migrations.epochOf(room) > epoch) host.send(gateway, { kind: 'moveRoomResponse', room, epoch });
     else if (hostedRoom?.epoch === epoch && hostedRoom.targetShard === undefined)
       this.#propose({ kind: 'startMigration', room, epoch: epoch + 1, targetShard });
@@ -111,7 +111,7 @@ export class RoomMigrator {
   }
 
   /** Tells the source that a part was applied, so it can send the next one before its next heartbeat. */
-  advance(): void {
+  acknowledgeAppliedParts(): void {
     const { migrations } = this.#replica.state;
     for (const [room, { node, epoch, through }] of this.#sources) {
       const movingRoom = migrations.movingIn.get(room)?.room;

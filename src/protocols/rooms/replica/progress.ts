@@ -1,7 +1,8 @@
 /**
  * A leader's view of its followers (`nextIndex` and `matchIndex` in Raft, figure 2), and what it
  * sends them. Entries are pipelined, a few packets ahead of the acknowledgements. After a rejection
- * the leader probes with empty appends until the logs match, then continues from there.
+ * the leader probes with empty appends until the logs match, then continues from there. `log.base` is the last entry
+ * that the snapshot covers. `options.rules` holds the decisions that tests replace with deliberate bugs.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import type { Entry } from '../state/entry.ts';
@@ -101,6 +102,10 @@ export class ProgressTracker {
     return heardUs !== undefined && this.#replica.host.monotonicUs() - heardUs < us;
   }
 
+  /**
+   * The logs match up to `comparedIndex`, and the follower has them on disk up to `index`. If `rejected`, they differ
+   * at `comparedIndex`, and the leader should continue after `index`.
+   */
   onAppendResponse(from: NodeId, { round, rejected, comparedIndex, index }: PacketOf<'appendEntriesResponse'>): void {
     const progress = this.#progress.get(from);
     if (progress === undefined) return;

@@ -55,14 +55,17 @@ export class RoomQueries {
   }
 
   /** If the room has moved away, tells the gateway where to, and returns true. */
-  redirect(gateway: NodeId, room: RoomId): boolean {
+  redirectIfMoved(gateway: NodeId, room: RoomId): boolean {
     const { host, state } = this.#replica;
     const movedAway = state.migrations.movedAway.get(room);
     if (movedAway !== undefined) host.send(gateway, { kind: 'roomMoved', room, ...movedAway });
     return movedAway !== undefined;
   }
 
-  /** If the room is deleted, reports the last applied request of the client's session, and returns true. */
+  /**
+   * If the room is deleted, reports the last applied request of the client's session, and returns true. `digest` is a
+   * running hash of the session's requests up to that one.
+   */
   reportDeleted(
     gateway: NodeId,
     { client, nonce, room, session }: Omit<PacketOf<'roomDeleted'>, 'kind' | 'through' | 'digest'>,
@@ -80,7 +83,7 @@ export class RoomQueries {
    * answered.
    */
   answer(gateway: NodeId, packet: PacketOf<'read' | 'sessionStatus'>): void {
-    if (this.redirect(gateway, packet.room)) return;
+    if (this.redirectIfMoved(gateway, packet.room)) return;
     if (this.#replica.state.rooms.get(packet.room)?.targetShard !== undefined) return;
     if (packet.kind === 'sessionStatus' && this.reportDeleted(gateway, packet)) return;
     if (packet.kind === 'sessionStatus') this.#reportSession(gateway, packet);

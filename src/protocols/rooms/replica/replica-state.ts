@@ -140,13 +140,16 @@ export class ReplicaState {
 
   get #stateOptions(): StateOptions {
     const { settings, retention, rules } = this.options;
+    // A client's session expires after this many requests of others.
     return { rules, retention, sessionUses: settings.sessions };
   }
 
   #stateOf(stateBytes: Uint8Array): State {
     const state = readState(this.#stateOptions, stateBytes);
     if (state === undefined) throw new Error('the snapshot was valid, but its state cannot be read');
-    for (const [name, { head }] of state.rooms) if (head > 0) this.host.observe.restored(name, head);
+    for (const [name, { head: lastPosition }] of state.rooms) {
+      if (lastPosition > 0) this.host.observe.restored(name, lastPosition);
+    }
     return state;
   }
 

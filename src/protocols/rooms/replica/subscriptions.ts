@@ -1,6 +1,6 @@
 /**
- * Gateways that follow a shard. The leader sends them the effects of committed entries (their changes to rooms), in log
- * order.
+ * Gateways (the servers that clients connect to) that follow a shard. The leader sends them the effects of committed
+ * entries (their changes to rooms), in log order.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import type { PacketOf } from '../wire/packets.ts';
@@ -48,6 +48,7 @@ export class Subscriptions {
     const { append: maxPerPacket } = options.settings;
     const effects = after === undefined ? undefined : recentEffects.effectsAfter(after, maxPerPacket);
     if (after === undefined || effects === undefined) {
+      // A reset: the gateway is new or too far behind, and starts over at the newest entry.
       subscription.sent = recentEffects.through;
       const reset = { after: recentEffects.through, through: recentEffects.through, effects: [] };
       host.send(gateway, { kind: 'effects', term: hardState.term, isReset: true, ...reset });

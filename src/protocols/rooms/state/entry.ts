@@ -64,7 +64,7 @@ const migrationBodies = {
   startMigration: { room: text, epoch: u53, targetShard: u32 },
   /** `image` is the room's serialized state without its messages. */
   receiveRoom: { room: text, epoch: u53, image: byteView },
-  /** The message at `position` of the room. */
+  /** The message at `position`, its sequence number in the room. */
   receiveMessage: { room: text, epoch: u53, position: u53, sender: senderFormat, bytes: byteView },
   finishMigration: { room: text, epoch: u53 },
 };

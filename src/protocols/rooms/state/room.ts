@@ -1,14 +1,18 @@
 /**
- * One room's state: message positions, members and client sessions. Messages themselves stay in the log; a room only
- * knows their log indexes. A session numbers the requests of one client process, so that duplicates are recognised
- * (Raft, section 8; Ongaro's thesis, section 6.3).
+ * One room's state: message positions, members and client sessions. A *position* is the sequence number of a message in
+ * its room, from 1. Messages themselves stay in the Raft log; a room only knows their log indexes. A session numbers
+ * the requests of one client process, so that duplicates are recognised (Raft, section 8; Ongaro's thesis, section
+ * 6.3).
  */
 
 import { ByteWriter, continueCrc32c } from '../../../bytes/index.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { type Member, type Request, requestFormat } from './entry.ts';
 
-/** The membership of a client that is in the room from the start: no join, and all messages since position 0. */
+/**
+ * The membership of a client that is in the room from the start: it sent no join `request`, so it has no `joinNumber`,
+ * and it gets all messages after position `since`.
+ */
 export const initialMember: Member = { joinNumber: 0, since: 0, request: '' };
 
 export interface RoomOptions {
@@ -34,6 +38,7 @@ export class Room {
   readonly epoch: number;
   /** The shard that the room is moving to. While set, the room accepts nothing here. */
   targetShard: number | undefined;
+  /** How many joins the room has had. Each join gets the next count as its `joinNumber`. */
   joinCount: number;
   readonly members: Map<NodeId, Member>;
   readonly sessions: Sessions;
@@ -97,7 +102,7 @@ export interface LastRequest {
 
 export interface Session extends LastRequest {
   readonly client: NodeId;
-  /** Names the client's process. */
+  /** Tells this process of the client from its earlier and later ones. */
   readonly nonce: number;
   /** Counts the sessions of the room, from 1. Never reused. */
   readonly number: number;
@@ -107,8 +112,8 @@ export interface Session extends LastRequest {
   usedAt: number;
 }
 
-/** The room remembers up to `endedSessionsFactor * sessionUses` expired sessions. */
-const endedSessionsFactor = 4;
+/** The room remembers up to `expiredSessionsFactor * sessionUses` expired sessions. */
+const expiredSessionsFactor = 4;
 
 export class Sessions {
   readonly #expiryUses: number;
@@ -116,10 +121,10 @@ export class Sessions {
   #uses: number;
   /** Keyed by client and nonce, least recently used first. */
   readonly #sessions = new Map<number, Session>();
-  /** Keyed by session number, oldest first. */
+  /** Expired sessions, keyed by session number, oldest first. */
   readonly #endedSessions: Map<number, LastRequest>;
 
-  /** `sessions` is ordered from least to most recently used. */
+  /** `sessions` is ordered from least to most recently used. `ends` are the expired sessions, by number. */
   constructor(
     expiryUses: number,
     {
@@ -166,8 +171,8 @@ export class Sessions {
   }
 
   /**
-   * Returns the process's session if it is newer than `previousSession`; otherwise opens one. `floor` is the position
-   * of the room's newest message.
+   * Returns the process's session if its number is above `previousSession`, the last one that the process gave up;
+   * otherwise opens one. `floor` is the position of the room's newest message.
    */
   open({ client, nonce }: Pick<Session, 'client' | 'nonce'>, previousSession: number, floor: number): Session {
     const known = this.find(client, nonce);
@@ -193,7 +198,7 @@ export class Sessions {
     this.#sessions.delete(sessionKey(session));
     this.#endedSessions.set(session.number, { last: session.last, digest: session.digest });
     for (const number of this.#endedSessions.keys()) {
-      if (this.#endedSessions.size <= endedSessionsFactor * this.#expiryUses) break;
+      if (this.#endedSessions.size <= expiredSessionsFactor * this.#expiryUses) break;
       this.#endedSessions.delete(number);
     }
   }

@@ -123,7 +123,7 @@ export interface Rules extends DeliveryRules {
   /** The state that a new leader starts with: the one that it built as a follower. */
   initialLeaderState<State>(applied: State, fresh: () => State): State;
   /** Whether an appended entry replaces the one at its index: only if their terms differ (Raft, section 5.3). */
-  conflicts(own: number | undefined, appended: number, isCommitted: boolean): boolean;
+  conflicts(ownTerm: number | undefined, appendedTerm: number, isCommitted: boolean): boolean;
   /** Whether the log may be truncated from `index` on. Committed entries stay (Raft, section 5.4.3). */
   mayTruncate(index: number, commit: number): boolean;
   /** Whether a completed write covers the entry that is now at its index. Another entry may have replaced it. */
@@ -148,7 +148,7 @@ export interface Rules extends DeliveryRules {
    * Whether a read may be answered: after a majority has answered a heartbeat sent since it arrived (thesis,
    * section 6.4).
    */
-  mayAnswerRead(needed: number, confirmed: number): boolean;
+  mayAnswerRead(requiredRound: number, confirmedRound: number): boolean;
   /**
    * Whether a process continues after a disk operation that ended with `error` (Rebello et al. 2020, Can
    * Applications Recover from fsync Failures?).
@@ -169,7 +169,7 @@ export interface Rules extends DeliveryRules {
   /** The index up to which the log matches the leader's after an append that ends at `end`. */
   verifiedThrough(end: number, last: number, followsSnapshot: boolean): number;
   /** Whether to keep the entries after a received snapshot: only if the log has its last entry (Raft, section 7). */
-  keepsSuffix(own: number, term: number): boolean;
+  keepsSuffix(ownTerm: number, snapshotTerm: number): boolean;
 }
 
 export function isMajority(voters: readonly NodeId[], agrees: (voter: NodeId) => boolean): boolean {
@@ -206,7 +206,7 @@ export const correctRules: Rules = {
   followerCommitIndex: (commit, leaderCommit, verified) => Math.max(commit, Math.min(leaderCommit, verified)),
   leaderApplyIndex: (committed) => committed,
   initialLeaderState: (applied) => applied,
-  conflicts: (own, appended) => own !== undefined && own !== appended,
+  conflicts: (ownTerm, appendedTerm) => ownTerm !== undefined && ownTerm !== appendedTerm,
   mayTruncate: (index, commit) => index > commit,
   isSyncCurrent: (writtenTerm, term) => writtenTerm === term,
   knowsCommitIndex: (commitTerm, term) => commitTerm === term,
@@ -214,11 +214,11 @@ export const correctRules: Rules = {
   mayChangeVoters: (isLastCommitted, commitTerm, term) => isLastCommitted && commitTerm === term,
   queuedChange: (voters) => voters,
   continuesChange: (isReached) => !isReached,
-  mayAnswerRead: (needed, confirmed) => confirmed >= needed,
+  mayAnswerRead: (requiredRound, confirmedRound) => confirmedRound >= requiredRound,
   continuesAfter: (error) => error === undefined,
   waitsForFileName: (isNewSegment) => isNewSegment,
   nextBatchOffset: (validEnd) => validEnd,
   isTornTail: (hasLaterBatch) => !hasLaterBatch,
   verifiedThrough: (end) => end,
-  keepsSuffix: (own, term) => own === term,
+  keepsSuffix: (ownTerm, snapshotTerm) => ownTerm === snapshotTerm,
 };

@@ -2,7 +2,9 @@
  * The replicated state machine: the rooms of one shard, and what each log entry does to them. Duplicate requests are
  * recognised here and nowhere else, so all replicas agree on them. A client process (`client` and a random `nonce`)
  * numbers its requests to a room within a session. A room's `epoch` counts its moves between shards.
- * `observe.sometimes` marks rare paths, to measure test coverage.
+ * `observe.sometimes` marks rare paths, to measure test coverage. A *position* numbers the messages of a room from 1;
+ * `head` is the newest, and `oldest` the first that is kept. In a session, `last` is the number of the last applied
+ * request, and `digest` is the hash of all requests up to it.
  */
 import { list, optional, pair, record, text, u32, u53, type ValueOf } from '../../../bytes/format.ts';
 import { ByteReader, ByteWriter, messageOf } from '../../../bytes/index.ts';
@@ -156,6 +158,7 @@ function performRequest(room: Room, index: number, client: NodeId, request: Requ
     return { kind: 'message', position, bytes };
   }
   if (request.kind === 'join') {
+    // `joinNumber` identifies the membership, which begins after position `since`. `request.request` is an id.
     const { joinNumber, since } = members.get(client) ?? { joinNumber: ++room.joinCount, since: head };
     const member = { joinNumber, since, request: request.request };
     members.set(client, member);
@@ -168,6 +171,10 @@ function performRequest(room: Room, index: number, client: NodeId, request: Requ
   return { kind: 'left', joinNumber };
 }
 
+/**
+ * `opened` counts the sessions so far. `uses` counts their openings and requests, and is the clock of `usedAt`: a
+ * session expires `sessionUses` ticks after its last use. `ends` has the expired sessions, by number.
+ */
 const sessionsFormat = record({
   opened: u53,
   uses: u53,
@@ -317,6 +324,7 @@ class RoomMigrations {
         };
       case 'receiveRoom': {
         if (this.movingIn.get(name)?.room.epoch === epoch || this.epochOf(name) >= epoch) return undefined;
+        // `image` is the result of `writeMigratingRoom`.
         const movingRoom = this.#readRoom(body.image, epoch);
         if (movingRoom !== undefined) this.movingIn.set(name, movingRoom);
         return this.#completeMigration(index, name, observe);
@@ -343,6 +351,7 @@ class RoomMigrations {
     this.movingIn.delete(name);
     this.movedAway.delete(name);
     this.#rooms.set(name, room);
+    // Reports that this replica has all positions up to `head`, although it did not apply them one by one.
     if (head > 0) observe.restored(name, head);
     observe.roomArrived(name, room.epoch);
     return { index, room: name, sender: undefined, change: { kind: 'movedIn', epoch: room.epoch } };

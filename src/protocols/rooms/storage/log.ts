@@ -1,7 +1,7 @@
 /**
  * The log of one replica: a snapshot, and the entries after it. Recent entries are in memory; older
  * ones are read from disk. One batch is written at a time, and entries that arrive meanwhile form
- * the next.
+ * the next. `rules` holds the safety decisions, as functions that a test can replace with buggy ones.
  */
 
 import { storedChecksum } from '../../../bytes/index.ts';
@@ -281,6 +281,7 @@ export class Log {
     return this.#entries[index - this.base.index - 1];
   }
 
+  /** Also finds the entries that the snapshot has `kept`: those whose messages a room still retains. */
   #findEntry(index: number): StoredEntry | undefined {
     return this.#entryAt(index) ?? this.#snapshot.kept.get(index);
   }

@@ -48,6 +48,7 @@ export function initialFiles(): ReadonlyMap<string, Uint8Array> {
   ]);
 }
 
+/** `rules` holds the safety decisions, as functions that a test can replace with buggy ones. */
 export type RecoveryOptions = DiskOptions & Pick<LogOptions, 'segmentBytes' | 'cache' | 'voters'>;
 
 export interface RecoveredReplica {

@@ -1,5 +1,5 @@
 /**
- * Packets as bytes: one frame each. The frame's checksum turns a packet with flipped bits into
+ * Packets of the Raft chat as bytes: one frame each. The frame's checksum turns a packet with flipped bits into
  * garbage, which the receiver drops.
  */
 import { framed } from '../../../bytes/format.ts';
@@ -22,13 +22,16 @@ function packetKey(packet: Packet): string | undefined {
       return `${packet.term}/${packet.index}`;
     case 'snapshotChunk':
       return `${packet.index}@${packet.from}`;
+    // The changes to rooms that this range of log entries makes.
     case 'effects':
       return `${packet.after}-${packet.through}`;
+    // Consecutive messages of a room, from the sequence number `from`. A `fetch` asks a replica for them.
     case 'page':
       return `${packet.page.room}#${packet.page.from}`;
     case 'fetch':
     case 'fetchResponse':
       return `${packet.room}#${packet.from}`;
+    // A client's requests, numbered from `first`.
     case 'submit':
       return `${packet.client}/${packet.room}/${packet.first}+${packet.requests.length}`;
     case 'read':

@@ -81,7 +81,7 @@ describe('a gateway', () => {
     const { host, room, say } = scene([11, 12, 13], { window: 1 });
     for (const position of [1, 2]) {
       room.addMessage(position, makeMessage(`t${position}`, '').bytes);
-      room.advance();
+      room.sendPages();
     }
     room.acknowledge(12, 0, 1, false);
     host.sent.splice(0);

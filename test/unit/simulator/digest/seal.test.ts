@@ -48,7 +48,7 @@ describe('seal', () => {
       expect([...copy]).toEqual([1, 2, 3]);
       expect(Object.isExtensible(copy)).toBe(false);
     }
-    expect(new Sealer().audit(packet)).toBe(digest);
+    expect(new Sealer().rehash(packet)).toBe(digest);
   });
 
   it('adds no visible properties', () => {
@@ -87,7 +87,7 @@ describe('seal', () => {
     expect(second.message).toBe(message);
     expect(second.message.bytes).toBe(bytes);
     expect(third.message.bytes).toBe(bytes);
-    expect(new Sealer().audit(third)).toBe(digest);
+    expect(new Sealer().rehash(third)).toBe(digest);
   });
 
   it('accepts sealed bytes in an object that the user froze', () => {
@@ -283,18 +283,18 @@ describe('a value that is not plain data', () => {
   });
 });
 
-describe('audit', () => {
+describe('rehash', () => {
   it('finds a byte that was written into a sealed packet', () => {
     const sealer = new Sealer();
     const packet = { kind: 'append', entries: [{ message: { bytes: Uint8Array.of(1, 2, 3) } }] };
     const digest = sealer.seal(packet);
     const bytes = packet.entries[0]?.message.bytes as Uint8Array;
-    expect(sealer.audit(packet)).toBe(digest);
+    expect(sealer.rehash(packet)).toBe(digest);
     bytes[2] = 4;
-    expect(sealer.audit(packet)).not.toBe(digest);
+    expect(sealer.rehash(packet)).not.toBe(digest);
     expect(sealer.seal(packet)).toBe(digest);
     bytes[2] = 3;
-    expect(sealer.audit(packet)).toBe(digest);
+    expect(sealer.rehash(packet)).toBe(digest);
   });
 
   it.each<[string, (live: { term: number }) => object]>([
@@ -313,7 +313,7 @@ describe('audit', () => {
     const packet = { kind: 'state', body: bodyOf(live) };
     const digest = sealer.seal(packet);
     live.term = 2;
-    expect(sealer.audit(packet)).not.toBe(digest);
+    expect(sealer.rehash(packet)).not.toBe(digest);
   });
 
   it('ends on packets that wrap what was sent before, without end', () => {
@@ -323,7 +323,7 @@ describe('audit', () => {
       inner = { inner };
       const packet = { kind: 'append', inner };
       const digest = sealer.seal(packet);
-      if (n % 5000 === 0 || n === 19_999) expect(sealer.audit(packet)).toBe(digest);
+      if (n % 5000 === 0 || n === 19_999) expect(sealer.rehash(packet)).toBe(digest);
     }
   });
 });

@@ -4,7 +4,7 @@ import { bytes, losing, text } from '../fake-disk-context.ts';
 
 const file = (content: string) => new DiskFile(4, bytes(content));
 const cached = (it: DiskFile) => text(it.read(0, it.size));
-const durable = (it: DiskFile) => text(it.reportedContent().bytes);
+const durable = (it: DiskFile) => text(it.uncorruptedContent().bytes);
 
 describe('DiskFile: syncs', () => {
   it('brings to the platter what the cache held when the sync was issued', () => {

@@ -12,7 +12,7 @@ describe('TimingWheel', () => {
     const wheel = new TimingWheel();
     for (const at of [5, 5_000, 5_000, 6_024]) wheel.push(at, at, 0);
     const more: boolean[] = [];
-    while (wheel.pop()) more.push(wheel.hasMoreNow);
+    while (wheel.pop()) more.push(wheel.hasMoreEventsNow);
     expect(more).toEqual([false, true, false, false]);
   });
 

@@ -5,7 +5,7 @@ const publishType = 3;
 const continuationBit = 0x80;
 const maxShortBodyBytes = 8;
 
-/** Returns undefined if the body is invalid for the packet type. */
+/** Describes a body, given as one character per byte. Returns undefined if it is invalid for the packet type. */
 type BodyReader = (body: string) => string | undefined;
 
 const empty: BodyReader = (body) => (body.length <= 2 ? '' : undefined);

@@ -1,7 +1,7 @@
 /** The Redis serialization protocol, versions 2 and 3: https://redis.io/docs/latest/develop/reference/protocol-spec */
 import { type Decoded, type Decoder, shorten, textOrSize } from './decoder.ts';
 
-/** Scripts and their hashes would hide the arguments after them. */
+/** A word is one bulk string. Lua scripts and their hashes are long, and would hide the arguments after them. */
 const maxWordCharacters = 32;
 const maxDepth = 8;
 const simpleValue = /^(?:[+-]([A-Z][ -~]*)|[:,(](-?[\d.]+)|#([tf])|_|[$*]-1)\r\n/;
@@ -21,6 +21,7 @@ function readValue(bytes: string, depth: number): Decoded | undefined {
   if (head === undefined || depth > maxDepth) return undefined;
   const size = Number(digits);
   if ('$=!'.includes(type)) {
+    // Binary data is shown as its size, `<12 bytes>`, which gets no quotes.
     const word = shorten(textOrSize(bytes.slice(head.length, head.length + size)), maxWordCharacters);
     return { text: /^$|^[^<].* /.test(word) ? `"${word}"` : word, length: head.length + size + '\r\n'.length };
   }

@@ -12,6 +12,7 @@ type CopyOptions = [
   overwrites: boolean,
   followsLinks: boolean,
   failsIfExists: boolean,
+  /** Node's `verbatimSymlinks`: relative targets are not resolved. */
   keepsLinkText: boolean,
   keepsTimes: boolean,
 ];
@@ -38,9 +39,9 @@ function* checkPaths(from: string, to: string, followsLinks: boolean, isRecursiv
   yield* mkdir(posix.dirname(to), 0o777, true);
 }
 
-function* replaceFile(from: Path, to: Path, options: number, keepsTimes: boolean): FsCoroutine {
+function* replaceFile(from: Path, to: Path, copyFileFlags: number, keepsTimes: boolean): FsCoroutine {
   if (kindOf(to, false) !== undefined) yield* remove('unlink', to);
-  yield* copyFile(from, to, options);
+  yield* copyFile(from, to, copyFileFlags);
   const { atimeUs, mtimeUs } = orThrow(statusOf(from, true), 'stat', from);
   if (keepsTimes) yield* setAttributes('utime', to, { atimeUs, mtimeUs });
 }

@@ -5,7 +5,7 @@ import { type Answer, type FileStatus, openFlags } from '../../../machine/files/
 import type { SourceNode } from '../../../machine/files/source-tree.ts';
 import { binding, internal, system, systemNoReply } from '../system.ts';
 import { absolute, applyUmask } from './paths.ts';
-import { findIfUnchanged, sourceTree, whileChanging } from './source.ts';
+import { findIfUnchanged, sourceTree, whilePathsMayChange } from './source.ts';
 import { awaitDisk, type Call, type FsCoroutine, orThrow, type Path, runNow } from './work.ts';
 
 /** Node itself uses the lower numbers. */
@@ -34,7 +34,7 @@ const tables = [machineFiles, sourceFiles, devices];
  */
 export function* mutatingCall<Value>(call: () => Answer<Value>): FsCoroutine<Value | Failure> {
   for (const fd of sourceFiles.keys()) machineFile(fd);
-  return yield* whileChanging(awaitDisk(call()));
+  return yield* whilePathsMayChange(awaitDisk(call()));
 }
 
 /** The machine's open file for a descriptor. An unknown descriptor gives -1, for which the machine returns EBADF. */

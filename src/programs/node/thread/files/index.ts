@@ -5,11 +5,11 @@ import { close, linuxFlags, open } from './descriptors.ts';
 import { directoryOperations, opendir } from './directories.ts';
 import { FileHandle } from './file-handle.ts';
 import { validDescriptor, validMode } from './formats.ts';
-import { jobs, rebindJobs } from './jobs.ts';
+import { jobClasses, rebindJobClasses } from './jobs.ts';
 import { metadataByDescriptor, metadataByPath } from './metadata.ts';
 import { installNativeReaders } from './native-readers.ts';
 import { installWorkingDirectory } from './paths.ts';
-import { copyFile, readFile, transfers, writeFile } from './transfers.ts';
+import { copyFile, readFile, readWriteOperations, writeFile } from './transfers.ts';
 import { installWatchers } from './watchers.ts';
 import { asBindingFunction, installDiskCompletions, type Operation, withoutDisk } from './work.ts';
 
@@ -32,10 +32,14 @@ const byPath: Operations = {
   copyFile: (from, to, mode) => copyFile(from, to, validMode(mode)),
 };
 
-const byDescriptor: Operations = { ...metadataByDescriptor, ...transfers, close: (fd) => withoutDisk(() => close(fd)) };
+const byDescriptor: Operations = {
+  ...metadataByDescriptor,
+  ...readWriteOperations,
+  close: (fd) => withoutDisk(() => close(fd)),
+};
 
 const { FSReqCallback, StatWatcher } = binding('fs');
-const classes: Readonly<Record<string, unknown>> = { FSReqCallback, StatWatcher, FileHandle, ...jobs };
+const classes: Readonly<Record<string, unknown>> = { FSReqCallback, StatWatcher, FileHandle, ...jobClasses };
 
 function replacementOf(name: string): unknown {
   const onDescriptor = byDescriptor[name];
@@ -54,7 +58,7 @@ export function installFiles(): void {
     replace(owner, Object.fromEntries(names.map((name) => [name, replacementOf(name)])));
   }
   installNativeReaders();
-  rebindJobs();
+  rebindJobClasses();
   installDiskCompletions();
   installWatchers();
   installWorkingDirectory();

@@ -1,35 +1,39 @@
-/** Node 26 reads, writes and copies whole files in a single job of the thread pool. */
+/**
+ * Node 26 reads, writes and copies whole files in a single job of the thread pool. This file replaces the job classes
+ * of the native `fs` binding.
+ */
 import { binding, type Internal, internal, replace } from '../system.ts';
 import { copyDirectory } from './copies.ts';
 import { bytesOf } from './formats.ts';
 import { readFile, writeFile } from './transfers.ts';
 import { type Operation, runInPool } from './work.ts';
 
-/** `more` follows the value in the arguments of `ondone`. */
-function jobClass(name: string, operation: Operation, ...more: unknown[]) {
+/** `operation` does the simulated file I/O. Node sets `ondone`, which gets the error, the value and `extraResults`. */
+function jobClass(name: string, operation: Operation, ...extraResults: unknown[]) {
   return class {
     readonly run: () => void;
     ondone: Internal;
 
     constructor(...args: unknown[]) {
-      this.run = () => runInPool(name, operation(...args), (...outcome) => this.ondone(...outcome, ...more));
+      this.run = () => runInPool(name, operation(...args), (...outcome) => this.ondone(...outcome, ...extraResults));
     }
   };
 }
 
 const noDescriptor = -1;
 
-export const jobs = {
+export const jobClasses = {
   ReadFileJob: jobClass('readFile', readFile, noDescriptor),
   WriteFileJob: jobClass('writeFile', (path, flags, mode, data) => writeFile(path, bytesOf(data), flags, mode)),
   CpDirJob: jobClass('cp', copyDirectory),
 };
 
 /**
- * `node:fs` has copied two of the real classes, whose instances hide their arguments. A second instance of the module
- * sees the replacements, and supplies `readFile` and `writeFile`. Call this after the binding is replaced.
+ * `node:fs` keeps references to the native `ReadFileJob` and `WriteFileJob`, whose instances hide their arguments. A
+ * second instance of the module sees the replacements, and supplies `readFile` and `writeFile`. Call this after the
+ * binding is replaced.
  */
-export function rebindJobs(): void {
+export function rebindJobClasses(): void {
   if (binding('fs').ReadFileJob === undefined) return;
   const { BuiltinModule } = internal('internal/bootstrap/realm');
   const { readFile, writeFile } = new BuiltinModule('fs').compileForInternalLoader();

@@ -1,4 +1,7 @@
-/** The working directory, and lookups of paths. The working directory is a path, so it does not follow a rename. */
+/**
+ * The working directory, and lookups of paths. The working directory is a path, so it does not follow a rename. A path
+ * that is unchanged since the machine started is looked up in the user's project (`sourceTree`), with no system call.
+ */
 
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry, FileStatus } from '../../../machine/files/calls.ts';

@@ -81,7 +81,7 @@ export function invalidateChangedPaths(): void {
   isStale = true;
 }
 
-export function* whileChanging<Value>(work: FsCoroutine<Value>): FsCoroutine<Value> {
+export function* whilePathsMayChange<Value>(work: FsCoroutine<Value>): FsCoroutine<Value> {
   changesInFlight++;
   const result = yield* work;
   changesInFlight--;

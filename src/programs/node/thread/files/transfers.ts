@@ -1,4 +1,7 @@
-/** The functions of the `fs` binding that move bytes. */
+/**
+ * The functions of the `fs` binding that move bytes. Each is an `FsCoroutine`: a generator that yields while it waits
+ * for the simulated disk.
+ */
 
 import { isFailure } from '../../../machine/failure.ts';
 import { openFlags } from '../../../machine/files/calls.ts';
@@ -31,7 +34,7 @@ function* sync(fd: number, syscall: string): FsCoroutine {
 }
 
 /** The first argument of each function is a file descriptor. */
-export const transfers = {
+export const readWriteOperations = {
   read: (fd: number, view: ArrayBufferView, offset: number, length: number, position: unknown) =>
     readBuffers(fd, [partOf(view, offset, length)], position),
   readBuffers,
@@ -70,15 +73,15 @@ export function* writeFile(file: Path | number, bytes: Uint8Array, flags: number
 }
 
 export function* copyFile(from: Path, to: Path, options: number): FsCoroutine {
-  const call: Call = ['copyfile', from, to];
-  yield* closeAfter(yield* open(from, 0, 0, call), function* (source) {
+  const errorContext: Call = ['copyfile', from, to];
+  yield* closeAfter(yield* open(from, 0, 0, errorContext), function* (source) {
     const { kind, mode, ino } = fstat(source);
     const existing = statusOf(to, true);
     if (!(options & COPYFILE_EXCL) && !isFailure(existing) && existing.ino === ino) return;
-    if (kind === 'directory') orThrow({ errno: 'EISDIR' }, ...call);
-    if (options & COPYFILE_FICLONE_FORCE) orThrow({ errno: 'ENOTSUP' }, ...call);
+    if (kind === 'directory') orThrow({ errno: 'EISDIR' }, ...errorContext);
+    if (options & COPYFILE_FICLONE_FORCE) orThrow({ errno: 'ENOTSUP' }, ...errorContext);
     const flags = O_WRONLY | O_CREAT | (options & COPYFILE_EXCL ? O_EXCL : O_TRUNC);
-    yield* closeAfter(yield* open(to, flags, mode, call), function* (copy) {
+    yield* closeAfter(yield* open(to, flags, mode, errorContext), function* (copy) {
       system.files.setAttributes(machineFile(copy), { mode });
       while ((yield* write(copy, yield* read(source, chunkBytes))) === chunkBytes);
     });

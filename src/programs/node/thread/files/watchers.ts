@@ -1,6 +1,6 @@
 /**
  * The handles of `fs.watch` and `fs.watchFile`. Node has copied their classes before the thread starts, so only their
- * methods are replaced. The real handles never start.
+ * methods are replaced. The real handles never start. `system` makes system calls on the simulated machine.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { posix } from 'node:path';

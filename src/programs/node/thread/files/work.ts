@@ -6,7 +6,11 @@ import { keepAlive, queueWork, subscribe, withContext } from '../event-loop.ts';
 import { binding, type Internal, internal } from '../system.ts';
 import { blockUntil } from '../time.ts';
 
-/** Yields the system calls that wait for the disk, and gets their results. */
+/**
+ * Yields the system calls that wait for the disk, and gets their results. A system call's `Answer` is a value, a
+ * `Failure` with an errno, or `Pending`: then a `file-answer` event with the same id (`pending`) brings the result
+ * later.
+ */
 export type FsCoroutine<Value = void> = Generator<Pending, Value, unknown>;
 
 export type Path = string | Uint8Array;
@@ -16,6 +20,7 @@ export type Call = readonly [syscall: string, path?: Path, dest?: Path];
 
 type FileAnswer = Extract<FileEvent, { readonly type: 'file-answer' }>;
 
+/** The functions that resume coroutines, by the id of the pending call. The process stays alive while there are any. */
 const waiting = new Map<number, (result: unknown) => void>();
 
 export function installDiskCompletions(): void {
@@ -77,7 +82,10 @@ export function runNow<Value>(work: FsCoroutine<Value>): Value {
   return step.value;
 }
 
-/** The work starts after a seeded delay, so concurrent calls reach the kernel in any order. */
+/**
+ * Stands in for libuv's thread pool. The work starts after a delay drawn from the seed, so concurrent calls reach the
+ * simulated kernel in any order.
+ */
 export function runInPool<Value>(
   name: string,
   work: FsCoroutine<Value>,

@@ -1,6 +1,7 @@
 /**
  * The built-in modules and native bindings that a program may use: they do no I/O, or they are simulated. Any other,
- * such as one that a later Node adds, loads as usual and refuses every call. This stops accidents, not attacks.
+ * such as one that a later Node adds, loads as usual and refuses every call. This stops accidents, not attacks. To
+ * *refuse* a call is to report a violation, and to throw.
  */
 import { loadBuiltin, resetBuiltin } from '../builtins.ts';
 import { BuiltinModule, binding, execAdvice, type Internal, internal, refuse, replace, whenLoaded } from '../system.ts';
@@ -41,7 +42,7 @@ const remedies: Readonly<Record<string, string>> = {
 
 function adviceFor(moduleName: string): string {
   const remedy = remedies[moduleName] ?? 'turn this feature off in tests';
-  // The advice to use `exec:` would not help: simulated Linux processes have no UDP either.
+  // `execAdvice` suggests running the program as a Linux process (`exec:`). Those have no UDP either.
   return moduleName === 'dgram' ? remedy : `${remedy}; ${execAdvice()}`;
 }
 
@@ -98,6 +99,7 @@ export function restrictBindings(): void {
 export function restrictModules(): void {
   // In a thread this module would throw when it loads.
   const asMainThread = (id: string) => (id === 'internal/worker' ? { ownsProcessState: true } : internal(id));
+  // Its next use evaluates it again, with this `require`.
   resetBuiltin('trace_events', { require: asMainThread, binding });
   for (const id of BuiltinModule.map.keys()) {
     const moduleName = id.startsWith('_') ? id.split('_')[1] : id.split('/')[0];

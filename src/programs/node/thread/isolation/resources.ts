@@ -1,4 +1,7 @@
-/** Fixed resource statistics: one idle CPU, constant memory, and no observable garbage collection. */
+/**
+ * Fixed resource statistics: one idle CPU, constant memory, and no observable garbage collection. `image` has the
+ * settings with which the simulated process starts.
+ */
 import { beforeLoad, binding, type Internal, image, replace, systemNoReply, whenLoaded } from '../system.ts';
 import { monotonicUs, startUs } from '../time.ts';
 import { warnOnUse } from './warnings.ts';
@@ -110,7 +113,7 @@ function replaceHeapStatistics(): void {
     updateHeapStatisticsBuffer: ignore,
     updateHeapCodeStatisticsBuffer: ignore,
     updateHeapSpaceStatisticsBuffer: ignore,
-    // Flags would apply to all threads.
+    // Flags would apply to all threads. The warning is a one-way call to the simulator.
     setFlagsFromString: (flags: string) =>
       systemNoReply.process.warn(`sets ${flags} in V8, which the simulator ignores`),
   });

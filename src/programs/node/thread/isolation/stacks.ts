@@ -17,6 +17,6 @@ export function installStacks(): void {
     const visible = frames.filter((frame) => !frame.getFileName()?.startsWith(ownFolder));
     const stack = prepareStackTraceCallback(global, error, visible);
     if (typeof stack !== 'string') return stack;
-    return withoutNodeNames(visible.some(isCompiled) ? system.modules.mapStack(stack) : stack);
+    return withoutNodeNames(visible.some(isCompiled) ? system.modules.applySourceMaps(stack) : stack);
   });
 }

@@ -1,10 +1,10 @@
 /** Warnings about calls that are not simulated, and whose results differ between runs. */
-import { type Internal, replace, systemNoReply } from '../system.ts';
+import { type Internal as NodeInternal, replace, systemNoReply } from '../system.ts';
 
-type Condition = (args: Internal[]) => boolean;
+type Condition = (args: NodeInternal[]) => boolean;
 
 /** Warns when one of these functions or classes is used. Names that this version of Node lacks are skipped. */
-export function warnOnUse(owner: Internal, names: readonly string[], warning: string, applies?: Condition): void {
+export function warnOnUse(owner: NodeInternal, names: readonly string[], warning: string, applies?: Condition): void {
   const check = (args: unknown[]) => {
     if (applies?.(args) ?? true) systemNoReply.process.warn(warning);
     return args;

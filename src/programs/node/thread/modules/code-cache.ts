@@ -1,4 +1,7 @@
-/** Compiles modules with the code cache of earlier processes of the same program, and leaves a cache for later ones. */
+/**
+ * Compiles modules with V8's code cache from earlier processes of the same program, and leaves a cache for later ones.
+ * A process is a worker thread here. `system` and `systemNoReply` call the simulator's thread, which keeps the caches.
+ */
 import type { CachedCode } from '../../modules/calls.ts';
 import { beforeEachWait, binding, type Internal, internal, system, systemNoReply } from '../system.ts';
 import { keepDefaultExport } from './typescript.ts';
@@ -8,10 +11,13 @@ const { ModuleWrap, setImportModuleDynamicallyCallback } = binding('module_wrap'
 const { crc32 } = binding('zlib');
 const { vm_dynamic_import_default_internal: defaultImport } = binding('symbols');
 const { makeContextifyScript, runScriptInThisContext } = internal('internal/vm');
-// The bundle is tutti's own code in this thread.
+// The bundle is tutti's own code in this thread, and `bundleCode` is its code cache.
 const { script: bundle, code: bundleCode } = internal('worker_threads').workerData;
 
-/** A process saves its code cache after these numbers of events, unless another process already has. */
+/**
+ * A process saves its code cache after it has handled these numbers of events (packets, timers, …), unless another
+ * process already has. A cache records that number as `events`: V8 compiles lazily, so a later save covers more code.
+ */
 const savePoints = [1, 16, 128];
 
 interface CompiledModule {
@@ -26,6 +32,7 @@ const compiled: CompiledModule[] = [];
 export function installCodeCache(): void {
   cache = system.modules.loadCode();
   let events = 0;
+  // The process waits once after each event.
   beforeEachWait(() => {
     if (savePoints.includes(++events)) save(events);
   });

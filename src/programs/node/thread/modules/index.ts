@@ -1,7 +1,7 @@
 /**
  * Node's own loaders for CommonJS and ES modules. The program gets a second instance of them: the first has loaded
  * tutti from the real disk. This one sees the simulated disk, reads synchronously, and finds TypeScript already
- * compiled.
+ * compiled. It also finds the modules that tutti provides without an installation, such as `tutti/user`.
  */
 import { resetBuiltin } from '../builtins.ts';
 import { BuiltinModule, binding, type Internal, image, internal, whenLoaded } from '../system.ts';

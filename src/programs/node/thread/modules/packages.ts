@@ -1,6 +1,7 @@
 /**
  * The parts of module resolution that Node implements in C++, where they would read the real disk. These read the
- * simulated one. They follow `src/node_file.cc` and `src/node_modules.cc`.
+ * simulated one, with a shortcut for project files that are unchanged since the run began. They follow
+ * `src/node_file.cc` and `src/node_modules.cc`.
  */
 import { isFailure } from '../../../machine/failure.ts';
 import { findIfUnchanged } from '../files/source.ts';

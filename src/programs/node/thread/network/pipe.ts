@@ -9,7 +9,7 @@ import { type Request, statusOf, uvError } from './stream-handle.ts';
 const { constants } = binding('pipe_wrap');
 
 export class Pipe extends SocketHandle {
-  #file: string | undefined;
+  #socketFile: string | undefined;
 
   constructor(type: number) {
     super(type === constants.SERVER ? 'PIPESERVERWRAP' : 'PIPEWRAP');
@@ -18,8 +18,9 @@ export class Pipe extends SocketHandle {
   bind(name: string): number {
     const path = pathOf(name);
     const failure = system.sockets.bind(this.ensureSocket('unix'), { path });
+    // `bind` may create a file, so this thread's cached list of the paths that differ from the real disk is stale.
     invalidateChangedPaths();
-    if (failure === undefined && path.startsWith('/')) this.#file = path;
+    if (failure === undefined && path.startsWith('/')) this.#socketFile = path;
     // libuv changes this error to match Windows.
     return failure?.errno === 'ENOENT' ? uvError('EACCES') : statusOf(failure);
   }
@@ -36,18 +37,18 @@ export class Pipe extends SocketHandle {
 
   override close(callback?: () => void): void {
     this.#useFile((fs, file) => fs.unlinkSync(file));
-    this.#file = undefined;
+    this.#socketFile = undefined;
     super.close(callback);
   }
 
-  protected createClient(): Pipe {
+  protected createAcceptedHandle(): Pipe {
     return new Pipe(constants.SOCKET);
   }
 
   #useFile(use: (fs: typeof import('node:fs'), file: string) => void): number {
-    if (this.#file === undefined) return uvError('ENOENT');
+    if (this.#socketFile === undefined) return uvError('ENOENT');
     try {
-      use(internal('fs'), this.#file);
+      use(internal('fs'), this.#socketFile);
       return 0;
     } catch (error) {
       return (error as { readonly errno: number }).errno;

@@ -34,7 +34,7 @@ export abstract class SocketHandle extends StreamHandle {
   #shuttingDown: Completion | undefined;
   readonly #writes: { rest: Uint8Array; readonly complete: Completion }[] = [];
 
-  protected abstract createClient(): SocketHandle;
+  protected abstract createAcceptedHandle(): SocketHandle;
 
   get fd(): number {
     return this.socket === undefined ? uvError('EBADF') : firstDescriptor + this.socket;
@@ -52,7 +52,7 @@ export abstract class SocketHandle extends StreamHandle {
   listen(): number {
     const status = this.socket === undefined ? uvError('EINVAL') : statusOf(system.sockets.listen(this.socket));
     this.#isListening = status === 0;
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
     return status;
   }
 
@@ -61,13 +61,13 @@ export abstract class SocketHandle extends StreamHandle {
     if (this.socket === undefined) return uvError('ENOTCONN');
     this.#isReading = true;
     if (this.#isReadable) queueTask(() => this.#read());
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
     return 0;
   }
 
   readStop(): number {
     this.#isReading = false;
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
     return 0;
   }
 
@@ -89,7 +89,7 @@ export abstract class SocketHandle extends StreamHandle {
     this.socket = this.#connecting = this.#shuttingDown = undefined;
     this.#isListening = this.#isReading = this.#isWritable = false;
     this.#isClosed = true;
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
     queueClose(() => {
       for (const complete of cancelled) if (complete !== undefined) runTask(() => complete(uvError('ECANCELED')));
       if (typeof callback === 'function') this.inContext(() => callback.call(this));
@@ -106,12 +106,12 @@ export abstract class SocketHandle extends StreamHandle {
 
   ref(): void {
     this.#isReferenced = true;
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
   }
 
   unref(): void {
     this.#isReferenced = false;
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
   }
 
   hasRef(): boolean {
@@ -161,7 +161,7 @@ export abstract class SocketHandle extends StreamHandle {
     const rest = this.#writes.length > 0 || this.#connecting !== undefined ? bytes : this.#tryWrite(bytes);
     if (typeof rest === 'number') return rest;
     this.#writes.push({ rest, complete: withContext((status) => request.oncomplete(status), 'WRITEWRAP') });
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
     return 'pending';
   }
 
@@ -184,7 +184,7 @@ export abstract class SocketHandle extends StreamHandle {
         return;
       }
       this.#writes.shift();
-      this.#updateLiveness();
+      this.#updateKeepsProcessAlive();
       runTask(() => write.complete(result));
     }
     this.#shutDownIfDrained();
@@ -201,20 +201,20 @@ export abstract class SocketHandle extends StreamHandle {
     const complete = (status: number) => request.oncomplete(status, this, request, status === 0, status === 0);
     this.#connecting = withContext(complete, request.constructor.name.toUpperCase());
     this.#isWritable = true;
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
   }
 
   #connected(status: number): void {
     const complete = this.#connecting;
     this.#connecting = undefined;
-    this.#updateLiveness();
+    this.#updateKeepsProcessAlive();
     runTask(() => complete?.(status));
   }
 
   #accept(): void {
     const socket = system.sockets.accept(this.socket!);
     if (isFailure(socket)) return;
-    const client = this.createClient();
+    const client = this.createAcceptedHandle();
     client.#adopt(socket);
     client.#isWritable = true;
     this.inContext(() => this.onconnection?.(0, client));
@@ -240,7 +240,7 @@ export abstract class SocketHandle extends StreamHandle {
   }
 
   /** A request keeps the process alive even if its handle is unreferenced. */
-  #updateLiveness(): void {
+  #updateKeepsProcessAlive(): void {
     const hasRequest = this.#connecting !== undefined || this.#writes.length > 0;
     keepAlive(this, hasRequest || (this.#isReferenced && (this.#isListening || this.#isReading)));
   }

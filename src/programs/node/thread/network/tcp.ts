@@ -42,11 +42,11 @@ export class TCP extends SocketHandle {
   }
 
   getsockname(result: object): number {
-    return this.#name('localAddress', result);
+    return this.#fillAddress('localAddress', result);
   }
 
   getpeername(result: object): number {
-    return this.#name('peerAddress', result);
+    return this.#fillAddress('peerAddress', result);
   }
 
   setNoDelay(noDelay: boolean): number {
@@ -70,7 +70,7 @@ export class TCP extends SocketHandle {
     return this.#typeOfService;
   }
 
-  protected createClient(): TCP {
+  protected createAcceptedHandle(): TCP {
     return new TCP(constants.SOCKET);
   }
 
@@ -94,7 +94,7 @@ export class TCP extends SocketHandle {
     return this.startConnect(request, family, address);
   }
 
-  #name(call: 'localAddress' | 'peerAddress', result: object): number {
+  #fillAddress(call: 'localAddress' | 'peerAddress', result: object): number {
     if (this.#delayedStatus !== 0 || this.socket === undefined) return this.#delayedStatus || uvError('EBADF');
     const name = system.sockets[call](this.socket);
     if (isFailure(name)) return statusOf(name);

@@ -32,7 +32,7 @@ function scene() {
   };
   const say = (position: number) => {
     room.addMessage(position, bytesAt(position));
-    room.advance();
+    room.sendPages();
   };
   return { room, connection, sent, say };
 }
@@ -65,7 +65,7 @@ describe('a room at a gateway', () => {
     const { room, connection, say, sent } = scene();
     room.advanceHead(4);
     room.addMember(connection, initialMember);
-    room.advance();
+    room.sendPages();
     expect(sent()).toEqual(['fetches from 1', 'fetches from 3']);
     room.addFetched({
       kind: 'fetchResponse',
@@ -94,7 +94,7 @@ describe('a room at a gateway', () => {
     const { room, connection, sent } = scene();
     room.advanceHead(4);
     room.addMember(connection, initialMember);
-    room.advance();
+    room.sendPages();
     expect(sent()).toEqual(['fetches from 1', 'fetches from 3']);
     const ahead = { kind: 'fetchResponse', room: 'general', from: 3, items: [bytesAt(3), bytesAt(4)] } as const;
     for (let copy = 1; copy <= 3; copy++) room.addFetched({ ...ahead, head: 4, oldest: 1 });
@@ -107,10 +107,10 @@ describe('a room at a gateway', () => {
     const { room, connection, sent } = scene();
     room.advanceHead(2);
     room.addMember(connection, initialMember);
-    room.advance();
+    room.sendPages();
     expect(sent()).toEqual(['fetches from 1']);
     room.addFetched({ kind: 'fetchResponse', room: 'general', from: 1, items: [], head: 0, oldest: 1 });
-    room.advance();
+    room.sendPages();
     expect(sent()).toEqual([]);
   });
 
@@ -119,7 +119,7 @@ describe('a room at a gateway', () => {
     for (const position of [1, 2, 3]) say(position);
     connection.cursors = [{ room: 'general', joinNumber: 0, position: 2 }];
     room.addMember(connection, initialMember);
-    room.advance();
+    room.sendPages();
     expect(sent()).toEqual(['9: 3..3']);
     room.removeMember(9);
     room.addMember(connection, { joinNumber: 3, since: 3, request: 'q' });
