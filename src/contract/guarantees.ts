@@ -94,3 +94,8 @@ export const findingKinds = [
 ] as const;
 
 export type FindingKind = (typeof findingKinds)[number];
+
+/** How a report names the client that lacks a message. A job of a queue is owed to no client in particular. */
+export function nameOfReceiver({ to }: Guarantees, client: string | undefined): string | undefined {
+  return to === 'one' ? 'any consumer' : client;
+}

@@ -2,6 +2,8 @@
  * The result of `tutti check` as text. The verdict is `held` (no violation), `violated` or `vacuous` (nothing was
  * delivered).
  */
+import { nameOfReceiver } from '../contract/guarantees.ts';
+import type { Guarantees } from '../contract/index.ts';
 import type { CheckResult, HistoryViolation } from '../history-files/check.ts';
 import { countsLine, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
@@ -24,7 +26,7 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
     ...(verdict === 'vacuous'
       ? ['  nothing was delivered: no line `delivered` shows a message that came through the system']
       : []),
-    ...violations.flatMap((violation) => violationLines(violation, colors)),
+    ...violations.flatMap((violation) => violationLines(violation, guarantees, colors)),
     '',
     `  ${countsLine(counts)}`,
     '',
@@ -33,7 +35,7 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
   ].join('\n');
 }
 
-function violationLines(violation: HistoryViolation, colors: Colors): string[] {
+function violationLines(violation: HistoryViolation, guarantees: Guarantees, colors: Colors): string[] {
   const { nodes, remedy, at, lines } = violation;
   const locations = lines.map(({ file, line }) => [`${file}:${line}`]);
   const widths = columnWidths(locations);
@@ -44,7 +46,7 @@ function violationLines(violation: HistoryViolation, colors: Colors): string[] {
   });
   return [
     '',
-    findingHeadline({ ...violation, missedBy: nodes[0] }, colors),
+    findingHeadline({ ...violation, missedBy: nameOfReceiver(guarantees, nodes[0]) }, colors),
     ...(remedy === null ? [] : [`  ${colors.faint(remedy)}`]),
     ...(evidence.length === 0 ? [] : ['', ...evidence]),
   ];

@@ -92,5 +92,7 @@ export function persistenceText(all: readonly RunResult['persistence'][]): strin
   const share = tested === all.length ? '' : ` in ${formatCount(tested)} of ${formatCount(all.length)} runs`;
   if (tested > 0) return `persistence was tested${share}`;
   if (all.includes('untestable')) return 'persistence could not be tested: nothing was read back after a restart';
-  return all.includes('not-exercised') ? 'persistence was not exercised: no server restarted after a message' : '';
+  return all.includes('not-exercised')
+    ? 'persistence was not exercised: no server restarted while it had to keep a message'
+    : '';
 }

@@ -215,11 +215,11 @@ export class RunPhases {
    * pending messages get the whole time limit first. After that, probes only show whether they are lost or stranded.
    */
   #sendDueProbes(): void {
-    const { simulator, heal } = this.#options;
+    const { simulator, heal, guarantees } = this.#options;
     const awaited = this.#awaitedMessage();
     if (awaited !== undefined) {
       if (simulator.nowUs - this.#progressUs < heal.withinUs) return;
-      this.#stranded = this.#diagnosis.explainStranded(awaited, heal.withinUs);
+      this.#stranded = this.#diagnosis.explainStranded(awaited, guarantees, heal.withinUs);
       this.#markProgress(simulator.nowUs);
     }
     if (this.#hasStartedProbes) this.#probes.repeat(simulator.nowUs - this.#progressUs, this.#limitUs);

@@ -3,7 +3,9 @@
  * (values of random choices) to replay; without a seed, its base is `defaults`. The *causes* of a violation are its
  * timeline (`path`), and the state of the disks when its message was lost (`moment`).
  */
+
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
+import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Violation } from '../contract/index.ts';
 import type { RecordedDecision } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
@@ -99,7 +101,9 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     warnings: warningsOf(simulator),
     undecidedClause: decided.verdict === 'stuck' ? undecidedClause : null,
     violations: withKindFirst(violations, options.leadingKind).map((each) =>
-      each.kind === 'not-delivered' ? { ...each, missedBy: simulator.nodes[each.nodes[0] ?? 0]?.name } : each,
+      each.kind === 'not-delivered'
+        ? { ...each, missedBy: nameOfReceiver(scenario.guarantees, simulator.nodes[each.nodes[0] ?? 0]?.name) }
+        : each,
     ),
     digest: simulator.digest.hex(),
     events: simulator.events,
@@ -190,6 +194,7 @@ export function causesOf(
     damage,
     // A replayed list of faults is shown in full.
     showsAllFaults: options.schedule.base === 'defaults' || options.schedule.faults !== undefined,
+    isQueue: options.scenario.guarantees.to === 'one',
     nameOf: (id) => nodes[id]?.name ?? 'the environment',
     isClient: (id) => nodes[id]?.spec.role === 'client',
   });

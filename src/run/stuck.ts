@@ -3,7 +3,8 @@
  * often shows the reason.
  */
 import type { MessageFinding } from '../checker/index.ts';
-import type { NodeId } from '../contract/index.ts';
+import { nameOfReceiver } from '../contract/guarantees.ts';
+import type { Guarantees, NodeId } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { ProgramStatus, Simulator } from '../simulator/index.ts';
 import { printable } from './describe.ts';
@@ -63,12 +64,18 @@ export class StuckDiagnosis {
    * A message is *stranded* if only a later one gets it moving. The message of the finding, or its confirmation, has
    * not arrived for `waitedUs`, in which no fault happened and no new message was sent.
    */
-  explainStranded({ messageId, clause, nodes: [node = 0] }: MessageFinding, waitedUs: number): StuckReason {
+  explainStranded({ messageId, clause, nodes }: MessageFinding, guarantees: Guarantees, waitedUs: number): StuckReason {
     const { events: event, nowUs: atUs } = this.#simulator;
+    const { name } = this.#simulator.node(nodes[0]!);
     // `unresolved`: the node is the sender.
-    const lacking = clause === 'unresolved' ? `got no confirmation of ${messageId}` : `did not get ${messageId}`;
-    const reason = `${this.#simulator.node(node).name} ${lacking} in ${formatDuration(waitedUs)} without faults or new messages; only a later message ended the wait, so a wake-up or a retry is missing`;
-    const stuck = this.explain({ cause: 'stranded', nodes: [node], reason });
+    const missing =
+      clause === 'unresolved'
+        ? `${messageId} was not confirmed to ${name}`
+        : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
+    const reason =
+      `${missing} in ${formatDuration(waitedUs)} without faults or new messages, but only after a later message. ` +
+      'A wake-up is missing, or a retry takes longer than heal.within';
+    const stuck = this.explain({ cause: 'stranded', nodes, reason });
     return { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } };
   }
 

@@ -90,8 +90,24 @@ export class Episodes {
 
   /** After the last confirmation no later write syncs the data, and no retry repairs a loss. */
   addFinalRestart(kind: OutageKind, nodes: readonly ProfiledNode[]): void {
+    this.#fillQueue(kind);
     const target = nodes.map(({ name }) => name);
     this.#addFault(this.nowUs, { at: formatDuration(this.nowUs), ...this.#ruleOf(kind, target, 100_000) });
+  }
+
+  /** A queue shows its persistence only if jobs wait in it. So its workers stop until the servers have restarted. */
+  #fillQueue(kind: OutageKind): void {
+    const workers = nodesHitBy(kind, this.#options.profile).flatMap(({ isWorker, name }) => (isWorker ? name : []));
+    const producer = this.#options.senders.find(({ client }) => !workers.includes(client));
+    if (workers.length === 0 || producer === undefined) return;
+    // A worker may need a moment to shut down.
+    const fillUs = secondUs + 10 * this.#messageLatencyUs;
+    for (const worker of workers) {
+      const rule = this.#ruleOf(kind, [worker], fillUs + secondUs);
+      this.#addFault(this.nowUs + fillUs + secondUs, { at: formatDuration(this.nowUs), ...rule });
+    }
+    this.#send(producer, this.nowUs + secondUs, 3, this.#messageLatencyUs);
+    this.nowUs += fillUs;
   }
 
   /** The client is offline from the start, and connects after the first messages. */

@@ -119,8 +119,8 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
 /** The possible targets. The user may mark nodes as reliable, to keep faults away from them. */
 export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: ProgramProfile): ProgramProfile['nodes'] {
   return nodes.filter(
-    ({ isClient, isReliable, usesDisk }) =>
-      !isReliable && isClient === (hits === 'client') && (usesDisk || hits !== 'disk'),
+    ({ isClient, isWorker, isReliable, usesDisk }) =>
+      !isReliable && (isWorker || isClient === (hits === 'client')) && (usesDisk || hits !== 'disk'),
   );
 }
 

@@ -16,7 +16,9 @@ export interface ProfiledNode {
   readonly isClient: boolean;
   /** Generated outages never hit it, and its disk has no random faults. */
   readonly isReliable: boolean;
-  /** Another server has connected to it, as to a database or a broker. */
+  /** A client that consumes the jobs of a queue. It is part of the service, so faults of servers hit it too. */
+  readonly isWorker: boolean;
+  /** Another server or a worker has connected to it, as to a database or a broker. */
   readonly isBackend: boolean;
   /** It has written a file. */
   readonly usesDisk: boolean;
@@ -76,14 +78,26 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   );
   const programs = simulator.nodes.flatMap((node) => (node?.spec.program && !node.spec.isSpare ? [node] : []));
   const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
-  const isServer = (id: number) => simulator.node(id).spec.role !== 'client';
+  const workers = scenario.guarantees.to === 'one' ? workersAmong(programs) : [];
+  const isServer = (id: number) => simulator.node(id).spec.role !== 'client' || workers.includes(id);
   return {
     nodes: programs.flatMap(({ id, name, spec: { role, program, isReliable = false } }) => {
       const { handledRequests, name: programName } = program!;
       if ((jobs ?? finishedJobs(simulator)).has(name)) return [];
       const [isClient, usesDisk] = [role === 'client', profiling.writers.has(id)];
       const isBackend = [...(profiling.callers.get(id) ?? [])].some(isServer);
-      return [{ name, program: programName, isClient, isReliable, isBackend, usesDisk, handledRequests }];
+      return [
+        {
+          name,
+          program: programName,
+          isClient,
+          isWorker: workers.includes(id),
+          isReliable,
+          isBackend,
+          usesDisk,
+          handledRequests,
+        },
+      ];
     }),
     rooms: profiling.rooms,
     broadcastUs: profiling.broadcastUs ?? guesses.broadcastUs,
@@ -91,6 +105,14 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     timersUs: timersUs.length > 0 ? timersUs : guesses.timersUs,
     idleEventGapUs: Math.floor((idle.untilUs - idle.fromUs) / Math.max(1, profiling.idleEvents)),
   };
+}
+
+/** The clients that got a job. A copy of their program that got none counts too, unless it can send. */
+function workersAmong(nodes: readonly { readonly id: number; readonly spec: SimNodeSpec }[]): readonly number[] {
+  const consumers = nodes.filter(({ spec }) => spec.program!.deliveredIds.size > 0);
+  const isIdleCopy = ({ program }: SimNodeSpec) =>
+    !program!.handledRequests.has('broadcast') && consumers.some(({ spec }) => spec.program!.name === program!.name);
+  return nodes.filter((node) => consumers.includes(node) || isIdleCopy(node.spec)).map(({ id }) => id);
 }
 
 /** A fixed seed. Its name has no meaning. */

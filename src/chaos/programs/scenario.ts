@@ -92,7 +92,7 @@ export function drawProgramRun(
  * every connection between them. So every second seed of a class restarts only the backends, such as a database.
  */
 function drawRestartedAtEnd(draws: Draws, kind: OutageKind, { scenario, profile }: ProgramInput, seedsBefore: number) {
-  const servers = nodesHitBy(kind, profile);
+  const servers = nodesHitBy(kind, profile).filter(({ isWorker }) => !isWorker);
   const backends = servers.filter(({ isBackend }) => isBackend);
   if (seedsBefore % 2 === 0 && backends.length > 0 && backends.length < servers.length) return backends;
   return scenario.guarantees.persisted && draws.chance(60) ? servers : [];

@@ -99,8 +99,8 @@ export interface MessageCounts {
 }
 
 /**
- * `not-exercised`: no server restarted after a message was confirmed or delivered. `untestable`: one did, and neither a
- * read nor a later delivery could show whether messages survive.
+ * `not-exercised`: no server restarted after a message was confirmed or delivered; in a queue, while it was waiting.
+ * `untestable`: one did, and neither a read nor a later delivery could show whether messages survive.
  */
 export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestable';
 

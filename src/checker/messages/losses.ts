@@ -126,7 +126,10 @@ export class LossCheck {
       related: laterMessage?.id,
       room: message.room.name,
       at: skippedAt,
-      describe: () => (isLost ? this.#describeLost(gap) : this.#describeUndelivered(gap)),
+      describe: () => {
+        const nodes = likelyReceivers(gaps);
+        return isLost ? this.#describeLost(message, nodes) : this.#describeUndelivered(message, nodes);
+      },
     });
   }
 
@@ -198,17 +201,18 @@ export class LossCheck {
     }
   }
 
-  #describeLost({ message, receiver }: Gap) {
+  #describeLost(message: MessageRecord, receivers: readonly NodeId[]) {
     const subject = `${this.#options.nameOfMessage(message.id)} ${describeCommit(message, this.#options)}`;
     const isShownBySender = message.room.receivers.some(({ deliveries }) => deliveries.has(message));
     return {
       description: `${subject}, and no ${isShownBySender ? 'other ' : ''}client ever got it`,
-      nodes: [receiver.node, message.sender],
+      nodes: [...receivers, message.sender],
     };
   }
 
-  #describeUndelivered({ message, receiver: { node } }: Gap) {
-    const { nameOfMessage, nameOfNode } = this.#options;
+  #describeUndelivered(message: MessageRecord, receivers: readonly NodeId[]) {
+    const { nameOfMessage, nameOfNode, guarantees } = this.#options;
+    const node = receivers[0]!;
     const { firstReceiver } = message;
     const name = nameOfMessage(message.id);
     if (firstReceiver !== undefined) {
@@ -217,8 +221,19 @@ export class LossCheck {
     }
     const server = this.stored.get(message);
     const where = server === undefined ? "in the room's history" : `on the disk of ${nameOfNode(server)}`;
-    return { description: `${name} is stored ${where}, but ${nameOfNode(node)} never got it`, nodes: [node, server] };
+    const lack = guarantees.to === 'one' ? 'no consumer ever got it' : `${nameOfNode(node)} never got it`;
+    return { description: `${name} is stored ${where}, but ${lack}`, nodes: [...receivers, server] };
   }
+}
+
+const maxNamedReceivers = 4;
+
+/** Leaves out the producers of a queue: the clients that send, and have never got a message. */
+function likelyReceivers(gaps: readonly Gap[]): readonly NodeId[] {
+  const consumers = gaps.filter(
+    ({ message, receiver }) => receiver.deliveries.size > 0 || !message.room.lastSent.has(receiver.node),
+  );
+  return (consumers.length > 0 ? consumers : gaps).slice(0, maxNamedReceivers).map(({ receiver }) => receiver.node);
 }
 
 /** The reason why a message is owed: "was confirmed to c2". */

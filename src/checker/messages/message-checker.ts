@@ -145,6 +145,8 @@ export class MessageChecker {
   /** `not-exercised`: no crash followed a commit. `untestable`: one did, but no read or delivery shows its effect. */
   get persistence(): Persistence {
     if (!this.#options.guarantees.persisted) return 'not-claimed';
+    // A queue keeps no history. Only a job that waits in it during a crash needs persistence, and that job is owed.
+    if (this.#options.guarantees.to === 'one') return this.#isPersistenceTested ? 'tested' : 'not-exercised';
     const crashedAt = this.#faults.crashes.at(-1)?.startAt ?? -1;
     if (![...this.#messages.values()].some(({ committedAt }) => committedAt < crashedAt)) return 'not-exercised';
     return this.#isPersistenceTested ? 'tested' : 'untestable';

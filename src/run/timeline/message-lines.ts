@@ -49,12 +49,14 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
 }
 
 /**
- * The clients whose packets are shown. A message that nobody got may have ended at any client, as a job of a queue
- * does.
+ * The clients whose packets are shown. A message that nobody got may have ended at any client.
  */
-function affectedClientsOf(about: readonly TraceEntry[], { finding, isClient }: TracedFailure): readonly NodeId[] {
+function affectedClientsOf(about: readonly TraceEntry[], failure: TracedFailure): readonly NodeId[] {
+  const { finding, isClient, isQueue } = failure;
+  const isDelivered = about.some(({ name }) => name === 'delivered');
+  if (isQueue && !isDelivered) return finding.nodes.filter(isClient);
   if (finding.kind !== 'lost') return finding.nodes.slice(0, 1).filter(isClient);
-  if (about.some(({ name }) => name === 'delivered')) return [];
+  if (isDelivered) return [];
   return about.flatMap(({ what, other }) => (what === 'send' && isClient(other) ? other : [])).slice(-1);
 }
 

@@ -135,7 +135,8 @@ function describeEnd(failure: TracedFailure): string {
     nodes: [affectedNode = 0],
   } = finding;
   const isDelivered = entries.some(({ name, detail }) => name === 'delivered' && mentions(detail, messageId ?? ''));
-  if (kind === 'lost' && messageId !== undefined && !isDelivered) return `no client has got ${messageId}`;
+  if ((kind === 'lost' || failure.isQueue) && messageId !== undefined && !isDelivered)
+    return `no client has got ${messageId}`;
   const hasGot = entries.some(
     ({ name, node, detail }) => name === 'delivered' && node === affectedNode && mentions(detail, messageId ?? ''),
   );

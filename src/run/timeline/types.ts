@@ -14,6 +14,8 @@ export interface TracedFailure {
   readonly damage: ReadonlyMap<number, string>;
   /** Whether every fault is shown. True if the run replays a list of faults, as a shrunk failure does. */
   readonly showsAllFaults: boolean;
+  /** Whether any one client may get a message, as a worker gets a job. */
+  readonly isQueue?: boolean;
   readonly nameOf: NameOf;
   isClient(node: NodeId): boolean;
 }

@@ -131,6 +131,23 @@ describe('persistence', () => {
   });
 });
 
+describe('a work queue', () => {
+  const queue = { ...oneSender, guarantees: { to: 'one' } };
+
+  it('holds if it was empty during a restart, and says that persistence was not exercised', () => {
+    const run = runChat('queue roles', { ...queue, ...lateCrash });
+    expect([run.verdict, run.persistence]).toEqual(['held', 'not-exercised']);
+  });
+
+  it('blames no producer for a job that is stored and never done', () => {
+    const run = runChat('queue roles drop', queue);
+    expect(run.violations).toMatchObject([
+      { description: 'c1-3 is stored on the disk of server, but no consumer ever got it', missedBy: 'any consumer' },
+    ]);
+    expect(run.path.at(-1)?.text).toBe('no client has got c1-3');
+  });
+});
+
 describe('a stuck run', () => {
   const powerLoss = { ...oneSender, faults: [{ at: '550ms', 'power-loss': 'server', restart: '100ms' }] };
 
@@ -150,7 +167,7 @@ describe('a stuck run', () => {
     const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
     expect([signatureOf(run), run.reason]).toEqual([
       'liveness/stranded',
-      'c1 did not get c1-3 in 10s without faults or new messages; only a later message ended the wait, so a wake-up or a retry is missing',
+      expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages, but only after a later/),
     ]);
     expect(run.path.at(-1)?.text).toBe('c1 still has not got c1-3');
   });

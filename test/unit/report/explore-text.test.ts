@@ -44,7 +44,7 @@ describe('an exploration as text', () => {
    checked for atomic broadcast
   expected held, but violated (exactly-once) with 1 of 2 seeds (2)
 ✓  held      steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
-   checked for atomic broadcast; persistence was not exercised: no server restarted after a message
+   checked for atomic broadcast; persistence was not exercised: no server restarted while it had to keep a message
 
 leader-crash  rooms  fails with 1 seed (2)
 

@@ -59,7 +59,7 @@ describe('a batch that held', () => {
   it('has its verdict and its guarantees among many', () => {
     expect(text(evaluateBatch(held, [resultWith()]))).toBe(
       '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
-        '   checked for atomic broadcast; persistence was not exercised: no server restarted after a message',
+        '   checked for atomic broadcast; persistence was not exercised: no server restarted while it had to keep a message',
     );
   });
 
@@ -80,7 +80,7 @@ describe('a batch that held', () => {
         '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
         '',
         '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
-        '              persistence was not exercised: no server restarted after a message',
+        '              persistence was not exercised: no server restarted while it had to keep a message',
         '  exercised   400 broadcasts: 398 confirmed, 0 refused, 2 unknown',
         '              4,800 deliveries, half within 2.1ms, 99% within 19ms, all within 412ms',
         '              12s of virtual time, 81,234 events',
