@@ -9,6 +9,13 @@ import type { ScenarioError } from '../scenario/index.ts';
 import { fileProblem } from './errors.ts';
 import { tool as nameAndVersion } from './terminal.ts';
 
+export const traceOption = { value: 'file', help: 'write every event of the run to a file, as JSON lines' } as const;
+
+/** The file of `--trace`, if any, with the name of its option. */
+export function traceFiles({ trace }: { readonly trace?: string | undefined }): (readonly ['trace', string])[] {
+  return trace === undefined ? [] : [['trace', trace]];
+}
+
 /** Characters to collect before writing. */
 const maxPendingCharacters = 1 << 18;
 

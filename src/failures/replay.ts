@@ -12,7 +12,7 @@ import { type Decisions, patternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import { causesOf, type PathStep, type RunResult, runWithDetails, signatureOf } from '../run/index.ts';
-import type { TraceEntry } from '../simulator/index.ts';
+import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import {
   compressCheckpoints,
   eventCount,
@@ -62,12 +62,17 @@ export function replayOptionsOf({ schedule, violation }: Failure, prepared: Prep
   return { ...runOptionsOf(withFindingFirst(prepared, violation), schedule), keepGoing: false };
 }
 
-/** @throws SetupError if scenario, protocol and schedule no longer fit each other. */
-export function replay(failure: Failure, prepared: PreparedScenario): Replay {
+/**
+ * `tracer` gets every event of the new run once.
+ *
+ * @throws SetupError if scenario, protocol and schedule no longer fit each other.
+ */
+export function replay(failure: Failure, prepared: PreparedScenario, tracer?: Tracer): Replay {
   const options = replayOptionsOf(failure, prepared);
   // A long run keeps fewer checkpoints per event. Stopping where the recorded run ended keeps both equally dense.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
   const { result, execution } = runWithDetails(options, {
+    tracer,
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });

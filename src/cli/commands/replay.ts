@@ -27,6 +27,7 @@ import {
 import { failureToDraw, pictureFiles, pictureOptions, requireDistinctFiles, writePictures } from '../pictures.ts';
 import { processStepTerminal, stepThrough } from '../stepper.ts';
 import { type Terminal, tool } from '../terminal.ts';
+import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
 import { compareRuns } from './replay-against.ts';
 
 const replayOptions = {
@@ -47,6 +48,7 @@ const replayOptions = {
     set: { ...setOption, help: 'change the compared scenarios, for example --set network.loss=5% (repeatable)' },
   }),
   ...optionGroup('Output:', {
+    trace: traceOption,
     ...pictureOptions,
     vitest: { help: 'print a vitest test that fails until the bug is fixed, and replay nothing' },
     json: jsonOption,
@@ -95,13 +97,14 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   }
   // `prepared` is the failure's scenario with its protocol, ready to run.
   const { file, failure, prepared } = openedFailure;
-  requireDistinctFiles(pictureFiles(options), [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
+  const outputs = [...traceFiles(options), ...pictureFiles(options)];
+  requireDistinctFiles(outputs, [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
   if (options.vitest === true) {
     terminal.print(vitestSnippet(openedFailure).trimEnd());
     return ExitCode.asExpected;
   }
   terminal.progress(`${file}  replaying`);
-  const result = withErrorsInFile(openedFailure, () => replay(failure, prepared));
+  const result = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options.trace));
   const listing =
     until === undefined && follow === undefined && !step
       ? undefined
@@ -123,6 +126,23 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     replayText(result, { colors, file, protocol, found, tool, listing: step ? undefined : listing?.steps }),
   );
   return exitCode;
+}
+
+/** @throws InputError if the trace is incomplete. */
+function replayWithTrace({ failure, prepared }: PreparedFailure, path: string | undefined): Replay {
+  if (path === undefined) return replay(failure, prepared);
+  const { scenario, protocol, mutant, schedule } = replayOptionsOf(failure, prepared);
+  const seed = schedule.base === 'defaults' ? 'defaults' : schedule.base.seed;
+  const trace = openTrace(path);
+  try {
+    const replayed = replay(failure, prepared, trace.begin({ scenario, protocol, schedule, mutant, seed }));
+    trace.end(replayed.result);
+    const problem = trace.close();
+    if (problem !== undefined) throw new InputError([problem]);
+    return replayed;
+  } finally {
+    trace.close();
+  }
 }
 
 function vitestSnippet({ failure, prepared }: PreparedFailure): string {

@@ -51,7 +51,7 @@ import {
 } from '../pictures.ts';
 import { batchUnit, type PlannedRun, planRuns, runLabel, type ScenarioRuns, scenarioOf } from '../run-plan.ts';
 import { type Interrupts, type Terminal, tool, watchInterruptsDuringRuns } from '../terminal.ts';
-import { openTrace } from '../trace-file.ts';
+import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
 
 const runOptions = {
   ...runAndExploreOptions,
@@ -65,7 +65,7 @@ const runOptions = {
     keepGoing: { short: 'k', help: 'continue after a violation, and report all of them' },
   }),
   ...optionGroup('Files of a single run:', {
-    trace: { value: 'file', help: 'write every event of the run to a file, as JSON lines' },
+    trace: traceOption,
     ...pictureOptions,
   }),
 } as const;
@@ -241,10 +241,7 @@ function savedFailureOf({ failure, seed }: CaughtFailure, batch: Batch, output: 
 function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: RunRequest, output: OutputFolder): void {
   if (options.out !== undefined) output.requireWritable();
   if (options.reporter !== undefined) pickOne('--reporter', options.reporter, ['html']);
-  const outputs = [
-    ...(options.trace === undefined ? [] : [['trace', options.trace] as const]),
-    ...pictureFiles(options),
-  ];
+  const outputs = [...traceFiles(options), ...pictureFiles(options)];
   const [option] = outputs[0] ?? [];
   if (option !== undefined && runs !== 1) {
     const message = `${option === 'trace' ? 'a trace' : 'this file'} holds one run, and this command makes ${formatCount(runs)}`;

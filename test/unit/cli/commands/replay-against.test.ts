@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InputError } from '../../../../src/api/inputs.ts';
+import { replayFailure } from '../../../../src/cli/commands/replay.ts';
 import { type CompareRequest, compareRuns } from '../../../../src/cli/commands/replay-against.ts';
 import { runScenarios } from '../../../../src/cli/commands/run.ts';
 import { failureText } from '../../../../src/failures/file.ts';
@@ -27,6 +28,20 @@ function failureFile(): string {
   const { failure } = failing(powerLoss, '1', ackBeforeSync);
   return join(temporaryFolder({ 'failure.json': failureText(failure) }), 'failure.json');
 }
+
+describe('tutti replay --trace', () => {
+  it('writes a complete trace of the replayed run', async () => {
+    const [file, trace] = [failureFile(), join(temporaryFolder(), 'trace.jsonl')];
+    expect(await replayFailure(file, { trace }, fakeTerminal().terminal)).toBe(1);
+    expect(readFileSync(trace, 'utf8')).toMatch(/"format":"tutti-trace-end".*\n$/);
+    expect(await diffed(trace, file)).toMatchObject({ code: 0 });
+  });
+
+  it('does not overwrite the failure file', async () => {
+    const file = failureFile();
+    await expect(replayFailure(file, { trace: file }, fakeTerminal().terminal)).rejects.toThrow(/^--trace: /);
+  });
+});
 
 describe('tutti replay --against', () => {
   it('exits with 0 for equal runs', async () => {
