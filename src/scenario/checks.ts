@@ -7,6 +7,7 @@ import { nameOfRoom } from '../contract/index.ts';
 import { nodeGroupWords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { joinShortened } from './fields.ts';
+import { clientNumbersOf } from './programs.ts';
 import type { Path, SourceDocument } from './source.ts';
 import { clientPattern, targetRemedy, targetWords } from './targets.ts';
 import { unknownClient } from './topology.ts';
@@ -20,16 +21,16 @@ import type {
   Scenario,
   Target,
   TopologyPlan,
-  WorkloadPlan,
 } from './types.ts';
 import { formatDuration } from './units.ts';
 import { didYouMean, nearest } from './wording.ts';
+import type { StatedWorkload } from './workload.ts';
 
 /** The valid sections. Invalid entries of lists are undefined. */
 export interface UncheckedScenario {
   readonly programs: readonly ProgramPlan[] | undefined;
   readonly topology: TopologyPlan | undefined;
-  readonly workload: WorkloadPlan | undefined;
+  readonly workload: StatedWorkload | undefined;
   readonly limits: Scenario['limits'] | undefined;
   readonly network: NetworkPlan | undefined;
   readonly operations: readonly (PlannedOperation | undefined)[];
@@ -87,7 +88,20 @@ class SectionChecker {
       }
     }
     if (typeof workload.senders === 'string') return;
-    for (const [index, sender] of workload.senders.entries()) this.#checkClient(sender, ['workload', 'senders', index]);
+    for (const [index, sender] of workload.senders.entries()) this.#checkSender(sender, ['workload', 'senders', index]);
+  }
+
+  #checkSender(sender: number | string, path: Path): void {
+    const { programs } = this.#scenario;
+    const [client] = typeof sender === 'number' ? [sender] : clientNumbersOf(sender, programs ?? []);
+    if (client !== undefined) this.#checkClient(client, path);
+    else if (!this.#source.has(['programs'])) {
+      this.#addError(path, `expected a client, found "${sender}"`, 'clients are named c1, c2, c3 and so on');
+    } else if (programs !== undefined) {
+      const names = programs.filter(({ role }) => role === 'client').map(({ name }) => name);
+      const message = `there is no client program "${sender}"${didYouMean(String(sender), names)}`;
+      this.#addError(path, message, 'a sender is a program with role: client, or one of its copies: c1');
+    }
   }
 
   /**

@@ -12,7 +12,7 @@ import { fileSchema, sections } from './schema.ts';
 import { describeIssues } from './schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from './source.ts';
 import type { Scenario } from './types.ts';
-import { completeWorkload, operationSchema } from './workload.ts';
+import { completeWorkload, operationSchema, resolveSenders } from './workload.ts';
 
 /** A valid scenario, with the source location of each value. */
 export interface ParsedScenario {
@@ -70,10 +70,23 @@ export function parseScenario(
   const { programs = [], summary = '' } = whole.data;
   const faults = parts.faults.filter((rule) => rule !== undefined);
   const network = expandProgramsInRegions(whole.data.network, programs);
+  const workload = resolveSenders(whole.data.workload, programs, whole.data.topology.clients);
   const isDeliveryStated = source.has(['deadlines', 'delivery']);
   const deadlines = { ...whole.data.deadlines, ...(isDeliveryStated && { isDeliveryStated }) };
   return {
-    scenario: { ...whole.data, deadlines, network, faults, name, summary, protocol, mutant, settings, sometimes },
+    scenario: {
+      ...whole.data,
+      deadlines,
+      network,
+      workload,
+      faults,
+      name,
+      summary,
+      protocol,
+      mutant,
+      settings,
+      sometimes,
+    },
     data: { name, ...(data as Readonly<Record<string, unknown>>) },
     ignored,
     errorAt: (path, message, remedy) => errorAt(source.locationOf(path), message, remedy),

@@ -13,6 +13,8 @@ export const programsProtocol = 'programs';
 
 const maxCopies = 100;
 
+export const programPattern = /^[a-z][a-z0-9-]{0,62}$/;
+
 const programSchema = mapping({
   run: text()
     .optional()
@@ -31,7 +33,9 @@ const programSchema = mapping({
     ),
   role: keyword(['server', 'client'])
     .prefault('server')
-    .describe('client: it simulates a user, and is asked to send messages. See tutti/user.'),
+    .describe(
+      'client: it sends or receives messages, and reports through tutti/user. Clients are c1, c2 and so on, in alphabetical order of their programs.',
+    ),
   cwd: text()
     .optional()
     .describe(
@@ -92,7 +96,7 @@ function commandProblem({ run, exec, setup }: Pick<ProgramPlan, 'run' | 'exec' |
 
 function nameProblem(name: string, firstNode: string, taken: ReadonlySet<string>): string | undefined {
   if (taken.has(name)) return `"${name}" is the name of a copy of another program`;
-  if (!/^[a-z][a-z0-9-]{0,62}$/.test(name)) return `expected a host name of the form [a-z][a-z0-9-]*, found "${name}"`;
+  if (!programPattern.test(name)) return `expected a host name of the form [a-z][a-z0-9-]*, found "${name}"`;
   if (name === 'it') return 'in faults, "it" means the node of an event, so a program needs another name';
   return /^c\d+$/.test(firstNode) ? `"${firstNode}" is the name of a client` : undefined;
 }
@@ -151,6 +155,12 @@ export function wordOf(target: Target): string | undefined {
     default:
       return undefined;
   }
+}
+
+/** 1 for `c1`. Empty unless a client program has this name. */
+export function clientNumbersOf(name: string, programs: readonly ProgramPlan[]): readonly number[] {
+  const program = programs.find((each) => each.name === name && each.role === 'client');
+  return program?.nodes.map((node) => Number(node.slice(1))) ?? [];
 }
 
 /** In regions, the name of a program means all its copies. */

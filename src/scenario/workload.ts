@@ -21,17 +21,30 @@ import {
   type VerbSchemas,
   verbSchema,
 } from './fields.ts';
+import { clientNumbersOf, programPattern } from './programs.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 import { nodeName } from './targets.ts';
 import { anyRoomName, clientNumber } from './topology.ts';
-import type { PlannedOperation, WorkloadPlan } from './types.ts';
+import type { PlannedOperation, ProgramPlan, WorkloadPlan } from './types.ts';
 import { duration, share, size } from './units.ts';
 import { quoteValue } from './wording.ts';
 
-type Senders = WorkloadPlan['senders'];
+/** A client by its number, or the name of a client program. */
+type Sender = number | string;
+type Senders = 'even' | 'skewed' | readonly Sender[];
 
+/** The workload as the file states it. `resolveSenders` makes it a plan. */
+export interface StatedWorkload extends Omit<WorkloadPlan, 'senders'> {
+  readonly senders: Senders;
+}
+
+const senderNumber: z.ZodType<Sender> = clientNumber();
+const senderProgram: z.ZodType<Sender> = textMatching('the name of a program', programPattern);
+const sender = oneOf([senderNumber, senderProgram], (value) =>
+  typeof value === 'string' && programPattern.test(value) && !/^c\d+$/.test(value) ? senderProgram : senderNumber,
+);
 const sendersWord: z.ZodType<Senders> = keyword<'even' | 'skewed'>(['even', 'skewed']);
-const sendersList: z.ZodType<Senders> = list('clients', clientNumber()).refine(
+const sendersList: z.ZodType<Senders> = list('clients', sender).refine(
   (clients) => clients.length > 0,
   'expected at least one sender, found none',
 );
@@ -45,7 +58,7 @@ export const workloadSchema = mapping({
   every: quantityRange(duration).prefault('10ms').describe('Time between one broadcast and the next: 5ms or 2ms..9ms.'),
   senders: senders
     .prefault('even')
-    .describe('Who broadcasts: even, skewed (a few clients send most messages), or a list of clients.'),
+    .describe('Who broadcasts: even, skewed (a few clients send most messages), or a list of clients or programs.'),
   size: quantityRange(size).prefault('16B..200B').describe("Size of a message's body."),
   alphabet: keyword(['ascii', 'unicode'])
     .prefault('ascii')
@@ -62,7 +75,7 @@ export const workloadSchema = mapping({
   typing: count(0, 1_000_000).prefault(0).describe('Number of typing signals, spread over the same time.'),
   presence: count(0, 1_000_000).prefault(0).describe('Number of presence requests, spread over the same time.'),
 }).transform(
-  (input): WorkloadPlan => ({
+  (input): StatedWorkload => ({
     broadcasts: input.broadcasts,
     everyUs: input.every,
     senders: input.senders,
@@ -76,6 +89,18 @@ export const workloadSchema = mapping({
     refusedPpm: input.refused,
   }),
 );
+
+/** Among the senders, the name of a program means all its copies that the topology has. */
+export function resolveSenders(
+  workload: StatedWorkload,
+  programs: readonly ProgramPlan[],
+  clients: number,
+): WorkloadPlan {
+  const { senders } = workload;
+  if (typeof senders === 'string') return { ...workload, senders };
+  const numbers = senders.flatMap((each) => (typeof each === 'number' ? each : clientNumbersOf(each, programs)));
+  return { ...workload, senders: numbers.filter((number) => number <= clients) };
+}
 
 /** A file that scripts its messages gets no generated ones, unless it asks for them. `chaos` draws its own workload. */
 export function completeWorkload(source: SourceDocument): void {

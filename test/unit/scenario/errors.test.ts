@@ -205,6 +205,7 @@ describe('within a section', () => {
     ['workload: { every: 900ms..400ms }', '3:20: the range "900ms..400ms" is reversed; did you mean "400ms..900ms"?'],
     ['workload: { broadcasts: -1 }', '3:25: expected a whole number of at least 0, found -1'],
     ['workload: { senders: evn }', '3:22: expected even or skewed, found "evn"; did you mean "even"?'],
+    ['workload: { senders: [ann] }', '3:23: expected a client, found "ann"'],
     ['workload: { senders: [] }', '3:22: expected at least one sender, found none'],
     ['workload: { senders: [c1, c99] }', '3:27: there is no client c99'],
     ['workload: { read-limit: 0..4 }', '3:25: a read asks for at least 1 message'],

@@ -54,6 +54,12 @@ describe('a scenario of programs', () => {
     expect(fault).toMatchObject({ target });
   });
 
+  it('numbers the clients in alphabetical order of their programs, and takes programs as senders', () => {
+    const text = `${head}  admin: { run: ./admin.js, role: client }\nworkload: { senders: [person, c1] }\n`;
+    expect(scenarioOf(text).scenario.workload.senders).toEqual([2, 3, 4, 1]);
+    expect(scenarioOf(`${text}topology: { clients: 3 }\n`).scenario.workload.senders).toEqual([2, 3, 1]);
+  });
+
   it('has all copies of a program in its region', () => {
     const { network } = scenarioOf(`${head}network: { regions: { eu: { nodes: [server, shop, c1] } } }\n`).scenario;
     const names = network.regions[0]?.members.flatMap((member) => (member.kind === 'named' ? member.names : []));
@@ -66,6 +72,8 @@ describe('of programs it is an error', () => {
     ['protocol: chat-server', '6:1: a scenario has programs or a protocol, and this one has both'],
     ['faults: [{ at: 1s, crash: sever }]', '6:27: there is no program "sever"; did you mean "server"?'],
     ['faults: [{ at: 1s, crash: [shop1, shop3] }]', '6:27: there is no program "shop3"; did you mean "shop"?'],
+    ['workload: { senders: [persn] }', '6:23: there is no client program "persn"; did you mean "person"?'],
+    ['workload: { senders: [c1, shop] }', '6:27: there is no client program "shop"'],
     ['faults: [{ at: 1s, crash: leader }]', '6:27: programs have no leader'],
     ['faults: [{ at: 1s, crash: { leader: { shard: 1 } } }]', '6:27: programs have no leader of a shard'],
     ['faults: [{ at: 1s, pause: gateways }]', '6:27: programs have no gateways'],
