@@ -73,6 +73,8 @@ export class SeedLoop {
   readonly #lost: LostRun[] = [];
   /** The place of the first failure in the order of runs (by seed, then subject), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
+  /** By subject, the index of the seed that has its setup error. */
+  readonly #setupErrorSeeds = new Map<number, number>();
   /** The first result of each subject. */
   readonly #firstResults = new Map<number, RunResult>();
   /** Recorded failures by `failureKey`. */
@@ -159,7 +161,7 @@ export class SeedLoop {
     listener.onRunStart?.(request);
     const reply = await this.#workers.run(task, worker);
     listener.onRunEnd?.(request);
-    if (reply.kind === 'setup-error') this.setupErrors.set(subject, reply.error);
+    if (reply.kind === 'setup-error') this.#addSetupError(request, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
     else if (reply.kind === 'lost') {
       const lost = { subject, seedIndex, seed, why: reply.why };
@@ -206,6 +208,13 @@ export class SeedLoop {
       const isKnown = each.selfCheck?.divergence?.window !== undefined;
       return each.subject === subject && each.seedIndex === seedIndex && !isKnown ? { ...each, selfCheck } : each;
     });
+  }
+
+  /** Keeps the error of the earliest seed, whichever worker is faster. */
+  #addSetupError({ subject, seedIndex }: RunId, error: ScenarioError): void {
+    if (seedIndex > (this.#setupErrorSeeds.get(subject) ?? seedIndex)) return;
+    this.#setupErrorSeeds.set(subject, seedIndex);
+    this.setupErrors.set(subject, error);
   }
 
   #stopAt(run: RunId): void {

@@ -1,7 +1,7 @@
 /**
  * Answers "what does my system survive?" for programs under `chaos`: a table with a row for each class of faults and a
  * column for each kind of finding, and the settings under which these runs pass. A cell is red if a run had that
- * finding, and green otherwise.
+ * finding, and green otherwise. A *vacuous* run, in which too little happened, counts in no row.
  */
 import { allowedClassesOfSeed, classesOfSeed, classOfFault } from '../chaos/index.ts';
 import { findingKinds, type Guarantees } from '../contract/index.ts';
@@ -106,7 +106,7 @@ export interface PassingSettings {
 export interface Survival {
   readonly subject: Subject;
   readonly columns: readonly string[];
-  /** Only rows with runs. */
+  /** Only rows with runs that are not vacuous. */
   readonly rows: readonly SurvivalRow[];
   /** Classes that no seed has drawn. */
   readonly untried: readonly FaultClass[];
@@ -116,8 +116,8 @@ export interface Survival {
   readonly passing: PassingSettings | undefined;
   /** Classes that pass alone, and are left out of `passing` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
-  /** The seeds of runs in which too little happened. They are no proof for their rows. */
-  readonly vacuousSeeds: readonly string[];
+  /** The vacuous runs, by the row in which they would count. */
+  readonly vacuous: readonly { readonly faults: string; readonly seeds: readonly string[] }[];
   /** Weaker guarantees that tolerate every finding of some rows. */
   readonly weaker: { readonly claims: readonly string[]; readonly rows: readonly string[] } | undefined;
 }
@@ -136,12 +136,18 @@ export function survivalOf(
   const isUsed = (kind: string) => usualColumns.includes(kind) || cells.some(({ column }) => column === kind);
   const columns = [...findingKinds, 'crashed'].filter(isUsed);
   const runRows = results.map((result) => rowOf(result, subject));
+  const vacuous = rowsOf(subject).flatMap((row) => {
+    const seeds = results.flatMap(({ seed, verdict }, at) =>
+      verdict === 'vacuous' && runRows[at] === row ? seed : [],
+    );
+    return seeds.length === 0 ? [] : { faults: row, seeds };
+  });
   const rows = rowsOf(subject).flatMap((row) => {
     const findings = columns.flatMap((column) => {
       const runs = cells.filter((cell) => cell.row === row && cell.column === column).length;
       return runs === 0 ? [] : { kind: column, runs, file: fileOf({ row, column }) ?? null };
     });
-    const runs = runRows.filter((each) => each === row).length;
+    const runs = results.filter(({ verdict }, at) => verdict !== 'vacuous' && runRows[at] === row).length;
     return runs === 0 ? [] : { faults: row, runs, findings };
   });
   const drawn = new Set(results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
@@ -153,7 +159,7 @@ export function survivalOf(
     rows,
     untried: missing.filter((name) => !drawn.has(name)),
     unexercised: missing.filter((name) => drawn.has(name)),
-    vacuousSeeds: results.filter(({ verdict }) => verdict === 'vacuous').map(({ seed }) => seed),
+    vacuous,
     passing,
     failsInMix: greenClasses(subject, rows).filter((name) => passing?.chaos.includes(name) === false),
     weaker: weakerGuarantees(results[0]!.guarantees, rows),
@@ -166,7 +172,7 @@ function greenClasses({ faultClasses }: Subject, rows: readonly SurvivalRow[]): 
   );
 }
 
-/** Leaves out each red class, and the harshest class of each mix that has failed. */
+/** Leaves out each class that is red or has no row, and the harshest class of each mix that has failed. */
 function passingSettings(
   subject: Subject,
   results: readonly RunResult[],

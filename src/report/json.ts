@@ -80,6 +80,9 @@ const survivalSchema = z.strictObject({
   ),
   untried: z.array(z.string()).describe('classes that no seed has drawn'),
   unexercised: z.array(z.string()).describe('classes that were drawn, but no such fault happened'),
+  vacuous: z
+    .array(z.strictObject({ faults: z.string(), runs: countSchema }))
+    .describe('runs with too little to check, which `rows` do not count'),
   passing: z
     .strictObject({
       chaos: z.array(z.string()),
@@ -224,6 +227,10 @@ const runSchema = z.strictObject({
   drawn: z.record(z.string(), z.unknown()).nullable().describe('the scenario that `chaos` drew for this seed'),
   notes: z.array(z.string()),
   warnings: z.array(z.string()),
+  clientPrograms: z
+    .array(z.strictObject({ client: z.string(), program: z.string() }))
+    .optional()
+    .describe('for a failed run with several client programs: the program that each client runs'),
   stuck: z
     .strictObject({
       cause: z.string(),
@@ -331,10 +338,11 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // Internal fields: the clause that a stuck run could not check, unmet expectations, and whether a violation ended it.
-  const { violations, undecidedClause: _, unmet: __, endedEarly: ___, ...run } = result;
+  const { violations, clientPrograms, undecidedClause: _, unmet: __, endedEarly: ___, ...run } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,
+    ...(clientPrograms.length > 0 && { clientPrograms: [...clientPrograms] }),
     violation,
     otherViolations,
     path: result.path.map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
@@ -447,7 +455,7 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       file: file === undefined ? null : pathInFolder(out, file.name),
       counterexample: counterexampleJson(file?.caught.failure.counterexample),
     })),
-    survival: exploration.survival.map(({ subject, rows, untried, unexercised, passing }) => ({
+    survival: exploration.survival.map(({ subject, rows, untried, unexercised, vacuous, passing }) => ({
       scenario: subject.name,
       rows: rows.map((row) => ({
         ...row,
@@ -455,6 +463,7 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       })),
       untried: [...untried],
       unexercised: [...unexercised],
+      vacuous: vacuous.map(({ faults, seeds }) => ({ faults, runs: seeds.length })),
       passing: passing ? { ...passing, chaos: [...passing.chaos], guarantees: { ...passing.guarantees } } : null,
     })),
     coverage: {

@@ -34,17 +34,20 @@ export function survivalGrid({ columns, rows }: Survival, out: string): readonly
 const minConvincingRuns = 20;
 
 export function survivalNotes(survival: Survival): readonly string[] {
-  const { rows, untried, unexercised, failsInMix, vacuousSeeds, weaker } = survival;
+  const { rows, untried, unexercised, failsInMix, vacuous, weaker } = survival;
   const hasFewRuns = rows.some(
     ({ faults, runs, findings }) => faults !== 'no faults' && findings.length === 0 && runs < minConvincingRuns,
   );
+  const onlyVacuous = vacuous.map(({ faults }) => faults).filter((name) => !rows.some(({ faults }) => faults === name));
+  const vacuousCounts = vacuous.map(({ faults, seeds }) => `${faults} (${pluralize(seeds.length, 'run')})`);
   const notes = [
     untried.length > 0 && `${untried.join(', ')}: not tried yet`,
     unexercised.length > 0 && `${unexercised.join(', ')}: drawn, but no such fault happened`,
+    onlyVacuous.length > 0 && `${onlyVacuous.join(', ')}: not tested, because every run was vacuous`,
     failsInMix.length > 0 && `${failsInMix.join(', ')}: held alone, but not in a mix; left out of the lines below`,
     hasFewRuns && `a green row with fewer than ${minConvincingRuns} runs proves little: explore for longer`,
-    vacuousSeeds.length > 0 &&
-      `vacuous: ${pluralize(vacuousSeeds.length, 'run')} with too little to check; \`tutti run --seed ${vacuousSeeds[0]}\` says why`,
+    vacuous.length > 0 &&
+      `vacuous, and not counted: ${vacuousCounts.join(', ')}; \`tutti run --seed ${vacuous[0]?.seeds[0]}\` says why`,
     weaker &&
       `${weaker.rows.join(', ')}: if this is by design, claim ${weaker.claims.join(' and ')}, and explore again`,
   ];

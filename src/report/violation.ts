@@ -24,8 +24,26 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
     ...decisiveMomentLines(run, colors),
     ...otherViolationLines(others, colors),
     '',
+    ...clientLegend(run, colors),
     `  ${countsLine(run.counts)}`,
   ];
+}
+
+/** `c1 and c2 run the program client; c4 runs the program worker`, for the clients that the report names. */
+function clientLegend({ clientPrograms, violations, reason, path, stuck }: FailureReport, colors: Colors): string[] {
+  const texts = [
+    reason,
+    ...violations.map(({ description }) => description),
+    ...path.map(({ text }) => text),
+    ...(stuck?.output ?? []).map(({ node }) => node),
+  ];
+  const names = new Set(texts.join(' ').match(/\bc\d+\b/g));
+  const named = clientPrograms.filter(({ client }) => names.has(client));
+  const parts = [...new Set(named.map(({ program }) => program))].map((name) => {
+    const clients = named.filter(({ program }) => program === name).map(({ client }) => client);
+    return `${joinWords(clients)} ${clients.length === 1 ? 'runs' : 'run'} the program ${name}`;
+  });
+  return parts.length === 0 ? [] : [`  ${colors.faint(parts.join('; '))}`];
 }
 
 function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {

@@ -83,7 +83,7 @@ export interface RunViolation extends Violation {
 /** The part of a result that the report of a failure needs. */
 export type FailureReport = Pick<
   RunResult,
-  'verdict' | 'reason' | 'stuck' | 'violations' | 'path' | 'moment' | 'counts' | 'guarantees'
+  'verdict' | 'reason' | 'stuck' | 'violations' | 'path' | 'moment' | 'counts' | 'guarantees' | 'clientPrograms'
 >;
 
 /** Moves the first finding (a violation) of `leadingKind`, such as `not-delivered`, to the front. */
@@ -96,8 +96,8 @@ export function withKindFirst<Finding extends Pick<Violation, 'kind'>>(
 }
 
 export function failureReportOf(result: RunResult): FailureReport {
-  const { verdict, reason, stuck, violations, path, moment, counts, guarantees } = result;
-  return { verdict, reason, stuck, violations, path, moment, counts, guarantees };
+  const { verdict, reason, stuck, violations, path, moment, counts, guarantees, clientPrograms } = result;
+  return { verdict, reason, stuck, violations, path, moment, counts, guarantees, clientPrograms };
 }
 
 export type StuckCause =
@@ -149,6 +149,8 @@ export interface RunResult {
   readonly stuck: Stuck | null;
   /** Likely mistakes in the set-up, even if the run holds. */
   readonly warnings: readonly string[];
+  /** The program that each client runs. Empty unless the run has failed and has several client programs. */
+  readonly clientPrograms: readonly { readonly client: string; readonly program: string }[];
   /** The rule (clause) that a stuck run could not check. Counts as a violation of its property. */
   readonly undecidedClause: { readonly property: string; readonly clause: string } | null;
   /** Whether the scenario expects this verdict of a single seed. */

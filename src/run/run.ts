@@ -12,6 +12,7 @@ import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
 import { decisiveMomentOf } from './decisive-moment.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
+import { rejectProgramMisuse } from './program-misuse.ts';
 import { type Histogram, type Percentiles, type RunResult, withKindFirst } from './result.ts';
 import { warningsOf } from './stuck.ts';
 import { DiskDamage } from './timeline/disk-damage.ts';
@@ -25,13 +26,14 @@ import { decideVerdict, unmetExpectations } from './verdict.ts';
  * code, scenario and schedule, except for `wallMs`. After a violation the run is executed
  * again, to find its causes.
  *
- * @throws SetupError when protocol and scenario do not fit each other.
+ * @throws SetupError when protocol and scenario do not fit each other, or a program uses `tutti/user` wrongly.
  */
 export function run(options: RunOptions): RunResult {
   const { onCheckpoints, tracer, onResult, stopwatch = () => 0 } = options;
   const startedMs = stopwatch();
   const executionOptions: ExecutionOptions = { tracer, checkpoints: onCheckpoints && { every: 1 } };
   const { result, execution } = runWithDetails(options, executionOptions);
+  rejectProgramMisuse(result, execution);
   onCheckpoints?.(execution.simulator.digest.checkpoints());
   onResult?.({ ...result, wallMs: stopwatch() - startedMs });
   return { ...result, ...(!options.skipsCauses && causesOf(options, result)), wallMs: stopwatch() - startedMs };
@@ -99,6 +101,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     persistence,
     stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
     warnings: warningsOf(simulator),
+    clientPrograms: decided.verdict === 'violated' || decided.verdict === 'stuck' ? clientProgramsOf(simulator) : [],
     undecidedClause: decided.verdict === 'stuck' ? undecidedClause : null,
     violations: withKindFirst(violations, options.leadingKind).map((each) =>
       each.kind === 'not-delivered'
@@ -131,6 +134,13 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     path: [],
     moment: null,
   };
+}
+
+function clientProgramsOf({ nodes }: Simulator): RunResult['clientPrograms'] {
+  const clients = nodes.flatMap((node) =>
+    node?.spec.role === 'client' && node.spec.program ? { client: node.name, program: node.spec.program.name } : [],
+  );
+  return clients.some(({ program }) => program !== clients[0]?.program) ? clients : [];
 }
 
 /** The limit that the scenario states for deliveries, or a note on why it was not checked. */

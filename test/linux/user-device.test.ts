@@ -42,8 +42,8 @@ describeLinux('/dev/tutti', ['node'], () => {
     ['{"type": "delivered", "text": "x"}', 'room: '],
     ['{"type": "listens", "kind": "brodcast"}', 'kind: '],
   ])('rejects %s', (line, mistake) => {
-    const [violation] = runScript(`echo '${line}'`).violations;
-    expect(violation?.description).toContain(`c1 writes ${line} to /dev/tutti, which is no report: ${mistake}`);
+    const message = `c1 (program client) writes ${line} to /dev/tutti, which is no report: ${mistake}`;
+    expect(() => runScript(`echo '${line}'`)).toThrow(message);
   });
 
   it('accepts each report of the manual', () => {

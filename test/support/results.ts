@@ -44,6 +44,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     notes: [],
     path: [],
     moment: null,
+    clientPrograms: [],
     ...given,
   };
 }

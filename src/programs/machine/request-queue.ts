@@ -7,10 +7,10 @@ import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import type { UserRequest } from './user-messages.ts';
 
-/** The kinds of request that a client must handle, each with its wording in the error message. */
+/** The kinds of request that a client must handle, each with the words of its error message. */
 const requiredListeners = new Map([
-  ['broadcast', 'sends messages'],
-  ['read', 'reads history'],
+  ['broadcast', { purpose: 'sends messages', alternative: 'list only the programs that send in `workload.senders`' }],
+  ['read', { purpose: 'reads history', alternative: 'request no reads' }],
 ]);
 
 /** A client gets this long to add its listeners, because it may connect first. */
@@ -63,7 +63,8 @@ export class RequestQueue {
 
   #requireListener(kind: string): void {
     if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
-    const description = `has no listener that ${requiredListeners.get(kind)}; call user.on('${kind}', …) of tutti/user`;
+    const { purpose, alternative } = requiredListeners.get(kind)!;
+    const description = `has no listener that ${purpose}; call user.on('${kind}', …) at its start, or ${alternative}`;
     // `misused` fails the run for a wrong use of the API.
     recordContractViolation('misused', description, undefined);
   }

@@ -103,7 +103,9 @@ export class ObservationValidator {
   describeProblem(node: NodeId, name: ObservationName, values: readonly unknown[]): string {
     const { role } = observations[name];
     if (role !== undefined && role !== this.roleOf(node)) {
-      return `reports ${name}, which is for ${role}s, and is a ${this.roleOf(node)}`;
+      // Only programs have the role `server`.
+      const remedy = role === 'client' && this.roleOf(node) === 'server' ? '; add `role: client` to its program' : '';
+      return `reports ${name}, which is for ${role}s, and is a ${this.roleOf(node)}${remedy}`;
     }
     if (!this.isAllowed(node, name)) return `reports ${name}, which its protocol does not declare in \`observes\``;
     const index = this.#findInvalid(node, name, values);

@@ -123,7 +123,26 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
 
   it('does not pass vacuous runs off as proof', () => {
     const table = tableOf(explore(3, sound).map((result) => ({ ...result, verdict: 'vacuous' })));
-    expect(survivalText(table, 'failures', colorsAt(0))).toMatch(/vacuous: 3 runs.*no settings for CI/s);
+    expect(survivalText(table, 'failures', colorsAt(0))).toMatch(
+      /not counted: no faults \(1 run\).*no settings for CI/s,
+    );
+  });
+
+  it('counts no vacuous run, and recommends no class that has only such runs', () => {
+    const isVacuous = (seed: string) => seed === '5' || classesOfSeed(seed).classes.join() === 'deploys';
+    const withVacuous = (results: readonly RunResult[]) =>
+      results.map((result): RunResult => (isVacuous(result.seed) ? { ...result, verdict: 'vacuous' } : result));
+    const results = withVacuous(explore(34, sound));
+    const table = tableOf(results);
+    const text = survivalText(table, 'failures', colorsAt(0));
+    expect(text).not.toMatch(/deploys +\d/);
+    expect(text).toMatch(/crashes +3 /);
+    expect(text).toContain('deploys: not tested, because every run was vacuous');
+    expect(text).toContain('not counted: deploys (2 runs), crashes (1 run); `tutti run --seed 4` says why');
+    const { chaos, seeds } = table.passing!;
+    expect(chaos).toEqual(faultClasses.filter((name) => name !== 'deploys'));
+    const again = withVacuous(explore(seeds, sound, { ...subject, faultClasses: chaos }));
+    expect(results).toEqual(expect.arrayContaining(again));
   });
 
   it('names no settings if the system fails without faults', () => {

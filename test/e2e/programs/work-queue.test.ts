@@ -1,0 +1,54 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { exploreScenarios } from '../../../src/cli/commands/explore.ts';
+import { simulate } from '../../../src/index.ts';
+import { colorsAt, violationLines } from '../../../src/report/index.ts';
+import { fakeTerminal } from '../../support/fake-terminal.ts';
+import { chatProgram, runChat } from '../../support/fixture-chat.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+/** The fixture sends as `c1`, and consumes under any other name. */
+function queueFile({ traits = '', workerRole = 'client', sender = 'producer', last = '' }): string {
+  const program = (file: string, keys: object) =>
+    JSON.stringify({ ...chatProgram(file, `queue roles ${traits}`), ...keys });
+  const text = `programs:
+  server: ${program('server', {})}
+  worker: ${program('client', { role: workerRole, count: 2, after: ['server'] })}
+  producer: ${program('client', { role: 'client', after: ['server'] })}
+topology: { rooms: [general] }
+guarantees: { to: one }
+heal: { within: 40s }
+workload: { broadcasts: 6, every: 100ms, senders: [${sender}] }
+${last}
+`;
+  return join(temporaryFolder({ 'queue.yaml': text }), 'queue.yaml');
+}
+
+describe('a mistake in the setup', () => {
+  it.each([
+    [{ workerRole: 'server' }, /queue.yaml:3:11: worker\d \(program worker\) reports .*; add `role: client`/],
+    [{ sender: 'c3' }, /queue.yaml:8:51: c3 \(program worker\) has no listener that sends .*`workload.senders`/],
+  ])('ends an exploration with one error, and no finding: %j', async (mistake, error) => {
+    const { terminal, printed, logged } = fakeTerminal();
+    const out = join(temporaryFolder(), 'failures');
+    const file = queueFile({ ...mistake, last: 'chaos: everything' });
+    const exitCode = await exploreScenarios([file], { seeds: '8', workers: '0', out }, terminal, {});
+    expect({ exitCode, printed, logged }).toEqual({ exitCode: 2, printed: [], logged: [expect.stringMatching(error)] });
+  });
+
+  it('names the seed if faults have happened', () => {
+    const file = queueFile({ sender: 'c3', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
+    expect(() => simulate(file, { seed: 7 })).toThrow('with seed 7, c3 (program worker) has no listener');
+  });
+});
+
+describe('the report of a failure', () => {
+  it('says which program each named client runs', () => {
+    const lines = violationLines(simulate(queueFile({ traits: 'drop' })), colorsAt(0));
+    expect(lines.at(-2)).toMatch(/^ {2}c1 runs the program producer/);
+  });
+
+  it('has no such line with one client program', () => {
+    expect(violationLines(runChat('double no-dedupe'), colorsAt(0)).join()).not.toContain('the program');
+  });
+});
