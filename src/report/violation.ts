@@ -15,8 +15,7 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
   const [violation, ...others] = run.violations;
   if (run.verdict === 'held') return [];
   if (run.verdict === 'vacuous') return [`  ${colors.warn('? vacuous')}  ${run.reason}`];
-  const headline =
-    violation === undefined ? `${colors.bad('✗ stuck')}  ${run.reason}` : findingHeadline(violation, colors);
+  const headline = violation === undefined ? stuckHeadline(run, colors) : findingHeadline(violation, colors);
   return [
     `  ${headline.replaceAll('\n', '\n    ')}`,
     ...pathLines(run, colors),
@@ -44,6 +43,11 @@ function clientLegend({ clientPrograms, violations, reason, path, stuck }: Failu
     return `${joinWords(clients)} ${clients.length === 1 ? 'runs' : 'run'} the program ${name}`;
   });
   return parts.length === 0 ? [] : [`  ${colors.faint(parts.join('; '))}`];
+}
+
+/** The reason lists causes and symptoms, separated by semicolons. Each gets a line, as does each sentence. */
+function stuckHeadline({ reason }: FailureReport, colors: Colors): string {
+  return `${colors.bad('✗ stuck')}  ${reason?.replace(/; |(?<=\.) (?=[A-Z])/g, '\n       ')}`;
 }
 
 function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {

@@ -196,7 +196,11 @@ export class RepeatedProbes implements Probes {
       return symptom('probe-unaccepted', cannotSend, `got no message confirmed or delivered in ${room}`);
     const unsubscribed = cannotReceive.filter(({ isUnsubscribed }) => isUnsubscribed);
     if (unsubscribed.length > 0) return symptom('not-resubscribed', unsubscribed, `did not subscribe to ${room} again`);
-    if (cannotReceive.length > 0) return symptom('cannot-receive', cannotReceive, `received no new message of ${room}`);
+    // The producers of a queue are not expected to receive anything.
+    const isQueue = this.#context.guarantees.to === 'one';
+    const consumers = cannotReceive.filter(({ isReceiver, isSender }) => !isQueue || isReceiver || !isSender);
+    const waiting = consumers.length > 0 ? consumers : cannotReceive;
+    if (waiting.length > 0) return symptom('cannot-receive', waiting, `received no new message of ${room}`);
     return symptom('cannot-send', cannotSend, `could not send to ${room}`);
   }
 }

@@ -163,6 +163,11 @@ describe('a stuck run', () => {
     expect(run.stuck?.output).toEqual([{ node: 'server', lines: ['starting'] }]);
   });
 
+  it('names the workers of a queue, and not its producer', () => {
+    const run = runChat('queue roles', { ...powerLoss, guarantees: { to: 'one' } });
+    expect(run.reason).toMatch(/^c2 waits on a dead connection .*; c2(, c3)? received no new message/);
+  });
+
   it('has a message that waits until a probe wakes the server', () => {
     const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
     expect([signatureOf(run), run.reason]).toEqual([

@@ -192,6 +192,11 @@ describe('a batch that is not as expected', () => {
     expect(text(evaluateBatch(held, [run]))).toContain('\n  ✗ stuck  general accepts nothing\n');
   });
 
+  it('has the cause and the symptom of a stuck run on separate lines', () => {
+    const run = resultWith({ verdict: 'stuck', reason: 'db has exited; c1 could not send', asExpected: false });
+    expect(text(evaluateBatch(held, [run]))).toContain('\n  ✗ stuck  db has exited\n           c1 could not send\n');
+  });
+
   it('has a question mark if it proves nothing', () => {
     const run = resultWith({ verdict: 'vacuous', reason: 'nothing was delivered', asExpected: false, deliveries: 0 });
     const told = text(evaluateBatch(held, [run]));
