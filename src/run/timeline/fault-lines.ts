@@ -7,7 +7,7 @@ import { type ClockChange, eventKinds, type TraceEntry } from '../../simulator/i
 import { describeEvent } from '../describe.ts';
 import type { Connections } from './connections.ts';
 import { exitNotes } from './output-lines.ts';
-import type { Line, TracedFailure } from './types.ts';
+import { affectedNodesOf, type Line, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** Up to this many faults are all shown, even if they seem unrelated to the finding. */
 const fewFaults = 6;
@@ -46,8 +46,8 @@ export function faultLines(
   const lines: Line[] = [];
   const booted = new Set<NodeId>();
   const offline = new Set<NodeId>();
-  const [affectedNode] = failure.finding.nodes;
-  let mustReconnect = false;
+  const affectedNodes = affectedNodesOf(failure);
+  const mustReconnect = new Set<NodeId>();
   for (const entry of entries) {
     const { what, node } = entry;
     if (!sidesOf(entry).every((side) => side.some(matters))) continue;
@@ -57,24 +57,24 @@ export function faultLines(
     if (shown.has(entry)) {
       add('fault');
       if (kind === 'disconnect') offline.add(node);
-      mustReconnect ||=
-        booted.has(affectedNode ?? 0) &&
-        (kind === 'disconnect' || eventKinds[what].endsProcess) &&
-        (node === affectedNode || !isClient(node));
+      if (kind !== 'disconnect' && !eventKinds[what].endsProcess) continue;
+      for (const affected of affectedNodes)
+        if (booted.has(affected) && (node === affected || !isClient(node))) mustReconnect.add(affected);
     } else if (what === 'boot' && !booted.has(node)) booted.add(node);
     else if (what === 'perform' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
       add('recovery');
-    else if (
-      mustReconnect &&
-      node === affectedNode &&
-      isTcpAccept(entry) &&
-      !connections.startsWithMessageUpload(entry)
-    ) {
-      mustReconnect = false;
+    else if (mustReconnect.has(node) && isTcpAccept(entry) && !connections.startsWithMessageUpload(entry)) {
+      mustReconnect.delete(node);
       add('recovery');
     }
   }
-  return lines;
+  return waitsForWorker(failure) ? withoutEarlierReconnects(lines) : lines;
+}
+
+/** A worker has no cursor, so only its current connection matters. */
+function withoutEarlierReconnects(lines: readonly Line[]): readonly Line[] {
+  const latest = new Map(lines.filter(({ entry }) => isTcpAccept(entry)).map((line) => [line.entry.node, line]));
+  return lines.filter((line) => !isTcpAccept(line.entry) || latest.get(line.entry.node) === line);
 }
 
 /** The kinds of entries that can end a fault. `mend` ends a fault of links. */

@@ -16,7 +16,7 @@ import { eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
 import { isFault } from './fault-lines.ts';
 import { entriesAbout, mentions } from './mentions.ts';
-import type { Line, TracedFailure } from './types.ts';
+import { affectedNodesOf, type Line, type TracedFailure } from './types.ts';
 
 /** The message is followed through this many servers, besides those that the finding names. */
 const maxServers = 5;
@@ -53,10 +53,8 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
  */
 function affectedClientsOf(about: readonly TraceEntry[], failure: TracedFailure): readonly NodeId[] {
   const { finding, isClient, isQueue } = failure;
-  const isDelivered = about.some(({ name }) => name === 'delivered');
-  if (isQueue && !isDelivered) return finding.nodes.filter(isClient);
-  if (finding.kind !== 'lost') return finding.nodes.slice(0, 1).filter(isClient);
-  if (isDelivered) return [];
+  if (finding.kind !== 'lost' || isQueue) return affectedNodesOf(failure).filter(isClient);
+  if (about.some(({ name }) => name === 'delivered')) return [];
   return about.flatMap(({ what, other }) => (what === 'send' && isClient(other) ? other : [])).slice(-1);
 }
 
@@ -124,20 +122,28 @@ function packetLine(
   // A packet to a client may be a delivery, or a confirmation that quotes the message.
   const summary =
     (what === 'receive' && !isClient(node) ? messageId : `a packet with ${messageId}`) + commandOf(entry, messageId);
+  const error = what === 'send' ? commandsOf(entry).find((command) => /^(Error|ERR) /.test(command)) : undefined;
   return {
     entry,
-    text: describeEvent({ ...entry, detail: { summary } }, nameOf),
+    text:
+      describeEvent({ ...entry, detail: { summary } }, nameOf) +
+      (error === undefined ? '' : `, together with ${error}`),
     role: isFault(entry) ? 'fault' : undefined,
   };
 }
 
 /** The name of the command that carries the message in a TCP segment, such as ` (XADD)`. */
-function commandOf({ detail }: TraceEntry, messageId: MessageId): string {
-  const { summary } = (detail ?? {}) as { readonly summary?: unknown };
-  const commands = typeof summary === 'string' ? summary.split('; ') : [];
+export function commandOf(entry: TraceEntry, messageId: MessageId): string {
+  const commands = commandsOf(entry);
   const command = commands.length === 1 ? commands[0] : commands.find((each) => mentions(each, messageId));
   const [name] = /^(?:HTTP \d+|[A-Z]+ \/[^?\s]*|[A-Za-z]{3,}(?= )|"[^"]+"(?= ))/.exec(command ?? '') ?? [];
   return name === undefined ? '' : ` (${name})`;
+}
+
+/** The commands or replies in a TCP segment, as far as its summary has room for them. */
+function commandsOf({ detail }: TraceEntry): readonly string[] {
+  const { summary } = (detail ?? {}) as { readonly summary?: unknown };
+  return typeof summary === 'string' ? summary.split('; ') : [];
 }
 
 /** The kernel answers the segment with an RST, so no process reads it. */

@@ -4,7 +4,8 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
-import type { TracedFailure } from './types.ts';
+import { entriesAbout } from './mentions.ts';
+import { affectedNodesOf, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** This many of the latest output lines of the involved processes are shown. */
 const maxPrinted = 3;
@@ -18,6 +19,17 @@ export function latestOutput(failure: TracedFailure, involved: ReadonlySet<NodeI
   return entries
     .filter((entry) => isOutput(entry) && involved.has(entry.node) && !hidden.has(entry))
     .slice(-maxPrinted);
+}
+
+/** The first line that a worker prints when the job last arrives. It often says why the worker drops the job. */
+export function outputAtReceipts(failure: TracedFailure): readonly TraceEntry[] {
+  const { entries, finding } = failure;
+  if (!waitsForWorker(failure) || finding.messageId === undefined) return [];
+  const receipts = entriesAbout(entries, finding.messageId).filter(({ what }) => what === 'receive');
+  return affectedNodesOf(failure).flatMap((worker) => {
+    const receipt = receipts.findLast(({ node }) => node === worker);
+    return entries.find((entry) => isOutput(entry) && entry.event === receipt?.event) ?? [];
+  });
 }
 
 /** For each exit of a program, tutti's note with the reason: `ends with SIGTERM`. */

@@ -7,12 +7,13 @@
  * an HTTP request that sends a message.
  */
 
+import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { type Connections, type Exchange, opensStream, type Write } from './connections.ts';
 import { isDelivery, messageOf, positionOf } from './deliveries.ts';
 import { isTcpAccept } from './fault-lines.ts';
 import { isSegment } from './mentions.ts';
-import { isMissing, type Line, type TracedFailure } from './types.ts';
+import { affectedNodesOf, isMissing, type Line, type TracedFailure } from './types.ts';
 import { describeWrites } from './write-text.ts';
 
 /** A new connection often has two requests: a handshake, and a subscription with the cursor. */
@@ -48,7 +49,7 @@ export class RequestLines {
       ...entries.filter(isTcpAccept).flatMap((accept) => this.#openingRequestLines(accept)),
       ...(isMissing(this.#failure) ? entries.flatMap((entry) => this.#confirmation(entry)) : []),
       ...entries.filter(isRepeated).flatMap((delivery) => this.#poll(delivery)),
-      ...(violating === undefined ? this.#lastPoll() : []),
+      ...(violating === undefined ? affectedNodesOf(this.#failure).flatMap((node) => this.#lastPoll(node)) : []),
       ...(violating !== undefined && isDelivery(violating) ? this.#pollWithCursor(violating) : []),
     ];
   }
@@ -86,8 +87,8 @@ export class RequestLines {
   }
 
   /** For a client that waits in vain: its last request, and the response to it. */
-  #lastPoll(): readonly Line[] {
-    const exchanges = this.#connections.exchanges.filter(({ client }) => client === this.#failure.finding.nodes[0]);
+  #lastPoll(node: NodeId): readonly Line[] {
+    const exchanges = this.#connections.exchanges.filter(({ client }) => client === node);
     const polls = exchanges.flatMap((exchange) => {
       const request = this.#requestsOf(exchange).at(-1);
       return request === undefined || request.entry.event < this.#sentEvent ? [] : { exchange, request };

@@ -13,22 +13,26 @@ import { Connections, connectionOf, opensStream } from './connections.ts';
 import { faultLines, foldFaults, isTcpAccept } from './fault-lines.ts';
 import { mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
-import { latestOutput } from './output-lines.ts';
+import { latestOutput, outputAtReceipts } from './output-lines.ts';
+import { overtakingLines } from './overtaking-lines.ts';
 import { RequestLines } from './request-lines.ts';
 import { lineSuffixesOf } from './tags.ts';
 import { isMissing, type Line, type TracedFailure } from './types.ts';
+import { withWorkers } from './workers.ts';
 
 /** How many causes are followed back from the violating event. */
 const maxCauses = 8;
 
 export function timelineOf(given: TracedFailure): readonly PathStep[] {
-  const failure = withMissedMessage(given);
+  const failure = withWorkers(withMissedMessage(given));
   const { entries, finding, nameOf } = failure;
   const own = findingLines(failure);
   const involved = new Set([...finding.nodes, ...own.map(({ entry }) => entry.node)]);
   const connections = new Connections(failure);
   const faults = faultLines(failure, involved, connections);
-  const context = [...latestOutput(failure, involved), ...contextOf(failure)].map((entry) => plainLine(entry, failure));
+  const context = [...latestOutput(failure, involved), ...outputAtReceipts(failure), ...contextOf(failure)].map(
+    (entry) => plainLine(entry, failure),
+  );
   const last = violatingEntry(failure, own);
   const requests = new RequestLines(failure, connections, own);
   const asked = requests.explain([...faults, ...own], last);
@@ -40,6 +44,7 @@ export function timelineOf(given: TracedFailure): readonly PathStep[] {
       ...faults.filter((line) => !isReplaced(line, asked)),
       ...asked,
       ...own,
+      ...overtakingLines(failure),
       ...asked.filter(({ entry }) => entry.what === 'send'),
       // `other` is the peer of a packet, so these faults are not about packets.
       ...faults.filter(({ entry }) => entry.other === 0),
@@ -79,12 +84,14 @@ function firstConnectionLines(failure: TracedFailure, own: readonly Line[]): rea
 
 /**
  * A stuck run names no message. Its timeline follows the first one that was sent after the stuck client's last
- * delivery, while it was online.
+ * delivery, while it was online. In a queue, the delivery of any worker counts.
  */
 function withMissedMessage(failure: TracedFailure): TracedFailure {
-  const { entries, finding } = failure;
+  const { entries, finding, isQueue } = failure;
   if (finding.kind !== 'stuck' || finding.messageId !== undefined) return failure;
-  const last = entries.findLastIndex(({ name, node }) => name === 'delivered' && node === finding.nodes[0]);
+  const last = entries.findLastIndex(
+    ({ name, node }) => name === 'delivered' && (isQueue || node === finding.nodes[0]),
+  );
   const [room] = (entries[last]?.detail ?? []) as readonly unknown[];
   let isOffline = false;
   for (const { what, node, detail } of entries.slice(last + 1)) {

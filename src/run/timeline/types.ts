@@ -30,3 +30,14 @@ export interface Line {
 export function isMissing({ finding: { kind } }: TracedFailure): boolean {
   return kind === 'lost' || kind === 'not-delivered';
 }
+
+/** Whether the finding may be about a job that no worker has done. */
+export function waitsForWorker(failure: TracedFailure): boolean {
+  return failure.isQueue === true && (isMissing(failure) || failure.finding.kind === 'stuck');
+}
+
+/** The nodes whose connections and requests are shown. */
+export function affectedNodesOf(failure: TracedFailure): readonly NodeId[] {
+  const { nodes } = failure.finding;
+  return waitsForWorker(failure) ? nodes.filter(failure.isClient) : nodes.slice(0, 1);
+}

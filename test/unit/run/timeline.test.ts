@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../src/contract/index.ts';
 import { mentions } from '../../../src/run/timeline/mentions.ts';
 import { timelineOf } from '../../../src/run/timeline/timeline.ts';
-import type { TimelineFinding } from '../../../src/run/timeline/types.ts';
+import type { TimelineFinding, TracedFailure } from '../../../src/run/timeline/types.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 
 type Entry = Partial<TraceEntry>;
 
 /** Unless stated, each entry is an event of q1 that the previous one caused. The finding is in the last event. */
-function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, showsAllFaults = false) {
+function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, options: Partial<TracedFailure> = {}) {
   const entries = trace.map(
     (entry, at): TraceEntry => ({ event: at + 1, cause: at, atUs: 0, node: 1, other: 0, what: 'disk', ...entry }),
   );
@@ -16,9 +16,10 @@ function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, sho
     finding: { nodes: [], event: trace.length, atUs: 0, ...finding },
     entries,
     damage: new Map(),
-    showsAllFaults,
-    nameOf: (node) => ['the environment', 'q1', 'c1', 'c2'][node] ?? '?',
-    isClient: (node) => node > 1,
+    showsAllFaults: false,
+    nameOf: (node) => ['the environment', 'q1', 'c1', 'c2', 'q2', 'q3'][node] ?? '?',
+    isClient: (node) => node === 2 || node === 3,
+    ...options,
   });
   return steps.map(({ text, mark }) => `${{ fault: '! ', violation: '✗ ', none: '' }[mark ?? 'none']}${text}`);
 }
@@ -105,7 +106,7 @@ describe('the timeline', () => {
 
   it('has every fault of a shrunk failure, and counts those of a long series otherwise', () => {
     const crashes = Array.from({ length: 100 }, (): Entry => ({ what: 'crash' }));
-    expect(linesOf(crashes, { kind: 'stuck' }, true)).toHaveLength(101);
+    expect(linesOf(crashes, { kind: 'stuck' }, { showsAllFaults: true })).toHaveLength(101);
     expect(linesOf(crashes, { kind: 'stuck' })[4]).toMatch(/^! 92 more faults \(crash 92\)/);
     const exits = crashes.map((crash) => ({ ...crash, name: 'exit' }));
     expect(linesOf(exits, { kind: 'stuck' })[4]).toMatch(/^! 92 more faults \(exit 92\)/);
@@ -233,6 +234,89 @@ describe('the requests of a client in a timeline', () => {
       'c2 gets c1-1  [connection 1]',
       '✗ c2 gets c1-1 (second time)  [connection 2]',
     ]);
+  });
+
+  it('show the claim of a job, and the error that came with it', () => {
+    const { opens, answers } = connection('3.1');
+    const claim = answers('DataRow (7, c1-1 hi); Error could not sync');
+    const printed = (text: string) => report(3, 'printed', text);
+    const output = [{ ...printed('claim failed'), event: 7 }, ...['a', 'b', 'c'].map(printed)];
+    const finding = { ...lost, kind: 'not-delivered', nodes: [2, 3], atUs: 1 } as const;
+    expect(linesOf([...opens, sent, ...claim, ...output], finding, { isQueue: true }).slice(1, 4)).toEqual([
+      'q1 sends a packet with c1-1 (DataRow) to c2, together with Error could not sync',
+      'c2 receives a packet with c1-1 (DataRow) from q1',
+      'c2 prints: claim failed',
+    ]);
+  });
+
+  it("show the latest connection of a stuck queue's worker, though the producer is named first", () => {
+    const reconnects = ['3.1', '3.2'].flatMap((id): Entry[] => {
+      const { opens, asks } = connection(id);
+      return [{ what: 'crash' }, ...opens, ...asks(`LISTEN ${id}`)];
+    });
+    const trace: Entry[] = [{ what: 'boot', node: 3 }, gets(0, later), ...reconnects, sent];
+    expect(linesOf(trace, { kind: 'stuck', nodes: [2, 3] }, { isQueue: true })).toEqual([
+      '! q1 crashes',
+      '! q1 crashes',
+      'c2 connects to q1: LISTEN 3.2',
+      'c1 sends c1-1',
+      '✗ no client has got c1-1',
+    ]);
+  });
+});
+
+describe('a message that overtakes the missing one', () => {
+  const [api, store, otherApi, client] = [1, 4, 5, 3];
+  const later = makeMessage('c2-1', 'hello');
+  const sentLater: Entry = { ...sent, node: client, detail: { kind: 'broadcast', room: 'general', message: later } };
+  const packet = (from: number, to: number, text: string, segment = {}): Entry => ({
+    what: 'receive',
+    node: to,
+    other: from,
+    detail: { kind: 'data', bytes: Buffer.from(text), summary: text, ...segment },
+  });
+  const stores = (...ids: string[]): Entry[] => [
+    ...ids.map((id) => packet(api, store, `rpush ${id} x`)),
+    { node: store, name: 'write', inputs: ['log', 0, Buffer.from(ids.join(' '))] },
+  ];
+  const publishes = (id: string) => packet(api, store, `publish ${id} x`);
+  const forwards = (id: string, to = api, segment = {}) => packet(store, to, `[${id} x]`, segment);
+  const aboutLater = (trace: readonly Entry[]) => {
+    const delivery = [packet(api, client, '[c2-1 x]'), report(client, 'delivered', 'general', 0, later)];
+    const lines = linesOf([sent, sentLater, ...trace, ...delivery], { ...lost, kind: 'not-delivered' });
+    return lines.filter((line) => line.includes('c2-1'));
+  };
+
+  it('is shown at the servers on the path to the client', () => {
+    const forwarded = ['c2-1', 'c1-1'].flatMap((id) => [forwards(id), forwards(id, otherApi)]);
+    expect(aboutLater([...stores('c1-1', 'c2-1'), publishes('c2-1'), publishes('c1-1'), ...forwarded])).toEqual([
+      'q2 receives c2-1 (publish) from q1 before c1-1, which was stored first',
+      'q1 receives c2-1 from q2 before c1-1, which was stored first',
+      'c2 gets c2-1',
+    ]);
+  });
+
+  it('is shown if the missing message has not arrived yet', () => {
+    expect(aboutLater([...stores('c1-1', 'c2-1'), publishes('c2-1'), forwards('c2-1')])).toContain(
+      'q1 receives c2-1 from q2, but not c1-1, which was stored first',
+    );
+  });
+
+  it('has the order of the bytes in a TCP stream, not that of the segments', () => {
+    const at = (sequence: number) => ({ connection: '1.1', sequence });
+    const stored = stores('c1-1', 'c2-1');
+    expect(aboutLater([...stored, forwards('c2-1', api, at(50)), forwards('c1-1', api, at(0))])).toEqual([]);
+    expect(aboutLater([...stored, forwards('c1-1', api, at(50)), forwards('c2-1', api, at(0))])).toContain(
+      'q1 receives c2-1 from q2, and reads it before c1-1, which was stored first',
+    );
+  });
+
+  it('is not claimed if the servers keep the stored order', () => {
+    for (const ids of [
+      ['c1-1', 'c2-1'],
+      ['c2-1', 'c1-1'],
+    ])
+      expect(aboutLater([...stores(...ids), ...ids.map(publishes), ...ids.map((id) => forwards(id))])).toEqual([]);
   });
 });
 

@@ -1,0 +1,119 @@
+/**
+ * Shows where a later message overtook a missing one. A server that drops everything below its cursor loses the missing
+ * message there. The later message is followed back from the affected client, so other servers add no lines.
+ */
+import type { MessageId, Operation } from '../../contract/index.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
+import { isDelivery, messageOf } from './deliveries.ts';
+import { entriesAbout, isSegment, messageFinder } from './mentions.ts';
+import { commandOf } from './message-lines.ts';
+import { isMissing, type Line, type TracedFailure } from './types.ts';
+
+/** This many deliveries of the affected client are examined. Each costs a pass over the trace. */
+const maxCandidates = 8;
+
+/** A message, and the entries that mention it. */
+interface Trail {
+  readonly id: MessageId;
+  readonly entries: readonly TraceEntry[];
+}
+
+/** The evidence that the missing message precedes another one, from the event `since` on. */
+interface Precedence {
+  readonly since: number;
+  readonly reason: string;
+}
+
+/** The first and the last server that received the two messages in the wrong order, and the later one's delivery. */
+export function overtakingLines(failure: TracedFailure): readonly Line[] {
+  const { entries, finding, isQueue, nameOf } = failure;
+  if (finding.messageId === undefined || !isMissing(failure) || isQueue) return [];
+  const trailOf = (id: MessageId): Trail => ({ id, entries: entriesAbout(entries, id) });
+  const missing = trailOf(finding.messageId);
+  const sentEvent = missing.entries[0]?.event ?? finding.event;
+  const deliveries = entries
+    .filter((entry) => isDelivery(entry) && entry.node === finding.nodes[0] && entry.event > sentEvent)
+    .filter(({ detail }) => (detail as readonly unknown[])[0] === finding.room);
+  for (const delivery of deliveries.slice(0, maxCandidates)) {
+    const later = trailOf(messageOf(delivery).id);
+    const precedence = precedenceOf(missing, later, failure);
+    if (precedence === undefined) continue;
+    const lines = serverReceiptsBefore(delivery, later, failure)
+      .filter(({ event }) => event > precedence.since)
+      .flatMap((receipt) => overtakingLine(receipt, missing, later, precedence, failure) ?? []);
+    if (lines.length === 0) continue;
+    const ends = lines.filter((_, nth) => nth === 0 || nth === lines.length - 1);
+    return [...ends, { entry: delivery, text: `${nameOf(delivery.node)} gets ${later.id}` }];
+  }
+  return [];
+}
+
+/** Undefined if nothing shows that `missing` is the earlier message. */
+function precedenceOf(missing: Trail, later: Trail, failure: TracedFailure): Precedence | undefined {
+  const { entries, finding, nameOf } = failure;
+  const firstOfBoth = (test: (entry: TraceEntry) => boolean) => {
+    const first = missing.entries.find(test);
+    const second = later.entries.find((entry) => test(entry) && entry.node === first?.node);
+    return first && second && isBefore([first, missing], [second, later], entries) ? first : undefined;
+  };
+  const write = firstOfBoth(({ what }) => what === 'disk');
+  if (write !== undefined) return { since: write.event, reason: ', which was stored first' };
+  const since = missing.entries[0]?.event ?? 0;
+  const delivery = firstOfBoth(isDelivery);
+  if (delivery !== undefined) return { since, reason: `, which ${nameOf(delivery.node)} got first` };
+  const sending = firstOfBoth(({ what, detail }) => what === 'perform' && (detail as Operation).kind === 'broadcast');
+  if (sending !== undefined) return { since, reason: ', which was sent first' };
+  return later.id === finding.related ? { since, reason: '' } : undefined;
+}
+
+/** The packets that brought the message from server to server and led to the delivery, latest first. */
+function serverReceiptsBefore(delivery: TraceEntry, message: Trail, { isClient }: TracedFailure) {
+  const receipts = message.entries.filter(({ what }) => what === 'receive');
+  const path: TraceEntry[] = [];
+  let receipt = receipts.findLast(({ node, event }) => node === delivery.node && event <= delivery.event);
+  while (receipt !== undefined && !isClient(receipt.other)) {
+    const { other: sender, cause: sentEvent } = receipt;
+    receipt = receipts.findLast(({ node, event }) => node === sender && event <= sentEvent);
+    if (receipt !== undefined) path.push(receipt);
+  }
+  return path;
+}
+
+/** Undefined if the server had the missing message first, or has no reason to get it in the same way. */
+function overtakingLine(
+  receipt: TraceEntry,
+  missing: Trail,
+  later: Trail,
+  { reason }: Precedence,
+  { entries, nameOf, isClient }: TracedFailure,
+): Line | undefined {
+  const { node, other } = receipt;
+  const command = commandOf(receipt, later.id);
+  const receipts = missing.entries.filter(({ what }) => what === 'receive');
+  // A server may get a message several times: to store it, and to publish it.
+  const alike = receipts
+    .filter((each) => each.node === node && isClient(each.other) === isClient(other))
+    .filter((each) => command === '' || ['', command].includes(commandOf(each, missing.id)));
+  if (alike.some((each) => isBefore([each, missing], [receipt, later], entries))) return undefined;
+  const text = `${nameOf(node)} receives ${later.id}${command} from ${nameOf(other)}`;
+  // TCP holds back a segment that arrives too early.
+  const order = alike.some(({ event }) => event < receipt.event) ? ', and reads it before' : ' before';
+  if (alike.length > 0) return { entry: receipt, text: `${text}${order} ${missing.id}${reason}` };
+  // The trace ends at the violation, so the missing message may still be on its way.
+  const senderHasIt = !isClient(other) && receipts.some((each) => each.node === other && each.event <= receipt.cause);
+  return senderHasIt ? { entry: receipt, text: `${text}, but not ${missing.id}${reason}` } : undefined;
+}
+
+type Mention = readonly [TraceEntry, Trail];
+
+/** The order in which a process sees two messages. TCP restores the order of segments, and one write may hold both. */
+function isBefore([first, { id }]: Mention, [second, { id: otherId }]: Mention, entries: readonly TraceEntry[]) {
+  const [a, b] = [first.detail, second.detail];
+  if (first !== second) {
+    const isOneStream = isSegment(a) && isSegment(b) && a.connection === b.connection;
+    return isOneStream ? a.sequence < b.sequence : entries.indexOf(first) < entries.indexOf(second);
+  }
+  const bytes = [isSegment(a) ? a.bytes : a, ...(first.inputs ?? [])].find((each) => each instanceof Uint8Array);
+  const ids = bytes === undefined ? [] : messageFinder(entries)(bytes).map((message) => message.id);
+  return ids.indexOf(id) <= ids.indexOf(otherId);
+}

@@ -1,0 +1,29 @@
+/** A job of a queue is owed to no client in particular. This file chooses the workers that a timeline follows. */
+import { isProbe, type NodeId, type Operation } from '../../contract/index.ts';
+import { isDelivery } from './deliveries.ts';
+import { entriesAbout } from './mentions.ts';
+import { type TracedFailure, waitsForWorker } from './types.ts';
+
+/** Workers are copies of one program, so more of them only make the timeline longer. */
+const maxWorkers = 2;
+
+/** The finding's clients become the workers that were sent the job, latest first, or else any workers. */
+export function withWorkers(failure: TracedFailure): TracedFailure {
+  const { entries, finding, isClient } = failure;
+  if (!waitsForWorker(failure)) return failure;
+  const consumers = new Set(entries.filter(isDelivery).map(({ node }) => node));
+  const isProducer = (client: NodeId) =>
+    entries.some(({ what, node, detail }) => {
+      const operation = what === 'perform' && node === client ? (detail as Operation) : undefined;
+      return operation?.kind === 'broadcast' && !isProbe(operation.message.id);
+    });
+  const named = finding.nodes.filter((node) => isClient(node) && (consumers.has(node) || !isProducer(node)));
+  if (named.length === 0) return failure;
+  const workers = [...named, ...consumers];
+  const about = finding.messageId === undefined ? [] : entriesAbout(entries, finding.messageId);
+  const claimers = about
+    .flatMap(({ what, other }) => (what === 'send' && workers.includes(other) ? other : []))
+    .reverse();
+  const followed = [...new Set(claimers.length > 0 ? claimers : workers)].slice(0, maxWorkers);
+  return { ...failure, finding: { ...finding, nodes: [...followed, ...finding.nodes.filter((id) => !isClient(id))] } };
+}
