@@ -114,8 +114,8 @@ function isRunOrExploration(received: unknown): received is RunOrExploration {
 }
 
 /**
- * The worst verdict of an exploration's scenarios. `vacuous`: too little happened to mean anything. `unknown`: runs are
- * missing, or differ when repeated.
+ * The worst verdict of an exploration's batches (one for each scenario). `vacuous`: too little happened to mean
+ * anything. `unknown`: runs are missing, or differ when repeated.
  */
 function verdictOf(received: RunOrExploration): Run['verdict'] | 'unknown' {
   if ('verdict' in received) return received.verdict;

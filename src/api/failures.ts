@@ -1,7 +1,7 @@
 /** Failures for programs and tests: load, replay, shrink and save them. */
 import { dirname, join } from 'node:path';
 import { type Failure, failureFileName } from '../failures/failure.ts';
-import { failureText, findFolder, readFailure } from '../failures/file.ts';
+import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
 import { createFolder, writeWhole } from '../files/write.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../loader/prepare.ts';
@@ -32,8 +32,9 @@ export interface FailureOptions {
 export function loadFailure(file: string | URL): Failure {
   const { file: path, text } = readText(file);
   const failure = readFailure(text, path);
+  // Only a valid failure has a `schedule`, the random decisions of its run.
   if ('schedule' in failure) {
-    const folder = findFolder(failure, path);
+    const folder = findProgramsFolder(failure, path);
     return folder === undefined ? failure : { ...failure, folder };
   }
   throw new InputError([failure]);
@@ -89,6 +90,7 @@ interface WriteFailureOptions {
 
 function prepareFailure(failure: Failure, { protocol = failure.protocol }: FailureOptions): PreparedScenario {
   const input = { file: 'failure.scenario', text: JSON.stringify(failure.scenario, undefined, 2) };
+  // A mutant is a variant of the protocol with a deliberate bug.
   const prepared = prepare({ ...input, mutant: failure.mutant, folder: failure.folder }, protocolFor(protocol));
   if ('errors' in prepared) throw new InputError(prepared.errors);
   return prepared;

@@ -56,7 +56,8 @@ export interface CaughtFailure {
 
 /**
  * Evaluates all runs of one subject (a batch) against its expectation. `records` has at least one. `unit`
- * says whether the runs differ by seed, or by the disk sync at which the power fails.
+ * says whether the runs differ by seed, or by the disk sync at which the power fails. `unfinished`: some runs are
+ * missing.
  */
 export function batchOf(
   subject: Pick<BatchSubject, 'expect' | 'seed'>,

@@ -147,7 +147,7 @@ function run(
     keepGoing,
     onProgress,
     onResult: onResult && ((early) => onResult(withRegressionName(early), 'explain')),
-    skipsCauses: !isExplained,
+    skipsTimeline: !isExplained,
   });
   const repeat = () => {
     onResult?.(withRegressionName(result), 'self-check');
@@ -185,7 +185,7 @@ function differenceFromFound({ found, checkpoints }: RecordTask, prepared: Prepa
   if (checkpoints === undefined || violation === undefined) return undefined;
   const difference = firstDifference(
     checkpoints,
-    compressCheckpoints(runWithCheckpoints(prepared, scheduleOfSeed(found.seed), { skipsCauses: true }).checkpoints),
+    compressCheckpoints(runWithCheckpoints(prepared, scheduleOfSeed(found.seed), { skipsTimeline: true }).checkpoints),
   );
   // The hashes do not cover everything that leads to a violation. The runs differ at the violation at the latest.
   const { event } = violation;

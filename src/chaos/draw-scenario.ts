@@ -40,7 +40,9 @@ function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly Faul
 
 /** The keys that turn faults on, outside of `faults`. */
 const faultKeys: readonly (readonly [FaultClass, section: string, keys: readonly string[]])[] = [
+  // A straggler is a copy of a packet that arrives much later.
   ['network', 'network', ['loss', 'duplicate', 'reorder', 'straggle', 'straggler', 'corrupt', 'bandwidth']],
+  // `heal.mode` can keep replicas outside a quorum down when the faults end.
   ['crashes', 'heal', ['mode']],
   ['disk-errors', 'disk', ['failRead', 'failWrite', 'failSync']],
   ['clocks', 'clocks', ['skew', 'drift']],

@@ -17,7 +17,8 @@ export class Draws {
   }
 
   static ofSeed(seed: string): Draws {
-    return new Draws(deriveKey(seed, 'chaos').a);
+    const { a: firstWord } = deriveKey(seed, 'chaos');
+    return new Draws(firstWord);
   }
 
   /** An independent stream. It depends on the name, and not on the values drawn so far. */
@@ -52,7 +53,7 @@ export class Draws {
   }
 
   /** Such as `2.5%`. */
-  share(minPpm: number, maxPpm: number): string {
+  percentFromPpm(minPpm: number, maxPpm: number): string {
     return formatShare(this.logUniform(minPpm, maxPpm));
   }
 

@@ -235,7 +235,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     const folded =
       undelivered === undefined || (this.checksByPosition && !isFinished) ? {} : { 'not-delivered': undelivered };
     // If retention hides old messages from reads, the parsed disks still show persistence.
-    const isReadFromDisks = verdict.persistence === 'untestable' && this.#history.durability.hasDisks;
+    const isReadFromDisks = verdict.persistence === 'untestable' && this.#history.durability.hasReadableDisks;
     return {
       ...verdict,
       persistence: isReadFromDisks ? 'tested' : verdict.persistence,
@@ -281,7 +281,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
       violations: [],
       counts: { sent: sent.length, confirmed, violated: {}, tolerated: {} },
       // A restarted replica that has lost messages gives their positions to the probes.
-      persistence: durability.hasDisks || hasRestarted ? 'tested' : 'not-exercised',
+      persistence: durability.hasReadableDisks || hasRestarted ? 'tested' : 'not-exercised',
       hasDelivered: sent.some(({ delivered }) => delivered),
     };
   }

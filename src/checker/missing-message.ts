@@ -25,7 +25,7 @@ export class MissingMessage {
   readonly #options: MissingMessageOptions;
   /** Set once the rest of the run cannot change the finding. */
   #decided: Violation | undefined;
-  /** The loss of the message, if a property reports it at the last deadline of the run. */
+  /** The loss of the message, if a property reports it when the run stops waiting for missing messages. */
   #loss: Violation | undefined;
   /** False if the client may have got the message before a restart. */
   readonly #wasLacking: boolean;

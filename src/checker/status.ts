@@ -194,8 +194,8 @@ export class ClusterStatus {
     const unaccepted = sentMessages.find(({ delivered, outcome }) => delivered || outcome === 'refused');
     if (unaccepted !== undefined) return { messageId: unaccepted.messageId, outcome: unaccepted.outcome };
     const messageIdAt = (position: number) => room.log[position]?.broadcast.messageId;
-    const { first } = room.members.missing(maxSearchedClients, messageIdAt, room.length);
-    const [missing] = first.sort((a, b) => a.position - b.position);
+    const { first: candidates } = room.members.missing(maxSearchedClients, messageIdAt, room.length);
+    const [missing] = candidates.sort((a, b) => a.position - b.position);
     if (missing !== undefined) return { ...missing, message: messageIdAt(missing.position) };
     if (awaited.length === 0) return undefined;
     return { client: undefined, position: room.length + 1 };
@@ -224,6 +224,7 @@ export class ClusterStatus {
   #initialVoterSets(shard: number): readonly (readonly NodeId[])[] {
     const replicas = this.#replicasOf(shard);
     const disk = this.#servers.find(({ id, disk }) => replicas.includes(id) && disk !== undefined)?.disk;
+    // Index 0 asks for the initial voters, whatever the log's name.
     const sets = disk?.votersAt({ log: '', epoch: 0, index: 0 }) ?? [];
     return sets.length > 0 ? sets : [replicas];
   }

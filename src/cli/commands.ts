@@ -2,7 +2,7 @@
 
 import { Command, CommanderError } from 'commander';
 import { FileError } from '../files/file-error.ts';
-import { ignoreReportedRejections } from '../loader/rejections.ts';
+import { ignoreSandboxRejections } from '../loader/rejections.ts';
 import { InputError } from '../scenario/errors.ts';
 import { nearest } from '../scenario/wording.ts';
 import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
@@ -116,7 +116,7 @@ const commands: readonly CommandEntry[] = [
 
 /** Runs the command line of this process. */
 export function main(words: readonly string[]): Promise<ExitCode> {
-  ignoreReportedRejections();
+  ignoreSandboxRejections();
   return runCommandLine(words, processTerminal());
 }
 

@@ -283,7 +283,8 @@ export function openFailure(given: string, protocol?: string, isAsFound = false)
   const file = parseRunName(given) === undefined ? given : recordFailure(given, protocol);
   const fileText = readText(file);
   const read = readFailure(fileText, file);
-  if (!('schedule' in read)) throw new InputError([read]);
+  const isFailure = 'schedule' in read;
+  if (!isFailure) throw new InputError([read]);
   const failure = isAsFound ? asFound(read) : read;
   const text = failure === read ? fileText : failureText(failure);
   const prepared = prepareFailure({ file, text, failure }, protocol);

@@ -6,7 +6,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SeedWorkers } from '../batch/seed-loop.ts';
 import { catchErrors, runSeedTask, type SeedReply, type SeedTask, setupErrorOf } from '../batch/tasks.ts';
-import { isInAddedPowerLoss } from '../failures/sync-points.ts';
+import { isInAtSyncRule } from '../failures/sync-points.ts';
 import { scheduleOfSeed } from '../random/index.ts';
 import { RunProgress } from '../report/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -39,7 +39,8 @@ export class MainThreadWorker implements SeedWorkers {
     const reply = catchErrors(
       () => this.#runTask(task),
       (error) =>
-        isInAddedPowerLoss(prepared, error.path)
+        // `--at-sync` adds a fault rule: a power loss at one sync of a disk.
+        isInAtSyncRule(prepared, error.path)
           ? usageError('--at-sync', error.message)
           : setupErrorOf(regression ?? { prepared }, error),
     );

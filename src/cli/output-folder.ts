@@ -70,7 +70,7 @@ export class OutputFolder {
   }
 
   /** Removes all files that this command has written, except these. */
-  removeOthers(names: ReadonlySet<string>): void {
+  removeWrittenExcept(names: ReadonlySet<string>): void {
     for (const name of this.#written.keys()) {
       if (names.has(name)) continue;
       removeIfPossible(join(this.path, name));
@@ -140,7 +140,10 @@ function readExisting(file: string): Failure | undefined {
   }
 }
 
-/** `fingerprint` is a hash of the code under test. Only a shrunk failure has a `counterexample`. */
+/**
+ * `fingerprint` is a hash of the code under test, and `signature` names the violated rule. Only a shrunk failure has a
+ * `counterexample`.
+ */
 function isSmaller(existing: Failure, { counterexample, fingerprint, violation }: Failure): boolean {
   if (existing.fingerprint !== fingerprint || existing.violation.signature !== violation.signature) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;

@@ -71,7 +71,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
   const { output, terminal, json, knownErrors = [], environment } = request;
   const { findings, failures, batches } = exploration;
   const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
-  output.removeOthers(names);
+  output.removeWrittenExcept(names);
   for (const { file } of failures) if (file !== undefined) saveFailure(output, file.name, file.caught.failure);
   // `findings.bug` is a bug in tutti itself.
   const bug = findings.bug === undefined ? [] : [usageError('tutti', bugReport(findings.bug))];
@@ -141,11 +141,13 @@ function explorationPage(
   const notes = [
     ...(findings.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
     ...errors.map(({ file, message }) => `${file}: ${message}`),
+    // `lost` runs are those whose worker died.
     ...findings.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
     ...findings.canaries
       .filter(isMissed)
       .map(({ mutant, description }) => `The known bug ${mutant} was not found: ${description}`),
   ];
+  // Failures that only repeat an earlier one are drawn last.
   const runs = [...failures]
     .sort((a, b) => Number(a.isRepeat) - Number(b.isRepeat))
     .flatMap(({ file: saved, description }) => {

@@ -50,6 +50,7 @@ export type MessageId = string;
  * contains a slot.
  */
 export interface Slot {
+  /** The name of the log, such as that of its shard. */
   readonly log: string;
   readonly epoch: number;
   readonly index: number;

@@ -13,6 +13,7 @@ import type { SystemUnderTest } from '../simulator/index.ts';
 import type { Canary } from './findings.ts';
 import type { SubjectSource } from './workers/tasks.ts';
 
+/** A subject is what an exploration runs: a scenario, or a saved failure. */
 type ScenarioSubjectSource = Extract<SubjectSource, { kind: 'scenario' }>;
 
 export interface ExploredScenario {

@@ -139,7 +139,10 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
   };
 }
 
-/** A hash of scenarios, code and options. Shards with the same hash belong together. */
+/**
+ * A hash of scenarios (with their `--set` overrides), code (with the `mutant`, a deliberate bug) and options. Shards
+ * with the same hash belong together.
+ */
 function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
   const { seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered } = options;
   const optionsText = JSON.stringify({ seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered });

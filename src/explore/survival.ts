@@ -5,7 +5,7 @@
  */
 import { allowedClassesOfSeed, classesOfSeed, classOfFault } from '../chaos/index.ts';
 import { findingKinds, type Guarantees } from '../contract/index.ts';
-import { type RunResult, withKindFirst } from '../run/index.ts';
+import { type RunResult, withViolationKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import type { Subject } from './findings.ts';
 
@@ -50,7 +50,7 @@ export function resultsByFinding(result: RunResult, subject: TableSubject | unde
   const kinds = new Set(result.violations.map(({ kind }) => kind));
   // A crash of a program has no kind, and may be the cause of all that follows.
   if (kinds.has(undefined)) return [result];
-  return Array.from(kinds, (kind) => ({ ...result, violations: withKindFirst(result.violations, kind) }));
+  return Array.from(kinds, (kind) => ({ ...result, violations: withViolationKindFirst(result.violations, kind) }));
 }
 
 /**

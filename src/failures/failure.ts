@@ -6,7 +6,7 @@
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role } from '../contract/index.ts';
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, runOptionsOf, scenarioForSchedule, withFindingFirst } from '../loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, scenarioForSchedule, withKindReportedFirst } from '../loader/prepare.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../random/index.ts';
 import {
   type FailureReport,
@@ -109,7 +109,7 @@ export function recordFailure(
   onProgress?: RunOptions['onProgress'],
 ): { readonly failure: Failure; readonly report: FailureReport } | undefined {
   const schedule = scheduleOfSeed(seed);
-  const prepared = withFindingFirst(scenarioForSchedule(given, schedule), first);
+  const prepared = withKindReportedFirst(scenarioForSchedule(given, schedule), first);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
   const ran = runWithCauses(options, first ?? {}, { checkpoints: { every: 1 } });
   const failure = failureOfRun(prepared, schedule, tool, ran);
@@ -169,6 +169,7 @@ export function failureFileName(
   protocol: string,
   {
     inputHash = inputHashOf(scenario, protocolSpecifier),
+    // `base` supplies the random values that the schedule does not list: a seed, or fault-free defaults.
     seed = base === 'defaults' ? 'schedule' : base.seed,
   }: Partial<FailureOrigin> = {},
 ): string {

@@ -24,12 +24,16 @@ import { type Failure, failureFormat } from './failure.ts';
 const countSchema = z.int().nonnegative();
 const integerSchema = z.int();
 
+/** `after` names an event of the run. */
 const faultTimeSchema = z.union([
   z.strictObject({ atUs: countSchema }),
   z.strictObject({ after: z.string(), delayUs: countSchema }),
 ]);
 
-/** A message is stored as its id (`messageId`) and the rest of its text. */
+/**
+ * A message is stored as its id (`messageId`) and the rest of its text. `request` and `read` identify their operation.
+ * A silent disconnect loses all packets without notifying the process.
+ */
 const operationSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('broadcast'), room: z.string(), messageId: z.string(), body: z.string() }),
   z.strictObject({ kind: z.literal('join'), room: z.string(), request: z.string() }),
@@ -65,6 +69,7 @@ const scheduleSchema = z.strictObject({
 
 const violationSchema = z.strictObject({
   property: z.string(),
+  // The name of the violated rule, such as `persisted/accepted-lost`.
   signature: z.string(),
   kind: z.enum(findingKinds).optional(),
   description: z.string(),
@@ -80,6 +85,7 @@ const violationSchema = z.strictObject({
   error: z.string().optional().describe('the exception or failed assertion of user code'),
 });
 
+/** The elements that remain after shrinking. `resultWithout` is the result of a run without that element. */
 const counterexampleSchema = z.strictObject({
   elements: z.array(
     z.strictObject({
@@ -132,6 +138,7 @@ export const failureSchema = z.strictObject({
     })
     .optional()
     .describe('the failure before it was shrunk'),
+  // Hashes taken during the run, to find where a replay first differs.
   checkpoints: z.strictObject({ every: countSchema.min(1), digests: z.base64() }).optional(),
 });
 
@@ -342,7 +349,7 @@ export function prepareFailure(failureFile: FailureFile, protocol?: string): Pre
   const { file, text, failure } = failureFile;
   try {
     const chosen = protocol === undefined ? protocolOfFailure(failureFile) : chooseProtocol(protocol);
-    const folder = findFolder(failure, file);
+    const folder = findProgramsFolder(failure, file);
     // Large messages in the schedule must not count against the size limit of a scenario.
     const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder };
     const prepared = prepare(input, chosen);
@@ -390,7 +397,7 @@ function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string
 }
 
 /** The base folder of the paths of a failure's programs, relative to the current folder. */
-export function findFolder({ folder, scenario }: Failure, file: string): string | undefined {
+export function findProgramsFolder({ folder, scenario }: Failure, file: string): string | undefined {
   if (folder === undefined) return undefined;
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
   return join(findBaseFolder(file, join(folder, programs.find((program) => program?.run)?.run ?? '')) ?? '.', folder);
@@ -451,7 +458,7 @@ export function prepareRegression(failureFile: FailureFile): Regression | Invali
   return 'errors' in prepared ? prepared : { name: basename(failureFile.file, '.json'), failureFile, prepared };
 }
 
-/** The result under the regression's name: `held` unless there is a violation. */
+/** The result under the regression's name: `held` unless there is a violation, and no `unmet` expectations. */
 export function asRegressionResult(result: RunResult, scenario: string): RunResult {
   const held = { ...result, scenario, unmet: [] };
   if (signatureOf(result) !== undefined) return { ...held, asExpected: false };

@@ -7,7 +7,7 @@
  */
 
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, runOptionsOf, withFindingFirst } from '../loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, withKindReportedFirst } from '../loader/prepare.ts';
 import { type Decisions, patternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
@@ -59,7 +59,7 @@ export interface ReplayDivergence {
 
 /** If the run has several kinds of findings, the recorded kind leads (comes first). */
 export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(withFindingFirst(prepared, violation), schedule), keepGoing: false };
+  return { ...runOptionsOf(withKindReportedFirst(prepared, violation), schedule), keepGoing: false };
 }
 
 /**
@@ -76,6 +76,7 @@ export function replay(failure: Failure, prepared: PreparedScenario, tracer?: Tr
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
+  // Events that belong to no node are attributed to the environment.
   const names = execution.simulator.nodes.map((node) => node?.name ?? 'environment');
   const reordered = withViolationFirst(result, failure.violation.signature);
   const violation = violationOf(reordered, (id) => names[id] ?? 'environment');

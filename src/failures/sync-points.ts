@@ -57,8 +57,8 @@ export function withPowerLossAt(prepared: PreparedScenario, { node, nth }: SyncP
   return changed;
 }
 
-/** Whether a path points to the added power loss, which has no line in the scenario file. */
-export function isInAddedPowerLoss(prepared: PreparedScenario, [section, rule]: readonly (string | number)[]): boolean {
+/** Whether a path points to the power loss that `--at-sync` adds, which has no line in the scenario file. */
+export function isInAtSyncRule(prepared: PreparedScenario, [section, rule]: readonly (string | number)[]): boolean {
   return section === 'faults' && rule === faultsOf(prepared).length;
 }
 

@@ -25,8 +25,8 @@ export interface CatalogueEntry {
   /** The faults that it follows from. */
   readonly causes?: readonly string[];
   /**
-   * The part of a protocol's `FaultBudget` (the damage that it claims to survive) that the fault uses: a corrupted
-   * copy, a lost node, or more than any budget allows. Undefined if every protocol must tolerate it.
+   * The part of a protocol's `FaultBudget` (the damage that it claims to survive) that the fault uses: corrupted data
+   * on one replica, a lost node, or more than any budget allows. Undefined if every protocol must tolerate it.
    */
   readonly budget?: 'bad-copy' | 'lost-node' | 'beyond';
   /** A shipped scenario in which it happens with the scenario's own seed. */
@@ -269,6 +269,7 @@ const diskFaults = entriesOf('disk', [
     scenario: 'rot',
   },
   {
+    // The files of a class differ only in the numbers in their names.
     name: 'rot-of-last-batch',
     summary: 'Rot hits the latest sync of a class of files. Exceeds every fault budget.',
     setting: 'faults: [{ every: 1s..2s, rot: replica, spares: nothing }]',

@@ -73,6 +73,7 @@ export class Triggers {
       } else if (timing.kind === 'after' && matchesEvent(timing.event, entry, this.#matchesTarget)) {
         if (entry.atUs < workloadStartUs + (timing.fromUs ?? 0)) continue;
         this.#matchCounts[rule] = (this.#matchCounts[rule] as number) + 1;
+        // The rule triggers `timing.times` times, from match number `timing.nth` on.
         const nth = (this.#matchCounts[rule] as number) - timing.nth + 1;
         if (nth >= timing.times) waiting.delete(rule);
         if (nth >= 1 && nth <= timing.times) onTrigger(rule, nth, entry.node);

@@ -220,9 +220,10 @@ export class Nemesis {
 
   #onFaultDue(event: string, rule: number, nth: number, eventNode: NodeId, delayUs: number): void {
     const { nowUs, runningHost } = this.#simulator;
+    const isInHandler = runningHost !== undefined;
     const when = { after: event, delayUs };
     const inject = () => this.#inject(rule, nth, eventNode, when);
-    if (delayUs === 0 && runningHost === undefined) inject();
+    if (delayUs === 0 && !isInHandler) inject();
     else this.#simulator.schedule(nowUs + delayUs, inject);
   }
 

@@ -43,7 +43,8 @@ export function* eventsOf(recording: Recording, { isComplete, coversStart }: Log
 /** The log may begin after a message was sent, lack its sender, or have its broadcast after a delivery. */
 function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<HistoryEvent> {
   for (const [number, message] of recording.messages.texts.entries()) {
-    if (recording.sentAt(number) !== undefined || (isComplete && recording.broadcastOf(number) === undefined)) continue;
+    const isSentInLog = recording.sentAt(number) !== undefined;
+    if (isSentInLog || (isComplete && recording.broadcastOf(number) === undefined)) continue;
     const room = recording.rooms.texts[recording.roomOfMessage(number)]!;
     yield { type: 'sent', node: undefined, room, message, digest: 0, at: beforeLog };
   }
@@ -119,7 +120,7 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
 function readAt(recording: Recording, at: number) {
   const { extent, baseline, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(at);
   const items = recording
-    .itemsOf(at)
+    .messagesReadAt(at)
     .map(({ message, isAltered }) => ({ message: recording.messages.texts[message]!, digest: Number(isAltered) }));
   let startedAt = at;
   if (recording.files.length > 1) startedAt = extent === 'final' ? recording.length : beforeLog;

@@ -28,7 +28,8 @@ export function findEvidence(
   for (let event = 0; event < recording.length; event++) {
     const [kind, node] = [recording.kindOf(event), recording.nodeOf(event)];
     if (kind === 'fault' && events.length > 0 && event < (at ?? recording.length)) {
-      if (recording.detailsOf<'fault'>(event).scope !== 'client' || nodes.includes(node)) faults.push(event);
+      const hitsOneClient = recording.detailsOf<'fault'>(event).scope === 'client';
+      if (!hitsOneClient || nodes.includes(node)) faults.push(event);
     }
     // An `exempt` line only says that a node need not get the message.
     if (!messages.includes(recording.messageOf(event)) || kind === 'exempt') continue;

@@ -19,6 +19,7 @@ export function* exportHistory({ events, scenario, isFinished, nameOf }: Exporte
   const { guarantees, deadlines } = scenario;
   // Latency is checked only if the scenario sets a limit itself.
   const latencyMs = deadlines.isDeliveryStated === true ? deadlines.deliveryUs / 1_000 : undefined;
+  // `complete`: the log has every broadcast, join and fault. `unfinished`: messages may still be under way.
   yield format({ event: 'options', ...guarantees, latencyMs, complete: true, unfinished: !isFinished });
   for (const event of events) yield format({ ...lineOf(event, nameOf), time: event.atUs! / 1_000 });
 }

@@ -19,6 +19,7 @@ export function findNotChecked(
   const noOrder = 'several files have no common order';
   const lacksFaults = !isComplete || hasSeveralFiles;
   const excusesEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
+  // `connected`: only those who are subscribed at the time must get a message. `members`: everybody in the room.
   const isPubSub = recipients === 'connected' && !excusesEveryLoss;
   // Messages and nodes are numbers. `texts` has the string that each number stands for.
   const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);

@@ -118,7 +118,7 @@ export class Recording {
   length = 0;
   hasBodies = false;
   hasTimes = false;
-  /** The last `options` line of the log. */
+  /** The last `options` line of the log. It states the guarantees and other settings of the check. */
   options: LineOf<'options'> | undefined;
   readonly #counts = new Map<EventKind, number>();
   readonly #kinds = integers();
@@ -198,7 +198,7 @@ export class Recording {
   }
 
   /** The messages that a read returned. */
-  itemsOf(event: number): readonly { readonly message: number; readonly isAltered: boolean }[] {
+  messagesReadAt(event: number): readonly { readonly message: number; readonly isAltered: boolean }[] {
     return this.detailsOf<'read'>(event).messages.map((item) => {
       const { message: id, body } = typeof item === 'object' ? item : { message: item, body: undefined };
       const message = this.messages.numberOf(id);
@@ -296,7 +296,7 @@ export class Recording {
     if ('position' in parsed && typeof parsed.position === 'number') this.#positions.set(event, parsed.position);
     if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(event, parsed);
     if (parsed.event !== 'read') return;
-    for (const { message } of this.itemsOf(event))
+    for (const { message } of this.messagesReadAt(event))
       this.#messageRooms.set(message, this.#messageRooms.find(message) ?? this.roomOf(event));
   }
 

@@ -209,7 +209,7 @@ export function scenarioForSchedule(
 }
 
 /** Makes runs report this kind of finding first. A run of programs may have several, and a failure is about one. */
-export function withFindingFirst(
+export function withKindReportedFirst(
   prepared: PreparedScenario,
   finding: { readonly kind?: FindingKind | undefined } = {},
 ): PreparedScenario {
@@ -289,7 +289,7 @@ export function asScenarioError(
 
 export type ExtraRunOptions = Pick<
   RunOptions,
-  'tracer' | 'keepGoing' | 'onCheckpoints' | 'onProgress' | 'onResult' | 'skipsCauses'
+  'tracer' | 'keepGoing' | 'onCheckpoints' | 'onProgress' | 'onResult' | 'skipsTimeline'
 >;
 
 /** Runs a schedule. The result's notes name settings of the scenario that the protocol ignores. */

@@ -7,7 +7,7 @@ import { BannedCall, HostMisuse } from '../simulator/sandbox/guard.ts';
  * asynchronous code, at a nondeterministic call (`BannedCall`) or a wrong use of tutti's API (`HostMisuse`), and has
  * recorded that mistake by then. Any other rejection is a bug in tutti and ends the process as usual.
  */
-export function ignoreReportedRejections(): void {
+export function ignoreSandboxRejections(): void {
   process.on('unhandledRejection', (reason) => {
     if (!(reason instanceof BannedCall) && !(reason instanceof HostMisuse)) throw reason;
   });

@@ -58,7 +58,7 @@ const protocolSchema = z.object({
   diskReader: optional(callable, 'a function of a node'),
   // The events that the protocol reports to the checker.
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
-  // The damage that the protocol claims to survive.
+  // The damage that the protocol claims to survive. `badCopies`: on how many replicas an entry may be corrupted.
   faultBudget: optional(
     z.object({ badCopies: count, lostNodes: count.or(z.literal('minority')), redundantFiles: lines.optional() }),
     '{ badCopies, lostNodes, redundantFiles? } with whole numbers, or lostNodes: minority, and names of files',

@@ -77,6 +77,7 @@ function diskImageOf({ files, exec }: Program, image: MachineOptions['image']): 
   const initialFiles = files.map(
     ([path, text]) => [posix.join(posix.isAbsolute(path) ? '/' : cwd, path), text] as const,
   );
+  // Only `exec` programs get the files of an operating system, such as /etc/passwd.
   return { sourceRoot, mountPoint, initialFiles, system: exec && systemLayer(image) };
 }
 
@@ -88,7 +89,7 @@ function imageOf(program: Program, hostName: string, id: NodeId): MachineOptions
   for (const [name, value] of Object.entries(program.env)) env[name] = withHostName(value, hostName);
   return {
     file,
-    fileInExecAdvice: program.cwd === undefined ? program.run : posix.relative(cwd, file),
+    fileForErrorHint: program.cwd === undefined ? program.run : posix.relative(cwd, file),
     args,
     env,
     cwd,
@@ -131,6 +132,7 @@ function nodeOf(
     diskImage: { ...diskImageOf(program, image), saved },
     hosts,
     diagnostics,
+    // Serves `tutti/user`, the API through which a client program takes requests and reports messages.
     user: new UserAdapter(diagnostics, isSpare),
     restartUs,
     isSpare,

@@ -187,6 +187,7 @@ export class PacketDecisions {
     return hash;
   }
 
+  /** An override names one decision by its id, or many by a pattern: an id with `*` for key and occurrence. */
   #resolveWithLookup(aspect: number, defaultValue: number, drawn: number): number {
     let value = this.#seedKey === undefined ? defaultValue : drawn;
     if (this.#overrides.hasAny || (value !== defaultValue && this.#record !== undefined)) {

@@ -1,7 +1,8 @@
 /**
  * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. A *mutant* is a
  * protocol with a deliberate bug, and a *canary* is a mutant that the checks must catch. A *batch* is the runs of one
- * scenario (the *subject*). It is *vacuous* if too little happened to prove anything.
+ * scenario (the *subject*). It is *vacuous* if too little happened to prove anything. `findings` are the raw results
+ * of all runs.
  */
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -127,6 +128,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     if (all.length > 0) cases.push({ name: subject.name, classname: protocolLabel(subject), wallMs: 0, problems: all });
   }
   for (const { protocol, mutant, scenario } of findings.canaries) {
+    // The protocol has no canary.
     if (mutant === null) continue;
     const classname = `${protocol}+${mutant}`;
     const own = problems.filter((one) => one.title === 'canary' && one.protocol === classname);
@@ -187,13 +189,13 @@ function escapeXml(text: string): string {
 
 /** One thing that is not as expected. */
 interface Problem {
-  /** The scenario or regression; undefined for a canary (a known bug that the checks must catch). */
+  /** The scenario, or the regression (the failure file of a fixed bug); undefined for a canary. */
   readonly file: string | undefined;
   readonly scenario: string;
   /** The name of the protocol, and `+` and its mutant if there is one. */
   readonly protocol: string;
   /**
-   * The title of a finding, or the kind of problem: `vacuous`, `self-check` (a repeated run differs), `no result`,
+   * The title of a failure, or the kind of problem: `vacuous`, `self-check` (a repeated run differs), `no result`,
    * `canary`.
    */
   readonly title: string;

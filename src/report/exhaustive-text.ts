@@ -35,7 +35,7 @@ export function exhaustiveText(searched: ExhaustiveReport, colors: Colors, comma
   const ofEach = runs.map((count, deviations) => `${formatCount(count)} with ${describeDeviations(deviations)}`);
   const by = workers === 0 ? 'in one thread' : `by ${pluralize(workers, 'worker')}`;
   const speed = `${formatCount(runsPerS)} runs and ${formatCount(eventsPerS)} events per second`;
-  const verdict = result.isEmpty
+  const verdict = result.deliversNothing
     ? colors.warn('vacuous')
     : result.isComplete
       ? colors.good('held')
@@ -98,7 +98,7 @@ function searchTiming({ result, wallMs, workers }: ExhaustiveReport): NonNullabl
 }
 
 function describeBound({ result, deviations, found }: ExhaustiveReport): readonly string[] {
-  if (result.isEmpty && found.length === 0)
+  if (result.deliversNothing && found.length === 0)
     return ['the result means nothing: without deviations, no message is delivered'];
   const bound = deviations === 0 ? 'no deviation' : `at most ${describeDeviations(deviations)}`;
   if (result.isComplete) return [`completed: ${bound}${found.length === 0 ? ', and everything holds' : ''}`];

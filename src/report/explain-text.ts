@@ -40,9 +40,9 @@ export function explainText(explanation: Explanation, { colors, file, protocol, 
   return lines.join('\n');
 }
 
-function explanationHeadline({ failure, result, isShrunk }: Explanation, colors: Colors): string {
+function explanationHeadline({ failure, result, wasShrunkFirst }: Explanation, colors: Colors): string {
   const { elements = [], elementsBefore = 0 } = failure.counterexample ?? {};
-  const of = isShrunk ? `, shrunk from ${formatCount(elementsBefore)}` : '';
+  const of = wasShrunkFirst ? `, shrunk from ${formatCount(elementsBefore)}` : '';
   return [
     colors.bad('✗'),
     colors.bad('explained'),

@@ -52,7 +52,7 @@ export function foundText({ seed, failure }: CaughtFailure, subject: Subject): s
   ].join('\n');
 }
 
-/** The call that repeats a run. */
+/** The call that repeats a run. `sets` are the values of `--set`, which override keys of the scenario. */
 function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: Subject, seed: string): CommandCall {
   if (isRegression) return { command: 'replay', file };
   const options = { seed, protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
@@ -66,13 +66,13 @@ function failureLines(
   { colors, out, unwritten }: ExplorationTextOptions,
 ): string[] {
   const { subject, report, seed, seeds, file } = failure;
+  // Only failures of programs have a `cell` in the table of results. Its row is a class of faults.
   const label = failure.cell?.row ?? protocolLabel(subject);
   const shown = seeds.slice(0, 5).join(', ');
   const all = `${pluralize(seeds.length, 'seed')} (${shown}${seeds.length > 5 ? ', …' : ''})`;
   const filePath = file === undefined || unwritten.has(file.name) ? undefined : pathInFolder(out, file.name);
   const call = filePath === undefined ? rerunOf(subject, seed) : ({ command: 'replay', file: filePath } as const);
-  // Only failures of programs have a `cell` in the table of results. They shrink slowly, so an exploration often leaves
-  // that unfinished.
+  // Failures of programs shrink slowly, so an exploration often leaves that unfinished.
   const canShrink = failure.cell && filePath !== undefined && file?.caught.failure.counterexample?.isMinimal !== true;
   return [
     isVariant
@@ -89,12 +89,14 @@ function failureLines(
 
 function summaryLines(exploration: ExplorationSummary, colors: Colors): string[] {
   const { findings, coverage, batches } = exploration;
-  const { runs, subjects, lost, shard, seeds, wantsCoverage, ended } = findings;
+  const { runs, subjects, lost: runsWithoutResult, shard, seeds, wantsCoverage, ended } = findings;
   const { wallMs, workers, runsPerS, eventsPerS } = explorationTiming(exploration);
   const virtualUs = runs.reduce((total, { result }) => total + result.virtualUs, 0);
   const events = runs.reduce((total, { result }) => total + result.events, 0);
+  // With `--until-covered` (`wantsCoverage`), seeds are added until every coverage point is reached.
+  const seedsEach = wantsCoverage || ended !== 'done' || batches.length < 2 ? undefined : seeds;
   const explored = [
-    `${pluralize(runs.length, 'run')} of ${pluralize(batches.length, 'scenario')}${describeSeedsPerScenario(wantsCoverage || ended !== 'done' || batches.length < 2 ? undefined : seeds, shard)}`,
+    `${pluralize(runs.length, 'run')} of ${pluralize(batches.length, 'scenario')}${describeSeedsPerScenario(seedsEach, shard)}`,
     `${shortDuration(virtualUs)} of virtual time, ${pluralize(events, 'event')}`,
   ];
   const speed = [
@@ -126,7 +128,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
     ...section('canary', canaryLines(exploration), colors.strong),
     ...section(
       'no result',
-      lost.map(({ subject, seed, why }) => `${subjects[subject]?.name} seed ${seed}: ${why}`),
+      runsWithoutResult.map(({ subject, seed, why }) => `${subjects[subject]?.name} seed ${seed}: ${why}`),
       colors.bad,
     ),
   ];

@@ -145,6 +145,7 @@ const violationSchema = z.strictObject({
   atUs: countSchema.describe('virtual time'),
   nodes: z.array(countSchema).describe('ids of the nodes concerned'),
   room: z.string().nullable(),
+  // The sequence number of the message in its room.
   position: countSchema.nullable(),
   messageId: z.string().nullable().describe('the message that the finding is about'),
   related: z.string().nullable().describe('a second message that shows the violation'),
@@ -214,6 +215,7 @@ const runSchema = z.strictObject({
   events: countSchema,
   virtualUs: countSchema,
   wallMs: z.number().nonnegative().describe('real time, which differs between executions'),
+  // Messages that the workload sent.
   broadcasts: countSchema,
   deliveries: countSchema,
   // The results of broadcasts, as their senders know them.

@@ -17,7 +17,7 @@ export class ExplorationProgress {
   #last = '';
   #shrinking: string | undefined;
   #waiting = 0;
-  readonly #files = new Set<string>();
+  readonly #failureFiles = new Set<string>();
   /** The runs in progress by name, oldest first, with their start times. */
   readonly #startsMs = new Map<string, number>();
   readonly #ended = { runs: 0, totalMs: 0 };
@@ -46,13 +46,13 @@ export class ExplorationProgress {
     this.#startsMs.delete(name);
   }
 
-  addRun({ scenario, seed }: RunResult): void {
+  addResult({ scenario, seed }: RunResult): void {
     this.#runs++;
     this.#last = `${scenario} seed ${seed}`;
   }
 
   addFailure(file: string): void {
-    this.#files.add(file);
+    this.#failureFiles.add(file);
   }
 
   /** The number of failures that still wait for shrinking. */
@@ -67,7 +67,7 @@ export class ExplorationProgress {
   }
 
   text(): string {
-    const found = this.#files.size === 0 ? [] : [pluralize(this.#files.size, 'failure')];
+    const found = this.#failureFiles.size === 0 ? [] : [pluralize(this.#failureFiles.size, 'failure')];
     const elapsedMs = this.#nowMs() - this.#startMs;
     if (this.#shrinking !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
@@ -133,9 +133,9 @@ export class RunProgress {
   /** May be called at any rate; most calls print nothing. */
   update({ virtualUs, events, deliveries }: Progress): void {
     const atMs = this.#nowMs();
-    const isNew = events <= this.#events;
+    const isNewRun = events <= this.#events;
     this.#events = events;
-    if (isNew) this.#from = { events, atMs };
+    if (isNewRun) this.#from = { events, atMs };
     else if (atMs - this.#shownMs < minShownMs) return;
     this.#shownMs = atMs;
     const elapsedMs = atMs - this.#from.atMs;

@@ -268,7 +268,7 @@ export function counterexampleText(
   { failure, result }: Pick<Replay, 'failure' | 'result'>,
   { colors = noColors, file }: CounterexampleTextOptions = {},
 ): string {
-  // A protocol that was passed as a value has no file that the command could load.
+  // A protocol that was passed as a value has no hash of its code (`fingerprint`), and no file for the command to load.
   const options = failure.fingerprint === '' ? { protocol: 'FILE' } : {};
   const commands = file === undefined ? [] : [commandLine({ command: 'replay', file, options })];
   return [

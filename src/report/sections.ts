@@ -23,6 +23,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
   const accepted = sum((run) => run.outcomes.accepted);
   const refused = sum((run) => run.outcomes.refused);
+  // Broadcasts whose sender has not learned whether they were accepted.
   const unknown = sum((run) => run.outcomes.unknown);
   const deliveries = sum((run) => run.deliveries);
   const reconnects = runs.filter((run) => run.reconnects.count > 0).map((run) => run.reconnects);

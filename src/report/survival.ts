@@ -15,7 +15,7 @@ export function survivalTitle({ subject }: Survival): string {
 }
 
 /** The header, then a row for each class. The last cell has the paths of the row's failure files, in column order. */
-export function survivalGrid({ columns, rows }: Survival, out: string): readonly (readonly string[])[] {
+export function survivalGrid({ columns, rows }: Survival, outFolder: string): readonly (readonly string[])[] {
   return [
     ['', 'runs', ...columns.map((kind) => kind.replaceAll('-', ' ')), ''],
     ...rows.map(({ faults, runs, findings }) => [
@@ -25,7 +25,7 @@ export function survivalGrid({ columns, rows }: Survival, out: string): readonly
         const finding = findings.find(({ kind }) => kind === column);
         return finding === undefined ? greenCell : formatCount(finding.runs);
       }),
-      findings.flatMap(({ file }) => (file === null ? [] : pathInFolder(out, file))).join('\n'),
+      findings.flatMap(({ file }) => (file === null ? [] : pathInFolder(outFolder, file))).join('\n'),
     ]),
   ];
 }
@@ -79,8 +79,8 @@ function guaranteesLine({ delivery, order, to, persisted }: Guarantees): string 
 }
 
 /** Without a final line end. */
-export function survivalText(survival: Survival, out: string, colors: Colors): string {
-  const grid = survivalGrid(survival, out);
+export function survivalText(survival: Survival, outFolder: string, colors: Colors): string {
+  const grid = survivalGrid(survival, outFolder);
   const widths = grid[0]!.slice(0, -1).map((_, column) => Math.max(...grid.map((row) => row[column]!.length)));
   const indent = ' '.repeat(widths.reduce((total, width) => total + width + 3, 2));
   const lines = grid.map((row, rowIndex) => {
@@ -104,8 +104,8 @@ export function survivalText(survival: Survival, out: string, colors: Colors): s
   ].join('\n');
 }
 
-export function survivalMarkdown(survival: Survival, out: string): readonly string[] {
-  const [header = [], ...rows] = survivalGrid(survival, out);
+export function survivalMarkdown(survival: Survival, outFolder: string): readonly string[] {
+  const [header = [], ...rows] = survivalGrid(survival, outFolder);
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   const code = (paths: string) =>
     paths.replace(/.+/g, (path) => `\`${path.replaceAll('|', '\\|')}\``).replaceAll('\n', '<br>');

@@ -32,7 +32,10 @@ export function traceHeaderLine(header: TraceHeader): string {
   return JSON.stringify({ format: 'tutti-trace', version: traceVersion, ...header });
 }
 
-/** One event, without a line end. Nodes have names, and times are in microseconds. */
+/**
+ * One event, without a line end. Nodes have names, and times are in microseconds. `what` is the kind of event, and
+ * `other` the node at the other end of a packet.
+ */
 export function traceLine(
   entry: TraceEntry,
   nameOf: (node: number) => string,

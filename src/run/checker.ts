@@ -43,6 +43,7 @@ export interface CheckerOptions {
   /** The protocol's nodes for this topology. */
   readonly layout: Layout;
   readonly topology: Topology;
+  /** The time limits for answers and deliveries. */
   readonly deadlines: Deadlines;
   readonly guarantees: Guarantees;
   /**

@@ -255,6 +255,7 @@ export function describeStuckReason(
 
 function describeMissing(room: RoomId, missingStep: MissingStep, nameOf: NameOf): string {
   if ('messageId' in missingStep) {
+    // The outcome is what the sender has learned: accepted, refused, or `unknown` if it has stopped waiting.
     const { messageId, outcome } = missingStep;
     if (outcome === 'refused') return `${messageId} is refused`;
     return `${messageId} is delivered and has no ${outcome === undefined ? '' : 'known '}outcome`;

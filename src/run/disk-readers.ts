@@ -1,6 +1,7 @@
 /**
  * Guards and checks disk readers: code of the protocol that parses the synced files of a node for the checker. A *slot*
- * locates a log entry by the name of its log, its epoch and its index. The *head* is the last slot on a disk.
+ * locates a log entry by the name of its log, its epoch (Raft's term) and its index. The *head* is the last slot on a
+ * disk.
  */
 import type {
   ContractViolation,

@@ -19,7 +19,7 @@ import {
   type CheckpointOptions,
   type Checkpoints,
   type EndReason,
-  retryIfStarved,
+  retryOnSpuriousTimeout,
   Simulator,
   type TraceEntry,
   type Tracer,
@@ -83,7 +83,7 @@ export interface RunOptions extends ProtocolUnderTest {
   /**
    * Leaves the result's timeline (`path`) and disk states (`moment`) empty, and saves the executions that find them.
    */
-  readonly skipsCauses?: boolean | undefined;
+  readonly skipsTimeline?: boolean | undefined;
   /** A clock in milliseconds, which fills `wallMs`. Without one `wallMs` is 0. */
   readonly stopwatch?: (() => number) | undefined;
   /**
@@ -167,7 +167,7 @@ class Tracers implements Tracer {
 export function execute(options: RunOptions, executionOptions: ExecutionOptions): Execution {
   const { tracer } = executionOptions;
   let traced = 0;
-  return retryIfStarved(() => {
+  return retryOnSpuriousTimeout(() => {
     let nth = 0;
     const record = (entry: TraceEntry) => {
       if (nth++ < traced) return;
@@ -229,12 +229,12 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     repeatsRead,
     reportsReads: observationsOf(protocol).has('readReturned'),
   });
-
   tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });
   phases.start();
   for (const { description, ...violation } of layout.contractViolations) {
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
   }
+  // `isDecided`: a violation is already certain. `endless-event`: an event ran out of time outside any handler.
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'endless-event') finishChecks({ plan, checking, simulator, phases });
   if (checker.messages !== undefined && phases.isFinished && repeatsRead === undefined) {
@@ -413,10 +413,10 @@ function createSimulator(
         synced: (node) => checker.synced(node),
       },
       onDiskDamage: (node, fault, file) => budget.recordDamage(node, fault, file),
-      betweenBatches: onProgress && (() => onProgress(parts.onProgress())),
+      betweenEventBatches: onProgress && (() => onProgress(parts.onProgress())),
       tracer,
       checkpoints,
-      keepsHistories: hashesStates,
+      hashesStates,
       order: scenario.order,
       keepGoing,
     });
@@ -450,6 +450,7 @@ function createNemesis(
     gatewayOf: observes.has('connected') ? (client) => status.gatewayOf(client) : undefined,
     votersOf: (shard) => status.voterSetsOf(shard),
     badCopies: budget,
+    // For the fault `burst`, in which clients send extra messages.
     sendMessage(client) {
       const number = plan.layout.clients.indexOf(client) + 1;
       const room = plan.topology.rooms.find(({ members }) => members.includes(number));

@@ -27,6 +27,7 @@ const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
   'rot-of-last-batch',
 ]);
 
+/** The deciding voter sets are all those whose majority a shard may still need: several during a reconfiguration. */
 type BudgetStatus = Pick<ClusterStatus, 'decidingVoterSets' | 'shardsOf'>;
 
 export class FaultBudgetTracker implements Property {

@@ -65,7 +65,8 @@ export class FinalRead implements Property {
     const spare = this.#chooseSpare();
     if (spare === undefined) return members;
     const persistence = checker.messages?.checker.persistence;
-    // A queue keeps no history: its messages are persisted if they are delivered after the restart.
+    // A queue (`to: one`) keeps no history: its messages are persisted if they are delivered after the restart.
+    // `not-exercised`: no server restarted after a message was committed (confirmed or delivered).
     if (guarantees.to === 'one' || persistence === 'not-claimed' || persistence === 'not-exercised') {
       return requests.performed.some(({ operation }) => operation.kind === 'read') ? members : [];
     }
@@ -140,6 +141,7 @@ export class FinalRead implements Property {
     if (operation.kind === 'leave') this.#forget((read) => read.node === node && read.room === operation.room);
   }
 
+  /** `from` and `head` are sequence numbers: of the first item, and of the room's newest message. */
   readReturned(_node: NodeId, read: number, from: number, items: readonly Message[], head: number): void {
     const pending = this.#pending.get(read);
     this.#pending.delete(read);

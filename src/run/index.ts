@@ -1,4 +1,7 @@
-/** One run, from scenario and schedule to its verdict, and the evaluation of many seeds. */
+/**
+ * One run, from scenario and schedule (its seed, or its faults, operations and random choices) to its verdict, and the
+ * evaluation of many runs (a batch). To materialize a run is to write it as a schedule that needs no seed.
+ */
 export {
   type Batch,
   type BatchProblem,
@@ -23,7 +26,7 @@ export {
   signatureOf,
   type UnmetExpectation,
   type Verdict,
-  withKindFirst,
+  withViolationKindFirst,
 } from './result.ts';
 export { causesOf, recordedDecisions, run, runWithCauses, runWithDetails } from './run.ts';
 export { type SelfCheck, selfCheck } from './self-check.ts';

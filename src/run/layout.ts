@@ -288,7 +288,7 @@ export function resolveOperations(
   return resolved.sort((one, other) => one.atUs - other.atUs);
 }
 
-/** @throws ScheduleError for a fault of an unknown rule. */
+/** @throws ScheduleError for a fault of an unknown rule (an entry of the scenario's `faults:`). */
 export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario['faults']): void {
   const labels = ruleLabels(rules);
   const unknown = ScheduledFaults.findUnknown(faults, labels);

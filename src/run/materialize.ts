@@ -38,6 +38,7 @@ export function materializeExecution({ simulator, nemesis, operations, chaosEndU
       .filter(({ atUs }) => atUs <= simulator.nowUs)
       .map(({ atUs, node, operation }): ScheduledOperation => ({ atUs, node: nameOf(node), operation })),
     faults: nemesis.injectedFaults.map(({ fault, when }) => ({ fault, when })),
+    // All faults end at this time.
     healAtUs: Math.max(chaosEndUs, operations.at(-1)?.atUs ?? 0),
   };
 }

@@ -33,6 +33,7 @@ export function recordPersistence(run: EndedRun, runBaseline: RunBaseline): void
   if (hasPrograms && messages.checker.pending() !== undefined) recordStored(run);
 }
 
+/** The digest is a hash of all events, so it identifies the run. */
 function baselineOf(run: EndedRun, runBaseline: RunBaseline): RunHistory | undefined {
   const digest = run.simulator.digest.hex();
   const latest = latestBaselines.get(run.scenario);
@@ -69,7 +70,7 @@ function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
   const operations = phases.performedOperations
     .filter(({ operation }) => operation.kind !== 'read' && operation.kind !== 'disconnect' && !isDropped(operation))
     .map((timed) => ({ ...timed, atUs: timed.atUs - workloadStartUs, node: simulator.node(timed.node).name }));
-  // `defaults`: no seed, so every random choice takes its default value.
+  // `defaults`: no seed, so every random choice takes its default value. Faults end at `healAtUs`.
   return { base: 'defaults', overrides: [], operations, healAtUs: phases.finalReadPlan!.atUs - workloadStartUs };
 }
 

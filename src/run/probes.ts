@@ -128,7 +128,8 @@ export function describeStall(context: PostHealContext, room: RoomId, awaited: r
   const within = `within ${formatDuration(heal.withinUs)} after heal`;
   if (!checker.checksByPosition) return within;
   const state = describeStuckReason(room, awaited, status, (id) => simulator.node(id).name);
-  // If `state` already names a client that lacks a message, the pending delivery would repeat that.
+  // The missing step is the delivery or confirmation that the room waits for. If it names a client, so does `state`,
+  // and the pending delivery would repeat that.
   const step = status.missingStepIn(room, awaited);
   const namesClient = step !== undefined && 'client' in step && step.client !== undefined;
   const due = namesClient ? undefined : checker.pending();

@@ -64,7 +64,7 @@ export class RepeatedProbes implements Probes {
     const { simulator, membership, checker, heal } = this.#context;
     const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handledRequests.has('broadcast') ?? true;
     for (const [room, nodes] of currentMembers(membership)) {
-      // A fault may have lost a request to join.
+      // If the checker of messages has seen a fault, a request to join may be lost.
       const members = nodes
         .map((node) => this.#member(node, room))
         .filter(({ isJoining }) => !(isJoining && checker.messages?.hasFaults));
@@ -75,7 +75,7 @@ export class RepeatedProbes implements Probes {
     this.repeat(0, heal.withinUs);
   }
 
-  /** The last probe has a quarter of the time limit to arrive. */
+  /** `stalledUs` is the time without progress. The last probe has a quarter of its limit to arrive. */
   repeat(stalledUs: number, limitUs: number): void {
     const { simulator } = this.#context;
     if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > limitUs * 3) return;

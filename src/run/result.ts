@@ -87,7 +87,7 @@ export type FailureReport = Pick<
 >;
 
 /** Moves the first finding (a violation) of `leadingKind`, such as `not-delivered`, to the front. */
-export function withKindFirst<Finding extends Pick<Violation, 'kind'>>(
+export function withViolationKindFirst<Finding extends Pick<Violation, 'kind'>>(
   findings: readonly Finding[],
   leadingKind: Violation['kind'],
 ): readonly Finding[] {

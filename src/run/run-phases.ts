@@ -69,7 +69,7 @@ export class RunPhases {
   readonly #diagnosis: StuckDiagnosis;
   #isOverdue = false;
   #hasStartedProbes = false;
-  /** Set if a pending message did not arrive before the next probe. The run fails, even if that probe releases it. */
+  /** Set if a message is *stranded*: still pending at the next probe. The run fails, even if the probe releases it. */
   #stranded: StuckReason | undefined;
   /** The start of the phase, or the latest progress in it. */
   #progressUs = 0;
@@ -366,6 +366,7 @@ export class RunPhases {
     this.#pollQuiescence(
       new QuiescenceWatch({
         simulator,
+        // A request may wait for ever for a room that does not exist. Then any packet counts as a heartbeat.
         heartbeats: status.isAbsentRoomRequested ? undefined : protocol.heartbeats,
         maxQuietPeriodUs: heal.withinUs,
         logLengthOf: (node) => status.logLengthOf(node),
@@ -416,10 +417,10 @@ export interface CoreOptions {
  * gateways are always in the core. So is a replica that the quorum needs: a leader that no election replaces, or one
  * with an intact disk if others are damaged.
  *
- * Returns the excluded replicas in layout order, without those already retired; none if no quorum is left.
+ * Returns the excluded replicas in order of node id, without those already retired; none if no quorum is left.
  *
  * The keys of the random choices are `heal core of SHARD without`, `… without 2` and so on, one for each excluded node.
- * If the core needs the drawn node, the next one in layout order is taken. Default: the first unhealthy replica, else
+ * If the core needs the drawn node, the next one by node id is taken. Default: the first unhealthy replica, else
  * the last healthy one.
  */
 export function excludedFromCore(options: CoreOptions): readonly NodeId[] {
@@ -450,7 +451,7 @@ function excludedFromShard(shard: number, options: CoreOptions): readonly NodeId
     const decisionId = `heal core of ${shard} without${nth === 1 ? '' : ` ${nth}`}`;
     const drawnId = simulator.decisions.decideNode(
       decisionId,
-      (word) => replicas[uniformBelow(word, replicas.length)]?.id ?? 0,
+      (randomWord) => replicas[uniformBelow(randomWord, replicas.length)]?.id ?? 0,
     );
     const from = replicas.findIndex(({ id }) => id === drawnId);
     const candidates = [...replicas.slice(from), ...replicas.slice(0, from)].map(({ id }) => id);

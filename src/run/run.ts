@@ -13,7 +13,7 @@ import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
 import { decisiveMomentOf } from './decisive-moment.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import { rejectProgramMisuse } from './program-misuse.ts';
-import { type Histogram, type Percentiles, type RunResult, withKindFirst } from './result.ts';
+import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
 import { warningsOf } from './stuck.ts';
 import { DiskDamage } from './timeline/disk-damage.ts';
 import { timelineOf } from './timeline/timeline.ts';
@@ -31,12 +31,13 @@ import { decideVerdict, unmetExpectations } from './verdict.ts';
 export function run(options: RunOptions): RunResult {
   const { onCheckpoints, tracer, onResult, stopwatch = () => 0 } = options;
   const startedMs = stopwatch();
+  // Checkpoints are intermediate values of the digest, the running hash of all events.
   const executionOptions: ExecutionOptions = { tracer, checkpoints: onCheckpoints && { every: 1 } };
   const { result, execution } = runWithDetails(options, executionOptions);
   rejectProgramMisuse(result, execution);
   onCheckpoints?.(execution.simulator.digest.checkpoints());
   onResult?.({ ...result, wallMs: stopwatch() - startedMs });
-  return { ...result, ...(!options.skipsCauses && causesOf(options, result)), wallMs: stopwatch() - startedMs };
+  return { ...result, ...(!options.skipsTimeline && causesOf(options, result)), wallMs: stopwatch() - startedMs };
 }
 
 /** The result without the causes of a violation, and the execution itself. */
@@ -86,6 +87,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   });
   const limit = limitReached(end, scenario, simulator);
   const stuck = phases.stuck?.reason;
+  // The rule that a stuck run neither passes nor violates.
   const undecidedClause = (limit === undefined ? phases.stuck?.undecidedClause : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedClause, unmet, expect: scenario.expect });
   const deadline = statedDeadlineOf(execution);
@@ -103,7 +105,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     warnings: warningsOf(simulator),
     clientPrograms: decided.verdict === 'violated' || decided.verdict === 'stuck' ? clientProgramsOf(simulator) : [],
     undecidedClause: decided.verdict === 'stuck' ? undecidedClause : null,
-    violations: withKindFirst(violations, options.leadingKind).map((each) =>
+    violations: withViolationKindFirst(violations, options.leadingKind).map((each) =>
       each.kind === 'not-delivered'
         ? { ...each, missedBy: nameOfReceiver(scenario.guarantees, simulator.nodes[each.nodes[0] ?? 0]?.name) }
         : each,
@@ -116,10 +118,12 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     deliveries,
     outcomes,
     faults,
+    // How often the run reached each rare path that the protocol's code marks.
     sometimes: sometimesCounts,
     neverReached: (protocol.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
     unmet,
     endedEarly: end === 'violation' || end === 'endless-event',
+    // Faults beyond what the protocol claims to survive.
     beyondBudget: budget.exceededBy,
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },

@@ -52,7 +52,7 @@ export class StuckDiagnosis {
     for (const { id, status } of this.#programs) this.#exitsBeforeStall.set(id, status.exitCount);
   }
 
-  /** A crash loop that is certain enough to end the run before its deadline. */
+  /** A crash loop that is certain enough to end the run early, after `stalledUs` without progress. */
   findCrashLoop(stalledUs: number): Symptom | undefined {
     const looping = this.#programs.find(
       (node) => this.#exitsOf(node) >= crashLoopExits && (!node.status.hasUsedNetwork || stalledUs >= crashLoopUs),

@@ -47,6 +47,7 @@ const rolesAtEnds: Readonly<Record<LinkClass, readonly [Role, ...Role[]]>> = {
 
 function hasLinks(link: LinkClass, nodes: Nodes): boolean {
   const [one, ...others] = rolesAtEnds[link];
+  // A plain `server` counts as a replica: both hold the state of rooms.
   const fits = (actual: Role | undefined, role: Role) => (role === 'replica' ? holdsRooms(actual) : actual === role);
   const count = (role: Role) => nodes.filter((node) => fits(node?.spec.role, role)).length;
   const ones = count(one);

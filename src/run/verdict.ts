@@ -14,7 +14,7 @@ interface VerdictInput {
   readonly limit?: string | undefined;
   /** The reason why the run is stuck, if it is. */
   readonly stuck: string | undefined;
-  /** The rule of a property that a stuck run could not check. */
+  /** The condition of a guarantee that a stuck run could not check. */
   readonly undecidedClause?: RunResult['undecidedClause'];
   readonly unmet: readonly UnmetExpectation[];
   readonly expect: Expectation;
@@ -94,6 +94,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   for (const { kind, name, found, isRandom } of configured) {
     require(kind, name, found, 1, isRandom && hasFaults ? anySeedPpm : allSeedsPpm);
   }
+  // `rule` is the index of an entry of `faults:`, and `label` is its name.
   for (const [rule, label] of labels.entries()) {
     const isRequired = scenario.faults[rule]?.atLeast?.count !== 0;
     if (isRequired && nemesis.neverTriggered(rule)) require('trigger', label, 0);

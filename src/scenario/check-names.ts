@@ -193,7 +193,7 @@ export interface KnownNames {
   readonly protocols: ReadonlyMap<string, ProtocolNames>;
   /** Every property, including those of protocols. */
   readonly properties: readonly string[];
-  /** The names under which reports count faults, for `atLeast`. */
+  /** The names under which reports count faults. `atLeast` demands a minimum count of some of them. */
   readonly counters: readonly string[];
 }
 

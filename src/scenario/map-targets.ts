@@ -18,6 +18,7 @@ export function mapTargets(rule: FaultRule, replace: Replace): FaultRule {
 
 function mapTiming(timing: Timing, replace: Replace): Timing {
   if (timing.kind === 'after') return { ...timing, event: mapEvent(timing.event, replace) };
+  // `between`: a recurring fault happens only between these two events.
   if (timing.kind === 'at' || timing.between === undefined) return timing;
   return { ...timing, between: [mapEvent(timing.between[0], replace), mapEvent(timing.between[1], replace)] };
 }

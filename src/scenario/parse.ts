@@ -104,6 +104,7 @@ function readParts(data: unknown) {
   const programs = read('programs', sections.programs);
   return {
     programs,
+    // A scenario runs either programs or a protocol. For programs, the protocol's name is a placeholder.
     protocol: isMapping(data) && 'programs' in data ? programsProtocol : read('protocol', sections.protocol),
     // `mutant` names a deliberate bug in the protocol, `heal` the recovery after faults end, and `sometimes` the rare
     // events that a run must reach.

@@ -103,7 +103,7 @@ function nameProblem(name: string, firstNode: string, taken: ReadonlySet<string>
 
 /**
  * Programs notice a broken connection by heartbeats of many seconds, so they need longer than protocols to recover.
- * `heal.within` is the time allowed for recovery after faults end.
+ * `heal.within` is the time allowed for recovery after faults end, and `deadlines.response` for answering a request.
  */
 export const programDefaults = [
   [['heal', 'within'], '3m'],

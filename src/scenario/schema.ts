@@ -155,14 +155,15 @@ function keysOf(schema: JsonSchema, prefix: string): readonly KeyDescription[] {
     const { description, default: value } = property;
     const isSection = property.properties !== undefined;
     const defaultValue = value === undefined || isSection ? undefined : JSON.stringify(value).replaceAll('"', '');
-    const [, ofPrograms] = programDefaults.find(([keys]) => keys.join('.') === path) ?? [];
+    const [, defaultWithPrograms] = programDefaults.find(([keys]) => keys.join('.') === path) ?? [];
     // A mapping whose keys the user chooses, such as `programs`.
     const entry = (property.additionalProperties ?? {}) as JsonSchema;
     return [
       {
         path,
         summary: String(description ?? ''),
-        defaultValue: ofPrograms === undefined ? defaultValue : `${defaultValue}; programs: ${ofPrograms}`,
+        defaultValue:
+          defaultWithPrograms === undefined ? defaultValue : `${defaultValue}; programs: ${defaultWithPrograms}`,
       },
       ...keysOf(property, `${path}.`),
       ...keysOf(entry, `${path}.NAME.`),

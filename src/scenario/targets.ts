@@ -165,10 +165,11 @@ export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring
   .meta({ id: 'cut' })
   .describe(`Where: ${examples}.`);
 
+/** `copy` is any one instance of a program with `count`. */
+const singleNodeKinds: readonly Target['kind'][] = ['one', 'copy', 'leader', 'it', 'gateway-of'];
+
 function isGroup(target: Target): boolean {
-  return target.kind === 'named'
-    ? target.names.length >= 3
-    : !['one', 'copy', 'leader', 'it', 'gateway-of'].includes(target.kind);
+  return target.kind === 'named' ? target.names.length >= 3 : !singleNodeKinds.includes(target.kind);
 }
 
 /** The reports of processes that can trigger a fault. Coverage points (`sometimes`) have their own schema below. */

@@ -223,7 +223,7 @@ export interface Scenario {
   readonly deadlines: Deadlines & { readonly isDeliveryStated?: true };
   readonly heal: HealPlan;
   readonly limits: { readonly events: number; readonly virtualUs: number; readonly handlerMs: number };
-  /** Coverage points that the run must reach, by name. */
+  /** Coverage points (rare events that the code reports) that the run must reach, by name. */
   readonly sometimes: readonly string[];
   /** Minimum counts of faults, by their names in the report. */
   readonly atLeast: Readonly<Record<string, AtLeast>>;
@@ -427,7 +427,8 @@ export type DiskAction =
 
 /**
  * Data that bit rot spares. `last-batch`: the data of the last sync, because damage there looks like a torn write.
- * `budget`: also any copy whose corruption would exceed the protocol's `FaultBudget`. `nothing`: any byte may rot.
+ * `budget`: also any copy whose corruption is more than the protocol claims to survive (its `FaultBudget`).
+ * `nothing`: any byte may rot.
  */
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';
 

@@ -1,6 +1,6 @@
 /**
  * `workload:`, the generated operations, and `operations:`, the scripted ones. A *broadcast* is a message to a room. A
- * run is *vacuous* if too little happened to prove anything.
+ * *position* is its sequence number there. A run is *vacuous* if too little happened to prove anything.
  */
 import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';

@@ -1,6 +1,6 @@
 /**
- * The first passes of the shrinker remove whole classes of decisions, rules of the fault plan, and spans of time. A run
- * of programs takes up to seconds, so the passes that gain most from one run come first. An *element* is one fault,
+ * The first passes of the shrinker remove whole classes of decisions, entries of `faults:` (rules), and spans of time.
+ * A run of programs takes up to seconds, so the passes that gain most per run come first. An *element* is one fault,
  * operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all. *Heal*
  * is the time at which faults end. A *class* is a type of element, such as `loss` or `latency`.
  */

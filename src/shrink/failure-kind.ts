@@ -23,8 +23,9 @@ export function kindOfFailure({ signature, kind, nodes, related, where, error = 
  */
 export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;
-  if (stuck === null && virtualUs < (phases.workloadStartUs ?? 0) + chaosEndUs + scenario.heal.withinUs)
-    return undefined;
+  // The system must recover within a fixed time after the workload and the faults have ended.
+  const recoveryDeadlineUs = (phases.workloadStartUs ?? 0) + chaosEndUs + scenario.heal.withinUs;
+  if (stuck === null && virtualUs < recoveryDeadlineUs) return undefined;
   const program = simulator.nodes.find((node) => node?.name === stuck?.nodes[0])?.spec.program;
   const hasEnded = stuck?.cause === 'crash-loop' || stuck?.cause === 'exited';
   const error = hasEnded ? withoutValues(program?.exitReason ?? '') : '';

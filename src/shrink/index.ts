@@ -13,7 +13,12 @@ import {
   failureOf,
   lastEventOf,
 } from '../failures/failure.ts';
-import { type PreparedScenario, scenarioForSchedule, withFindingFirst, withShortTimeLimit } from '../loader/prepare.ts';
+import {
+  type PreparedScenario,
+  scenarioForSchedule,
+  withKindReportedFirst,
+  withShortTimeLimit,
+} from '../loader/prepare.ts';
 import { classesOf, reduceCoarsely } from './coarse.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
@@ -69,7 +74,7 @@ const shortLength = 8;
 
 /** Undefined if the run no longer fails in the same way. */
 export function shrink(given: PreparedScenario, failure: Failure, options: ShrinkOptions = {}): Failure | undefined {
-  const prepared = withFindingFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
+  const prepared = withKindReportedFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false } = options;
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
@@ -247,7 +252,7 @@ function dropSingles(shrinker: Shrinker): boolean {
   for (const { name } of [...shrinker.elements].reverse()) {
     if (shrinker.isOver) break;
     if (shrinker.elements.every((element) => element.name !== name)) continue;
-    if (shrinker.tryAtAnyLength(withoutElements(shrinker.failing.schedule, new Set([name])))) isSmaller = true;
+    if (shrinker.tryWithoutEventLimit(withoutElements(shrinker.failing.schedule, new Set([name])))) isSmaller = true;
   }
   return isSmaller;
 }

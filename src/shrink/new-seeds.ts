@@ -43,7 +43,7 @@ export function* findOtherFailures({ original, trials, shortestLength }: Failure
   for (const broadcasts of sizes.filter((size) => size < workload.broadcasts)) {
     if (broadcasts >= shortestLength()) return;
     const withFewerBroadcasts = fewerBroadcasts(prepared, broadcasts);
-    // A failure that needs a full window or log needs fewer messages if the window or log is small.
+    // A failure that needs a full send window or log needs fewer messages if the window or log is small.
     const withSmallerWindows =
       withFewerBroadcasts && smallerWindows(withFewerBroadcasts, broadcasts / workload.broadcasts);
     for (const variant of [withSmallerWindows, withFewerBroadcasts]) {
@@ -150,6 +150,7 @@ export class ResampledTrials implements TrialRunner {
   }
 
   reproduce({ prepared, schedule }: Candidate, maxEvents: number): FailingCandidate | undefined {
+    // An override fixes the value of one random choice (a decision). The seed in `base` draws all others.
     const overrides = schedule.overrides.filter(({ decision }) => decision.startsWith('fault '));
     for (let nth = 0; nth <= this.#seeds; nth++) {
       const seed = nth === 0 ? this.#lastSeed : nth;

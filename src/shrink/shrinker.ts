@@ -50,7 +50,7 @@ export class Shrinker {
   }
 
   /** Like `tryCandidate` without a limit on events, which costs more. */
-  tryAtAnyLength(schedule: Schedule, prepared: PreparedScenario = this.failing.prepared): boolean {
+  tryWithoutEventLimit(schedule: Schedule, prepared: PreparedScenario = this.failing.prepared): boolean {
     return this.#adopt(this.#trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY));
   }
 

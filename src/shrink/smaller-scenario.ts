@@ -179,7 +179,7 @@ function topologyPlanOf(shrinker: Shrinker): TopologyPlan {
   return shrinker.failing.prepared.scenario.topology;
 }
 
-/** Clients and rooms that occur in operations or the violation. */
+/** Clients and rooms that occur in operations or the violation. A recreated room (`general~2`) counts by its name. */
 function usedBy({ failing: { schedule, result } }: Shrinker) {
   const clients = new Set<number>();
   const rooms = new Set<string>();

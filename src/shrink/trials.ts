@@ -55,7 +55,10 @@ const endlessEvents = 100_000;
 const maxTotalEvents = 4_000_000;
 const minFullRuns = 20;
 
-/** No faults and no operations. Only the probes remain: messages sent at the end to test liveness. */
+/**
+ * No faults and no operations, and every decision has its fault-free default. Only the probes remain: messages sent at
+ * the end to test liveness.
+ */
 const emptySchedule: Schedule = { base: 'defaults', overrides: [], operations: [], faults: [], healAtUs: 0 };
 
 interface TrialOptions {

@@ -27,6 +27,7 @@ interface DispatcherOptions {
 }
 
 export class EventDispatcher {
+  /** The events of a paused or slow node wait here. */
   readonly serviceQueues: ServiceQueues;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
@@ -73,7 +74,7 @@ export class EventDispatcher {
     ) {
       return undefined;
     }
-    if (!node.hasQueue) this.#handle(node, kindAndNode, slot);
+    if (!node.hasServiceQueue) this.#handle(node, kindAndNode, slot);
     else if (kind === QueuedEvent.disk) this.#completeAndQueueCallback(node, kindAndNode, slot);
     else this.serviceQueues.enqueue(node, kindAndNode, slot);
     return undefined;

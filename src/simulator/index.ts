@@ -16,7 +16,7 @@ export type { Machine, MachineHost } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
 export type { OpenConnection, ProgramStatus } from './nodes/program-status.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';
-export { retryIfStarved } from './sandbox/time-limit.ts';
+export { retryOnSpuriousTimeout } from './sandbox/time-limit.ts';
 export { runUserCode, type UserCodeResult } from './sandbox/user-code.ts';
 export {
   type EndReason,

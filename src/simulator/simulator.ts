@@ -40,7 +40,7 @@ export class Simulator {
   readonly links: LinkControl;
   readonly disks: DiskControl;
   readonly clocks: ClockControl;
-  /** Defined only with the option `keepsHistories`. */
+  /** Defined only with the option `hashesStates`. */
   readonly stateHasher: StateHasher | undefined;
   readonly #options: SimulatorOptions;
   readonly #queue: EventQueue;
@@ -58,7 +58,7 @@ export class Simulator {
     newArena();
     const { layout, decisions, codec, limits } = options;
     const histories =
-      options.keepsHistories === true ? new ProcessHistories(layout.length, options.checkpoints) : undefined;
+      options.hashesStates === true ? new ProcessHistories(layout.length, options.checkpoints) : undefined;
     const digest = histories ?? new RunDigest(options.checkpoints);
     const queue = new EventQueue(decisions, options.order === 'drawn');
     const log = new EventLog(queue, { observer: options.observer, tracer: options.tracer, digest });
@@ -180,13 +180,14 @@ export class Simulator {
     return endReason;
   }
 
+  /** A batch is the events that are handled under one watchdog timer, which ends an endless handler. */
   #runBatches(): EndReason {
     this.#endReason = undefined;
     const { limits, layout } = this.#options;
     // The kernel of a program enforces the CPU time limit itself.
     const enforcesOwnLimit = layout[0]?.program !== undefined;
     const { handlerMs } = limits;
-    for (; this.#endReason === undefined; this.#options.betweenBatches?.()) {
+    for (; this.#endReason === undefined; this.#options.betweenEventBatches?.()) {
       if (runWithTimeLimit((isOver) => this.#runBatch(isOver), handlerMs, enforcesOwnLimit) === 'done') continue;
       this.#endReason = this.#runner.endTimedOut(handlerMs) ? 'violation' : 'endless-event';
     }
@@ -207,12 +208,13 @@ export class Simulator {
   perform(id: NodeId, operation: Operation): boolean {
     const node = this.node(id);
     if (node.state !== 'up') return false;
+    // Sealing freezes a value and hashes it.
     const contentHash = this.#transport.sealer.seal(operation);
     this.#log.recordEvent(eventKinds.perform, id, 0, contentHash, 0, operation);
     this.#log.observer.requested(id, operation);
     this.#runner.perform(node, operation);
     // On a node that a fault has slowed down, the operation delays later events.
-    if (node.hasQueue) this.#dispatcher.serviceQueues.charge(node);
+    if (node.hasServiceQueue) this.#dispatcher.serviceQueues.charge(node);
     return true;
   }
 
@@ -280,11 +282,11 @@ export interface SimulatorOptions {
   readonly onDiskDamage?: DiskContext['onDamage'];
   readonly tracer?: Tracer | undefined;
   /** Called between batches of events. Must not change the run. */
-  readonly betweenBatches?: (() => void) | undefined;
+  readonly betweenEventBatches?: (() => void) | undefined;
   /** The events after which the running hash of the run is saved, to find where two runs diverge. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Keeps a hash of each process's inputs, from which `stateHasher` computes the state of the run. */
-  readonly keepsHistories?: boolean | undefined;
+  readonly hashesStates?: boolean | undefined;
   /** The order of events within a microsecond: insertion order (`entry`, the default), or random (`drawn`). */
   readonly order?: 'entry' | 'drawn';
   /** Whether the run continues after a violation. */

@@ -119,6 +119,7 @@ const help = [
 
 function sectionOf({ result, timeline, counterexample, command }: PicturedRun, nth: number): Markup {
   const { scenario, seed, events, verdict } = result;
+  const noColors = colorsAt(0);
   const facts = [
     // The kind of the failure, such as `persisted/accepted-lost`.
     signatureOf(result),
@@ -149,7 +150,7 @@ ${svgOf(timeline)}
 <aside>
 ${
   result.path.length > 0 &&
-  markup`<details open><summary>Timeline</summary>${pathLines(result, colorsAt(0))
+  markup`<details open><summary>Timeline</summary>${pathLines(result, noColors)
     .slice(1)
     .map((line) => markup`<div><small>${line}</small></div>`)}</details>`
 }

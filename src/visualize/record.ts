@@ -103,7 +103,7 @@ class Recorder {
   follow(simulator: Simulator): void {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
-    // A spare is a client that boots only for the final read.
+    // A spare is a client that boots only to read the stored messages at the end of the run.
     const ranked = simulator.nodes.flatMap((node) =>
       node === undefined || (node.spec.isSpare && !this.#involved.includes(node.name))
         ? []
@@ -150,7 +150,7 @@ class Recorder {
     switch (what) {
       case 'crash':
       case 'power-loss':
-      case 'wipe':
+      case 'wipe': // The node is lost with its disk.
         end((key) => key.startsWith(`process ${node} `));
         begin('down', `process ${node} down`);
         break;

@@ -57,12 +57,14 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;
-    const isRoutine = what === 'fire' || (isPacket && messageIds.length === 0);
+    const isTimer = what === 'fire';
+    const isRoutine = isTimer || (isPacket && messageIds.length === 0);
     // The sending of a packet has no row, so the arrival of a request stands for it.
     const isRequest =
       isRoutine &&
       isPacket &&
       causes.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
+    // The `name` of a power loss describes the disk's unsynced changes.
     const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
     const label = isPacket
       ? packetLabel(entry, kind, messageIds)
@@ -95,7 +97,8 @@ function kindOf({ what, name, detail }: TraceEntry): Row['kind'] {
   if (what === 'receive') return 'packet';
   if (what === 'perform') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
   if (what === 'observe') return 'observation';
-  if (what === 'violation' || (what === 'disk' && detail !== undefined)) return 'fault';
+  const isDiskError = what === 'disk' && detail !== undefined;
+  if (what === 'violation' || isDiskError) return 'fault';
   // `go-on` and `room` are the ends of disk faults: of a stall, and of a full disk.
   return eventKinds[what].fault === undefined || name === 'go-on' || name === 'room' ? 'step' : 'fault';
 }

@@ -67,6 +67,7 @@ export function mainRows(timeline: Timeline): number[] {
   const endsOfFaults = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'link' ? [] : toEvent)));
   const groups: readonly ((row: Row) => boolean)[] = [
     ({ rank }) => rank === 'cause',
+    // Packets that the network lost.
     (row) => row.kind === 'lost' && isAboutMessage(row) && nodes.has(row.node),
     ({ kind, event }) => kind === 'fault' || (kind !== 'observation' && endsOfFaults.has(event)),
     ({ kind, event }) => kind === 'packet' && observationEvents.has(event),

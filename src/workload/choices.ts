@@ -134,7 +134,7 @@ export class Membership {
     let nearest: number | undefined;
     let shortest = Number.POSITIVE_INFINITY;
     for (const member of members) {
-      const distance = wrap(member - wanted, this.#clients) % this.#clients;
+      const distance = wrapOneBased(member - wanted, this.#clients) % this.#clients;
       if (distance < shortest && allowed?.has(member) !== false) {
         nearest = member;
         shortest = distance;
@@ -145,6 +145,6 @@ export class Membership {
 }
 
 /** Maps any number into 1 to `count`, wrapping around. */
-export function wrap(number: number, count: number): number {
+export function wrapOneBased(number: number, count: number): number {
   return ((((number - 1) % count) + count) % count) + 1;
 }

@@ -9,7 +9,7 @@ import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } 
 import { type Decisions, hashText, type TimedOperation } from '../random/index.ts';
 import type { PlannedOperation, WorkloadPlan } from '../scenario/types.ts';
 import { messageBody } from './body.ts';
-import { Membership, middle, WorkloadChoices, wholePpm, wrap } from './choices.ts';
+import { Membership, middle, WorkloadChoices, wholePpm, wrapOneBased } from './choices.ts';
 
 export interface WorkloadOptions {
   readonly plan: WorkloadPlan;
@@ -160,12 +160,12 @@ function typingOrPresenceIntent(
 function membershipIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: number): Intent['resolve'] {
   const { rooms, clients } = options;
   const wantedClient = choices.client(`membership #${nth} client`, nth);
-  const room = (rooms[wrap(choices.room(`membership #${nth} room`), rooms.length) - 1] as RoomSpec).name;
+  const room = (rooms[wrapOneBased(choices.room(`membership #${nth} room`), rooms.length) - 1] as RoomSpec).name;
   return ({ membership }) => {
-    const wanted = wrap(wantedClient, clients.length);
+    const wanted = wrapOneBased(wantedClient, clients.length);
     const isLast = membership.isMember(room, wanted) && membership.size(room) === 1;
     if (isLast && clients.length === 1) return undefined;
-    const client = isLast ? wrap(wanted + 1, clients.length) : wanted;
+    const client = isLast ? wrapOneBased(wanted + 1, clients.length) : wanted;
     const kind = membership.isMember(room, client) ? 'leave' : 'join';
     return { node: nodeOf(options, client), operation: { kind, room, request: `c${client}-${kind}-${nth}` } };
   };
@@ -180,7 +180,7 @@ function nearestMember(
   allowed?: ReadonlySet<number>,
 ): { readonly room: RoomId; readonly client: number } | undefined {
   for (let offset = 0; offset < rooms.length; offset++) {
-    const room = (rooms[wrap(wantedRoom + offset, rooms.length) - 1] as RoomSpec).name;
+    const room = (rooms[wrapOneBased(wantedRoom + offset, rooms.length) - 1] as RoomSpec).name;
     const client = membership.nearest(room, wantedClient, allowed);
     if (client !== undefined) return { room, client };
   }

@@ -13,7 +13,7 @@ import {
   type RoomSpec,
 } from '../contract/index.ts';
 import { type Decisions, type TimedOperation, uniformBelow } from '../random/index.ts';
-import { Membership, wrap } from './choices.ts';
+import { Membership, wrapOneBased } from './choices.ts';
 
 export { isProbe } from '../contract/index.ts';
 
@@ -123,5 +123,6 @@ function drawMember(
 ): number | undefined {
   if (membership.size(room) === 0) return undefined;
   const wanted = decisions.decide(decisionId, 1, (word) => 1 + uniformBelow(word, clients.length));
-  return membership.nearest(room, wrap(wanted, clients.length));
+  // If that client is no member, the member with the next higher number is taken.
+  return membership.nearest(room, wrapOneBased(wanted, clients.length));
 }

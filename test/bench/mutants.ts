@@ -7,7 +7,7 @@
  */
 import { parseArgs } from 'node:util';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { setEngineOptions } from '../../src/explore/workers/engine-options.ts';
+import { setV8Flags } from '../../src/explore/workers/engine-options.ts';
 import { scheduleOfSeed } from '../../src/index.ts';
 import { type PreparedScenario, runOptionsOf } from '../../src/loader/prepare.ts';
 import { runWithDetails, signatureOf } from '../../src/run/index.ts';
@@ -60,7 +60,7 @@ function median(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Infinity;
 }
 
-setEngineOptions();
+setV8Flags();
 const starts = Array.from({ length: Number(values.starts) }, (_, nth) => Number(values.first) + nth * stride);
 const rows = mutants
   .filter(({ name }) => new RegExp(values.only).test(name))

@@ -25,7 +25,7 @@ export function* attempts(file: string, set: readonly string[], firstSeed: numbe
   for (;;) {
     for (const end = batchEndAfter(results.length); results.length < end; ) {
       const seed = order.next();
-      const result = runPrepared(prepared, scheduleOfSeed(seed), { skipsCauses: true });
+      const result = runPrepared(prepared, scheduleOfSeed(seed), { skipsTimeline: true });
       results.push(result);
       yield { seed: Number(seed), kinds: kindsOf(result), row: rowOf(result, subject), drawn: result.drawn! };
     }

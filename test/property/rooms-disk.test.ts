@@ -24,7 +24,7 @@ const body: fc.Arbitrary<EntryBody> = fc.oneof(
 
 /** All of a log up to `upTo`, as much of it as may be from the disk. */
 function entriesOf(world: WatchedDisk, log: Log, upTo = log.last): readonly Entry[] {
-  log.evictThrough(upTo);
+  log.evictFromMemoryThrough(upTo);
   let found: readonly Entry[] | undefined;
   const indexes = Array.from({ length: upTo }, (_, nth) => nth + 1);
   log.read(indexes, (entries) => {

@@ -98,7 +98,7 @@ class Lonely {
   #apply(): void {
     const { log } = this.#recovered;
     for (const entry of log.slice(this.#state.applied, this.committed)) this.#state.apply(entry, observe);
-    log.evictThrough(this.committed);
+    log.evictFromMemoryThrough(this.committed);
     this.#snapshots.takeIfDue(this.#state);
   }
 

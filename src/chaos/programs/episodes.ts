@@ -97,7 +97,7 @@ export class Episodes {
 
   /** A queue shows its persistence only if jobs wait in it. So its workers stop until the servers have restarted. */
   #fillQueue(kind: OutageKind): void {
-    const workers = nodesHitBy(kind, this.#options.profile).flatMap(({ isWorker, name }) => (isWorker ? name : []));
+    const workers = nodesHitBy(kind, this.#options.profile).flatMap((node) => (node.isQueueWorker ? node.name : []));
     const producer = this.#options.senders.find(({ client }) => !workers.includes(client));
     if (workers.length === 0 || producer === undefined) return;
     // A worker may need a moment to shut down.

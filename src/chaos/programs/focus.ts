@@ -64,7 +64,7 @@ export function drawFocus(draws: Draws, seedsBefore: number, hasFaults: boolean)
   const sets = hasFaults ? withFaults : withoutFaults;
   const features = Object.keys(extraPercent).sort() as Feature[];
   const set = sets[seedsBefore % sets.length]!;
-  // Each feature draws from its own random stream (`part`).
+  // Each feature draws from its own random stream.
   const extras = features.filter((feature) => draws.fork(feature).chance(extraPercent[feature]));
   // A lurker has no messages in flight.
   return new Set([...set, ...extras.filter((feature) => feature !== 'lurker' || !set.includes('in-flight'))]);

@@ -116,11 +116,14 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
   ],
 };
 
-/** The possible targets. The user may mark nodes as reliable, to keep faults away from them. */
+/**
+ * The possible targets. The user may mark nodes as reliable, to keep faults away from them. A worker is a client that
+ * consumes the jobs of a queue, so it counts as a server too.
+ */
 export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: ProgramProfile): ProgramProfile['nodes'] {
   return nodes.filter(
-    ({ isClient, isWorker, isReliable, usesDisk }) =>
-      !isReliable && (isWorker || isClient === (hits === 'client')) && (usesDisk || hits !== 'disk'),
+    ({ isClient, isQueueWorker, isReliable, usesDisk }) =>
+      !isReliable && (isQueueWorker || isClient === (hits === 'client')) && (usesDisk || hits !== 'disk'),
   );
 }
 

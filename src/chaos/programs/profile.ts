@@ -1,7 +1,8 @@
 /**
- * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator scales
- * its times by the result, so it needs no knowledge of the programs. In the run's trace, `perform` is a request to a
- * client, `observe` is a report of a node to the checker, and `heal` is the end of all faults.
+ * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator of
+ * random scenarios scales its times by the result, so it needs no knowledge of the programs. In the run's trace,
+ * `perform` is a request to a client, `observe` is a report of a node to the checker, and `heal` is the end of all
+ * faults.
  */
 import type { Message, Operation } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -17,7 +18,7 @@ export interface ProfiledNode {
   /** Generated outages never hit it, and its disk has no random faults. */
   readonly isReliable: boolean;
   /** A client that consumes the jobs of a queue. It is part of the service, so faults of servers hit it too. */
-  readonly isWorker: boolean;
+  readonly isQueueWorker: boolean;
   /** Another server or a worker has connected to it, as to a database or a broker. */
   readonly isBackend: boolean;
   /** It has written a file. */
@@ -60,11 +61,12 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   const { scenario } = options;
   const profiling = new ProfilingRun();
   let running: Simulator | undefined;
-  let jobs: ReadonlySet<string> | undefined;
+  let oneShots: ReadonlySet<string> | undefined;
   const record = (entry: TraceEntry) => {
     profiling.record(entry);
-    // A program that exits because of the disconnect has not finished its work, and is no job.
-    if (entry.what === 'perform' && (entry.detail as Operation).kind === 'disconnect') jobs ??= finishedJobs(running!);
+    // A program that exits because of the disconnect has not finished its work.
+    if (entry.what === 'perform' && (entry.detail as Operation).kind === 'disconnect')
+      oneShots ??= finishedOneShots(running!);
     if (entry.what === 'heal') running?.stop();
   };
   const { simulator } = execute(
@@ -78,12 +80,13 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   );
   const programs = simulator.nodes.flatMap((node) => (node?.spec.program && !node.spec.isSpare ? [node] : []));
   const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
-  const workers = scenario.guarantees.to === 'one' ? workersAmong(programs) : [];
+  const isWorkQueue = scenario.guarantees.to === 'one';
+  const workers = isWorkQueue ? workersAmong(programs) : [];
   const isServer = (id: number) => simulator.node(id).spec.role !== 'client' || workers.includes(id);
   return {
     nodes: programs.flatMap(({ id, name, spec: { role, program, isReliable = false } }) => {
       const { handledRequests, name: programName } = program!;
-      if ((jobs ?? finishedJobs(simulator)).has(name)) return [];
+      if ((oneShots ?? finishedOneShots(simulator)).has(name)) return [];
       const [isClient, usesDisk] = [role === 'client', profiling.writers.has(id)];
       const isBackend = [...(profiling.callers.get(id) ?? [])].some(isServer);
       return [
@@ -91,7 +94,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
           name,
           program: programName,
           isClient,
-          isWorker: workers.includes(id),
+          isQueueWorker: workers.includes(id),
           isReliable,
           isBackend,
           usesDisk,
@@ -118,10 +121,10 @@ function workersAmong(nodes: readonly { readonly id: number; readonly spec: SimN
 /** A fixed seed. Its name has no meaning. */
 const profilingSchedule = scheduleOfSeed('calm');
 
-/** A job is a server program that does its work and exits, such as a migration. Its success makes it `isReady`. */
-function finishedJobs({ nodes }: Simulator): ReadonlySet<string> {
-  const isJob = ({ role, program }: SimNodeSpec) => role === 'server' && program?.isReady && !program.isRunning;
-  return new Set(nodes.flatMap((node) => (node !== undefined && isJob(node.spec) ? node.name : [])));
+/** A one-shot is a server program that does its work and exits, such as a migration. Success makes it `isReady`. */
+function finishedOneShots({ nodes }: Simulator): ReadonlySet<string> {
+  const isOneShot = ({ role, program }: SimNodeSpec) => role === 'server' && program?.isReady && !program.isRunning;
+  return new Set(nodes.flatMap((node) => (node !== undefined && isOneShot(node.spec) ? node.name : [])));
 }
 
 /** People write round durations. The others come from jitter, or are the rest of a longer timer. */

@@ -33,7 +33,10 @@ const roundsPerCycle = 100;
 /** How many events one episode may spend on idle time and long outages. */
 const idleEventsPerEpisode = 800;
 
-/** The sections to add to the scenario file. `seedsBefore` counts earlier seeds of the same class, or earlier mixes. */
+/**
+ * The sections to add to the scenario file. `seedsBefore` counts earlier seeds of the same class; if this seed mixes
+ * classes, earlier seeds that do too.
+ */
 export function drawProgramRun(
   draws: Draws,
   input: ProgramInput,
@@ -92,7 +95,7 @@ export function drawProgramRun(
  * every connection between them. So every second seed of a class restarts only the backends, such as a database.
  */
 function drawRestartedAtEnd(draws: Draws, kind: OutageKind, { scenario, profile }: ProgramInput, seedsBefore: number) {
-  const servers = nodesHitBy(kind, profile).filter(({ isWorker }) => !isWorker);
+  const servers = nodesHitBy(kind, profile).filter(({ isQueueWorker }) => !isQueueWorker);
   const backends = servers.filter(({ isBackend }) => isBackend);
   if (seedsBefore % 2 === 0 && backends.length > 0 && backends.length < servers.length) return backends;
   return scenario.guarantees.persisted && draws.chance(60) ? servers : [];
@@ -156,9 +159,9 @@ function drawNetwork(draws: Draws, { scenario, data }: ProgramInput, classes: re
   const isFlaky = classes.includes('network') && draws.chance(60);
   const network = {
     ...(isSlow && { latency: slowUs === 5_000 ? metro : { 'client-gateway': 'wan' } }),
-    ...(isFlaky && draws.chance(70) && { loss: draws.share(3_000, 50_000) }),
-    ...(isFlaky && draws.chance(30) && { duplicate: draws.share(3_000, 200_000) }),
-    ...(isFlaky && draws.chance(50) && { reorder: draws.share(10_000, 300_000) }),
+    ...(isFlaky && draws.chance(70) && { loss: draws.percentFromPpm(3_000, 50_000) }),
+    ...(isFlaky && draws.chance(30) && { duplicate: draws.percentFromPpm(3_000, 200_000) }),
+    ...(isFlaky && draws.chance(50) && { reorder: draws.percentFromPpm(10_000, 300_000) }),
   };
   return { network, roundTripUs: Math.max(100, 2 * oneWayUs) };
 }
@@ -183,6 +186,6 @@ function drawDisk(draws: Draws, { nodes }: ProgramProfile, classes: readonly Fau
   const hasErrors = canFail && draws.chance(hasPowerLoss ? 100 : 70);
   return {
     ...(focus.has('slow-disks') && { latency: 'hdd' }),
-    ...(hasErrors && { [failing]: draws.share(40_000, 200_000), maxErrors: maxDiskErrors }),
+    ...(hasErrors && { [failing]: draws.percentFromPpm(40_000, 200_000), maxErrors: maxDiskErrors }),
   };
 }

@@ -14,8 +14,8 @@ import type { Feature, Focus } from './focus.ts';
 const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot', 'lost-nodes'];
 
 /**
- * A cluster that exercises the seed's focus (the features that it makes frequent), with only the parts that the
- * protocol uses.
+ * A cluster that exercises the seed's focus: the features and operator commands that it makes frequent, and the role of
+ * the nodes that it aims at. The cluster has only the parts that the protocol uses.
  */
 export function drawTopology(draws: Draws, { topologyOptions, observes = [] }: SystemUnderTest, focus: Focus): Section {
   const { role, features, commands } = focus;

@@ -30,8 +30,8 @@ export function drawNetwork(draws: Draws, profile: Profile, { features }: Focus,
   // With `wire: encoded`, packets travel as bytes instead of objects, so that bits can flip.
   const isEncoded = draws.chance(10) && protocol.codec !== undefined && stated.wire !== 'plain';
   const shareOf = (feature: Feature, percent: number, maxPpm: number) => {
-    if (features.has(feature)) return draws.chance(percent) && draws.share(maxPpm / 4, maxPpm);
-    return draws.chance(20) && draws.share(3_000, maxPpm / 2);
+    if (features.has(feature)) return draws.chance(percent) && draws.percentFromPpm(maxPpm / 4, maxPpm);
+    return draws.chance(20) && draws.percentFromPpm(3_000, maxPpm / 2);
   };
   const loss = shareOf('loss', 100, 150_000);
   const duplicate = shareOf('late-packets', 40, 200_000);
@@ -44,7 +44,7 @@ export function drawNetwork(draws: Draws, profile: Profile, { features }: Focus,
     ...(duplicate && { duplicate }),
     ...(reorder && { reorder }),
     ...(straggle && { straggle, straggler }),
-    ...(isEncoded && { wire: 'encoded', corrupt: draws.share(1_000, 30_000) }),
+    ...(isEncoded && { wire: 'encoded', corrupt: draws.percentFromPpm(1_000, 30_000) }),
     ...(draws.chance(5) && { bandwidth: { rate: `${draws.logUniform(64, 1_000)}KiB/s`, buffer: '8KiB' } }),
   };
 }
@@ -57,7 +57,7 @@ export function drawDisk(draws: Draws, { usesDisks }: Profile, { features }: Foc
   const isDrawn = (error: string) => error === guaranteedError || draws.chance(15);
   const drawn = features.has('disk-errors') ? errors.filter(isDrawn) : [];
   return {
-    ...Object.fromEntries(drawn.map((error) => [error, draws.share(10_000, 150_000)])),
+    ...Object.fromEntries(drawn.map((error) => [error, draws.percentFromPpm(10_000, 150_000)])),
     // `tear` is the share of unsynced sectors that a power loss leaves half written.
     ...(draws.chance(40) && { sector: '64B', tear: '50%' }),
   };
@@ -65,6 +65,6 @@ export function drawDisk(draws: Draws, { usesDisks }: Profile, { features }: Foc
 
 export function drawClocks(draws: Draws, { features }: Focus): Section {
   return draws.chance(features.has('clocks') ? 70 : 20)
-    ? { skew: duration(draws.logUniform(1_000, 60_000_000)), drift: draws.share(10, 10_000) }
+    ? { skew: duration(draws.logUniform(1_000, 60_000_000)), drift: draws.percentFromPpm(10, 10_000) }
     : {};
 }

@@ -118,8 +118,8 @@ export class RuleDraws {
   }
 
   /**
-   * Round trips take nearly as long as the timeouts. The fault ends before the liveness checks, so deadlines need not
-   * allow for it.
+   * Round trips take nearly as long as the timeouts. The fault ends before the liveness checks, so their time limits
+   * need not allow for it.
    */
   slowLinks(): readonly Section[] {
     const { failoverUs, scenario } = this.#profile;
@@ -145,17 +145,17 @@ export class RuleDraws {
     ]);
     // Other nodes must often survive the same step, or the recovery never gets further.
     const onlyNode = draws.chance(60) ? draws.oneOf(nodes.filter(({ role }) => role === this.#role))?.name : undefined;
-    const end = after && ('sent' in after ? 'from' : 'received' in after && 'to');
+    const nodeKey = after && ('sent' in after ? 'from' : 'received' in after && 'to');
     const restart = draws.durations(failoverUs / 1_000, failoverUs / 30);
     const fault = draws.chance(60) ? { [this.#crashVerb()]: 'it', restart } : this.#anyFault(true, failoverUs);
     const wait = draws.chance(40) && { wait: `0s..${duration(draws.logUniform(broadcastUs / 10, failoverUs / 2))}` };
-    const event = { ...after, ...(onlyNode && end && { [end]: onlyNode }) };
+    const event = { ...after, ...(onlyNode && nodeKey && { [nodeKey]: onlyNode }) };
     return [{ after: event, nth: draws.logUniform(1, 6), times: draws.logUniform(8, 80), ...wait, ...fault }];
   }
 
   /**
    * Interrupts commands after a few of their steps, and leaves time to recover between them. Replicas that a command
-   * names are mostly cut off from the others.
+   * names are mostly cut off from the others, if they are a `minority` of their shard.
    */
   duringCommands(): readonly Section[] {
     const draws = this.#draws;
@@ -169,14 +169,14 @@ export class RuleDraws {
       [1, this.#anyFault(false, failoverUs)],
     ]);
     const longestWaitUs = draws.logUniform(4 * broadcastUs, Math.max(8 * broadcastUs, failoverUs / 3));
-    const cutsNamed = draws.chance(75) && this.#commands.some(({ minority }) => minority !== undefined);
+    const cutsMinority = draws.chance(75) && this.#commands.some(({ minority }) => minority !== undefined);
     const rules: Section[] = [];
     let recoveredUs = 0;
     for (const { atUs: commandUs, minority } of this.#commands) {
-      if (commandUs < recoveredUs || (cutsNamed && minority === undefined)) continue;
+      if (commandUs < recoveredUs || (cutsMinority && minority === undefined)) continue;
       const cut = { partition: { between: [minority, 'replicas'] }, for: around(cutUs) };
       const atUs = commandUs + draws.integer(0, longestWaitUs);
-      rules.push({ at: `${Math.ceil(atUs / 1_000)}ms`, ...(cutsNamed ? cut : fault) });
+      rules.push({ at: `${Math.ceil(atUs / 1_000)}ms`, ...(cutsMinority ? cut : fault) });
       recoveredUs = atUs + 1.2 * cutUs;
     }
     return rules;
@@ -324,7 +324,7 @@ export class RuleDraws {
       [4, { clog: cut, for: long }],
       [1, { hold: cut, releaseOn: this.#event().event, for: long }],
       [1, { flap: cut, down: brief, up: brief, for: long }],
-      [2, { grey: server, loss: draws.share(50_000, 600_000), delay: brief, for: long }],
+      [2, { grey: server, loss: draws.percentFromPpm(50_000, 600_000), delay: brief, for: long }],
       [1, { swizzle: draws.oneOf(['nodes', 'servers']), for: long }],
       [1, { 'half-open': 'client', for: long }],
       [5 * disks, { 'disk-stall': server, for: long }],
@@ -359,6 +359,7 @@ export class RuleDraws {
     // These partitions keep a replica connected to its clients.
     const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';
     // `bridge`: only one node reaches both sides. `ring`: each node reaches only its neighbors.
+    // `zone`: one region is cut off.
     return this.#draws.weighted<Section>([
       [4, { split: 'nodes' }],
       [3, { isolate: target }],

@@ -56,6 +56,7 @@ export function drawProtocolRun(input: ChaosInput, seed: string): Section {
   });
 }
 
+/** The fault budget is the damage that the protocol claims to survive. */
 function survivesLostReplicas({ protocol, scenario }: Profile): boolean {
   return protocol.faultBudget?.lostNodes === 'minority' && scenario.topology.replicas >= 3;
 }

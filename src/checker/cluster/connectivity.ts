@@ -1,8 +1,8 @@
 /**
  * Tracks which nodes run at normal speed, which links work, and since when. Derived from events of the simulator, not
  * from reports of the protocol. Times are virtual microseconds, and `Infinity` if the condition does not hold now.
- * Single lost packets do not matter: deadlines allow for retries. A node is *degraded* while it runs, but too slowly or
- * with a faulty disk or clock.
+ * Single lost packets do not matter: the time limits for deliveries and responses allow for retries. A node is
+ * *degraded* while it runs, but too slowly or with a faulty disk or clock.
  */
 import type { LinkOutage, NodeId, NodeInfo } from '../../contract/index.ts';
 import { holdsRooms } from '../../contract/values.ts';

@@ -1,7 +1,7 @@
 /**
- * Tracks leaders, sessions and connectivity, which decide when deadlines apply. Gets each event after the properties.
- * So when a session, a link or a process ends, properties still see the state before. A *session* is the connection of
- * a client to a *gateway*, the server that it talks to.
+ * Tracks leaders, sessions and connectivity, which decide when the deadlines for responses and deliveries apply. Gets
+ * each event after the properties (the checks of a run). So when a session, a link or a process ends, properties still
+ * see the state before. A *session* is the connection of a client to a *gateway*, the server that it talks to.
  */
 import type { LinkOutage, NodeId, NodeInfo, Operation, Property, PropertyContext } from '../../contract/index.ts';
 import { Connectivity } from './connectivity.ts';
@@ -113,7 +113,7 @@ export class ClusterHealth implements Property {
  */
 class Sessions {
   readonly #isClient: readonly boolean[];
-  readonly #wantedSinceUs: Float64Array;
+  readonly #wantsConnectionSinceUs: Float64Array;
   readonly #waitingSinceUs: Float64Array;
   readonly #connectedSinceUs: Float64Array;
   readonly #gateways: Int32Array;
@@ -121,21 +121,21 @@ class Sessions {
 
   constructor(nodes: readonly (NodeInfo | undefined)[]) {
     this.#isClient = nodes.map((node) => node?.role === 'client');
-    this.#wantedSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
+    this.#wantsConnectionSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
     this.#waitingSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
     this.#connectedSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
     this.#gateways = new Int32Array(nodes.length);
   }
 
   startWanting(client: NodeId, nowUs: number): void {
-    if (!this.#isClient[client] || this.#wantedSinceUs[client] !== Number.POSITIVE_INFINITY) return;
-    this.#wantedSinceUs[client] = nowUs;
+    if (!this.#isClient[client] || this.#wantsConnectionSinceUs[client] !== Number.POSITIVE_INFINITY) return;
+    this.#wantsConnectionSinceUs[client] = nowUs;
     if (!this.isConnected(client)) this.#startWaiting(client, nowUs);
   }
 
   /** The user disconnects the client, or its process ends. */
   stopWanting(client: NodeId): void {
-    this.#wantedSinceUs[client] = Number.POSITIVE_INFINITY;
+    this.#wantsConnectionSinceUs[client] = Number.POSITIVE_INFINITY;
     this.#waiting.delete(client);
   }
 
@@ -150,7 +150,7 @@ class Sessions {
   /** The session ends. A client that still wants to be connected starts to wait. */
   close(client: NodeId, nowUs: number): void {
     this.#connectedSinceUs[client] = Number.POSITIVE_INFINITY;
-    if (this.#isClient[client] && this.#wantedSinceUs[client] !== Number.POSITIVE_INFINITY)
+    if (this.#isClient[client] && this.#wantsConnectionSinceUs[client] !== Number.POSITIVE_INFINITY)
       this.#startWaiting(client, nowUs);
   }
 
@@ -158,8 +158,8 @@ class Sessions {
     return this.#connectedSinceUs[client] !== Number.POSITIVE_INFINITY;
   }
 
-  wantedSinceUs(client: NodeId): number {
-    return this.#wantedSinceUs[client] ?? Number.POSITIVE_INFINITY;
+  wantsConnectionSinceUs(client: NodeId): number {
+    return this.#wantsConnectionSinceUs[client] ?? Number.POSITIVE_INFINITY;
   }
 
   /** For a client in `waiting`. */

@@ -49,7 +49,7 @@ export class QuorumDurability {
   }
 
   /** Without readable disks nothing can be decided. */
-  get hasDisks(): boolean {
+  get hasReadableDisks(): boolean {
     return this.#logs.size > 0;
   }
 
@@ -77,7 +77,7 @@ export class QuorumDurability {
 
   /** Also true if no disk is readable. */
   isDurable(broadcast: BroadcastRecord): boolean {
-    if (broadcast.durable || !this.hasDisks) return true;
+    if (broadcast.durable || !this.hasReadableDisks) return true;
     for (const { reader, durableUpTo } of this.#logs.values()) {
       let agreed: Slot | undefined;
       for (const { slot } of reader.contents(durableUpTo)) if (this.#quorumHolds(reader, slot)) agreed = slot;
@@ -197,14 +197,15 @@ export class Voters {
     const replicas = this.#replicas
       .filter((node) => shard === undefined || shardNumber(node) === shard)
       .map(({ id }) => id);
-    return shard === undefined || this.#durability.hasDisks ? replicas.map((id) => [id]) : [replicas];
+    return shard === undefined || this.#durability.hasReadableDisks ? replicas.map((id) => [id]) : [replicas];
   }
 
   #shardOf(room: RoomRecord): number | undefined {
     let farthest: NodeInfo | undefined;
     let highest = -1;
     for (const node of this.#replicas) {
-      const reached = room.replicas.get(node.id)?.highest ?? -1;
+      // A position is the sequence number of a message in its room.
+      const reached = room.replicas.get(node.id)?.highestPosition ?? -1;
       if (reached <= highest) continue;
       farthest = node;
       highest = reached;

@@ -83,8 +83,8 @@ export class HistoryRecorder implements History, Property {
    * first for its message.
    */
   isFastPath = false;
-  /** The time of the client's previous progress in the room of the latest delivery. Not kept on the fast path. */
-  previousProgressUs = 0;
+  /** The time of the client's previous delivery in the room of the latest delivery. Not kept on the fast path. */
+  previousDeliveryUs = 0;
   /**
    * Whether the latest `resumed` (a client has loaded its progress from disk) came after a delivery of the same
    * incarnation. Such a report is ignored.
@@ -153,9 +153,9 @@ export class HistoryRecorder implements History, Property {
     this.report = isNext ? undefined : this.#compareDelivery(client, room, position, message);
     const nowUs = this.context.nowUs();
     this.isFastPath = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
-    if (!this.isFastPath) this.previousProgressUs = room.lastProgressUs.get(client);
+    if (!this.isFastPath) this.previousDeliveryUs = room.lastDeliveryUs.get(client);
     // The time only matters to later messages that exist: in the log, or accepted and still without a position.
-    if (position < room.length || room.unpositioned.size > 0) room.lastProgressUs.set(client, nowUs);
+    if (position < room.length || room.unpositioned.size > 0) room.lastDeliveryUs.set(client, nowUs);
   }
 
   applied(node: NodeId, name: RoomId, position: number, message: Message): void {
@@ -164,6 +164,7 @@ export class HistoryRecorder implements History, Property {
     this.report = undefined;
     this.isFastPath = entry?.broadcast.applied === true && entry.matches(message) && room.applyNext(node, position);
     if (this.isFastPath) return;
+    // A replica's report `always` assigns its message to a position that is still empty.
     const {
       broadcast,
       match,
@@ -348,6 +349,7 @@ export class HistoryRecorder implements History, Property {
 
   /** Handles a delivery that is not simply the client's next one. */
   #compareDelivery(client: NodeId, room: RoomRecord, position: number, message: Message): MessageReport {
+    // A delivery fills an empty position only if no replica reports, and the message has no position yet (is `new`).
     const assignWhen = this.#appliedIsReported ? 'never' : 'when new';
     const compared = compareWithLog({ room, position, message }, this.broadcasts, assignWhen);
     const { broadcast, match } = compared;

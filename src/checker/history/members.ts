@@ -288,7 +288,7 @@ export class RoomMembers {
     return start < position && position <= until;
   }
 
-  get isAnyDue(): boolean {
+  get isAnyoneOwedMessages(): boolean {
     return (
       this.#dueCount > 0 || [...this.#histories.values()].some(({ intervals }) => intervals.some(({ due }) => due))
     );
@@ -317,7 +317,10 @@ export class RoomMembers {
     return false;
   }
 
-  /** The first position up to `upTo` that is due to the client and was not delivered. */
+  /**
+   * The first position up to `upTo` that is due to the client and was not delivered. `messageIdAt` returns null for a
+   * position to ignore, and undefined for an empty one.
+   */
   firstMissing(
     client: NodeId,
     upTo: number,

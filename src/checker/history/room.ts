@@ -23,7 +23,7 @@ class ReplicaProgress {
   /** The next position to apply in this incarnation. */
   next = 1;
   /** The highest position that it ever applied or restored. */
-  highest = 0;
+  highestPosition = 0;
 }
 
 /** A virtual time for each client, 0 at first. Pages of 64 clients keep memory low with many rooms. */
@@ -62,8 +62,8 @@ export class RoomRecord {
    * still moving there.
    */
   lastCopyToNewShardUs = 0;
-  /** The time of each client's last progress in this room. */
-  readonly lastProgressUs = new ClientTimes();
+  /** The time of each client's last delivery in this room. */
+  readonly lastDeliveryUs = new ClientTimes();
   /** Accepted messages without a position in the log yet. */
   readonly unpositioned = new Set<BroadcastRecord>();
   readonly #replicas = new Map<NodeId, ReplicaProgress>();
@@ -95,7 +95,7 @@ export class RoomRecord {
     const progress = this.#replicas.get(node);
     if (progress?.next !== position) return false;
     progress.next = position + 1;
-    if (position > progress.highest) progress.highest = position;
+    if (position > progress.highestPosition) progress.highestPosition = position;
     return true;
   }
 
@@ -143,7 +143,7 @@ export class RoomRecord {
       this.#replicas.set(node, progress);
     }
     progress.next = position + 1;
-    if (isRight && position > progress.highest) progress.highest = position;
+    if (isRight && position > progress.highestPosition) progress.highestPosition = position;
   }
 
   #raiseHighWaterMark(position: number): void {
@@ -362,7 +362,10 @@ export class Broadcasts {
   }
 }
 
-/** The deliveries that a client's store really holds. The client reports that it holds everything up to `cursor`. */
+/**
+ * The deliveries that a client's store really holds: those with a place (slot) in the log on its disk. The client
+ * reports that it holds every position up to `cursor`. `maxCursor` is the highest position that it has delivered.
+ */
 export function storedDeliveries(client: NodeId, disk: DiskReader, room: RoomRecord, cursor: number): StoredDeliveries {
   let upTo = Math.min(room.members.maxCursor(client), cursor);
   const missing: number[] = [];

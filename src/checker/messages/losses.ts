@@ -53,7 +53,7 @@ export class LossCheck {
     const { guarantees, knowsFaults } = this.#options;
     if (guarantees.to !== 'one') this.#checkReceivers(room, isFinished, anomalies);
     else if (isFinished) this.#checkQueue(room, anomalies);
-    // A hidden gap shows only when the deliveries of several members are compared.
+    // A gap is *hidden* if it shows only when the deliveries of several members are compared.
     const isGapless = guarantees.order === 'total' && guarantees.persisted && this.#exempt.size === 0;
     const hidden = isGapless && !anomalies.hasViolation ? findHiddenGap(room, isFinished, this.#options) : undefined;
     if (hidden !== undefined) anomalies.add(hidden);
@@ -147,7 +147,10 @@ export class LossCheck {
     return this.#faults.affects(message, receiver, ({ startAt }) => startAt < skippedAt);
   }
 
-  /** Whether the receiver was subscribed, on unbroken connections, from before the sending until the latency limit. */
+  /**
+   * Whether the receiver was subscribed, on unbroken connections, from before the sending until the latency limit: the
+   * time that a delivery may take.
+   */
   #wasConnected({ message, receiver, skippedAt = never }: Gap): boolean {
     const { latencyLimitUs, knowsFaults, happensBefore } = this.#options;
     const { subscriptions, firstArrivalAt, node } = receiver;
@@ -155,7 +158,7 @@ export class LossCheck {
     const isInTime = ({ startAt, startUs = 0 }: Fault) => startAt < skippedAt && startUs <= untilUs;
     if (message.sentAt < 0) return false;
     if (subscriptions.length === 0) {
-      // Without reports, only a delivery shows that the client is subscribed.
+      // If the client does not report its subscriptions, only a delivery shows that it is subscribed.
       if (!knowsFaults || firstArrivalAt > message.sentAt) return false;
       return !this.#faults.affects(message, receiver, isInTime);
     }

@@ -250,6 +250,7 @@ export class MessageChecker {
     const latencyUs = (atUs ?? 0) - sentUs;
     if (!checksLatency || latencyUs <= latencyLimitUs || receiver.deliveries.has(message)) return;
     if (sentAt < receiver.joinedAt) return;
+    // After its end, a fault still excuses delays for `recoveryLimitUs`.
     const isRecent = ({ endUs = never }: Fault) => (atUs ?? 0) - endUs <= recoveryLimitUs + latencyLimitUs;
     if (this.#faults.affects(message, receiver, isRecent)) {
       this.#anomalies.tolerate('late', id);

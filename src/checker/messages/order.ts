@@ -1,8 +1,8 @@
 /**
  * Checks the order of first deliveries. Two consecutive deliveries of a receiver are an edge of a graph, and a total
  * order exists as long as this graph has no cycle. Each message has a *rank*, a number that keeps the graph sorted
- * topologically, so an edge that agrees with them needs no search. A *sequence* is the deliveries of one client, or the
- * items of one read.
+ * topologically, so an edge that agrees with the ranks needs no search. A *sequence* is the deliveries of one client,
+ * or the messages of one read. `at`, `sentAt` and `committedAt` are numbers of events in the history, not times.
  */
 import type { Anomalies } from './anomalies.ts';
 import type { FaultLog } from './fault-log.ts';
@@ -32,6 +32,7 @@ export class OrderCheck {
   readonly #faults: FaultLog;
   /** One displaced message is inverted with many others, and counts once. */
   readonly #violated = new Set<MessageRecord>();
+  /** Out of order in a way that the guarantees allow. */
   readonly #tolerated = new Set<MessageRecord>();
 
   constructor(options: MessageCheckerOptions, anomalies: Anomalies, faults: FaultLog) {

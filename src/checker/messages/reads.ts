@@ -33,6 +33,7 @@ export function missingFromRead(
   return missing.filter((message) => window.has(message.id) && (copies.length < window.size || isInside(message)));
 }
 
+/** The `successors` of a message are those that some client got directly after it. */
 function precedes(earlier: MessageRecord, later: MessageRecord): boolean {
   return earlier.committedAt < later.sentAt || earlier.successors.includes(later);
 }

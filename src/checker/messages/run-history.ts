@@ -234,7 +234,7 @@ export class RunHistory implements Property {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
-    // On the fast path the message is known to equal its log entry, so it needs no hashing.
+    // On the fast path (an expected delivery) the message is known to equal its log entry, so it needs no hashing.
     const { isFastPath, deliveredEntry: entry } = this.#history;
     const { message, digest } = isFastPath
       ? { message: entry!.broadcast.messageId, digest: entry!.digest }
@@ -270,7 +270,8 @@ export class RunHistory implements Property {
     oldest: number,
   ): void {
     const [record, request] = [this.#history.reads.of(number, node), this.#reads.get(number)];
-    if (record === undefined || request === undefined || record.room.end !== undefined) return;
+    const isRoomDeleted = record?.room.end !== undefined;
+    if (record === undefined || request === undefined || isRoomDeleted) return;
     const isLast = messages.length === 0 || from + messages.length > head;
     const room = record.room.name;
     const page = { type: 'read', node, room, startedAt: request.startedAt, items: messages.map(copyOf) } as const;
@@ -297,6 +298,7 @@ export class RunHistory implements Property {
     this.add({ type: 'fault', scope: this.#isClient(node) ? 'client' : 'crash', node });
     this.#endFault(this.#paused, node);
     this.#endFault(this.#disconnected, node);
+    // A durable client remembers its deliveries across restarts.
     if (this.#isClient(node)) this.add({ type: 'restarted', node, isDurable: this.#history.isDurableClient(node) });
   }
 
@@ -369,7 +371,7 @@ function copyOf({ bytes }: Message): MessageCopy {
 
 const maxNameLength = 40;
 
-/** An id as reports print it. Ids of logs and of invented messages may be whole texts. */
+/** An id as reports print it. In a recorded history, or for a message that nobody sent, it may be a whole text. */
 export function nameOfMessage(id: MessageId): string {
   const short = id.length > maxNameLength ? `${id.slice(0, maxNameLength)}…` : id;
   return /^[\w.:@/+~-]+$/.test(short) ? short : JSON.stringify(short);

@@ -93,7 +93,8 @@ function findConflict({ messages }: Room, members: readonly Member[], constraint
 
 /**
  * Messages keep real time and the order of their sender. The first message of a member precedes all that are sent after
- * its join. The last message of a member that stays is the last of all.
+ * its join. The last message of a member that stays is the last of all, if all messages have had time to arrive
+ * (`isFinished`). A history without a common clock has `happensBefore` in place of real time.
  */
 function constraintsOf(
   room: Room,

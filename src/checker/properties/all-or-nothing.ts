@@ -24,7 +24,7 @@ const clauses = {
 /** How many clients and positions one description names. */
 const maxNamed = 3;
 
-interface PendingItem {
+interface MissingMessage {
   readonly clause: 'undelivered' | 'unapplied';
   readonly nodes: readonly NodeId[];
   readonly position: number;
@@ -91,6 +91,7 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     return undefined;
   }
 
+  /** The time to recover after the last fault is over. */
   onDeadline(): void {
     for (const room of this.context.history.rooms) {
       for (const { clause, ...finding } of this.#pendingIn(room, maxNamed)) {
@@ -125,8 +126,8 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     }
   }
 
-  #pendingIn(room: RoomRecord, limit: number): PendingItem[] {
-    const items: PendingItem[] = [];
+  #pendingIn(room: RoomRecord, limit: number): MissingMessage[] {
+    const items: MissingMessage[] = [];
     const { first, count } = room.members.missing(limit, (position) => room.log[position]?.broadcast.messageId);
     if (first[0] !== undefined) {
       const parts = first.map(
@@ -141,7 +142,7 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     const position = room.members.highestDelivered;
     const highest = room.log[position]?.broadcast.messageId ?? '';
     for (const node of this.appliedIsReported && position > 0 ? this.#votersOf(room) : []) {
-      if ((room.replicas.get(node)?.highest ?? 0) >= position) continue;
+      if ((room.replicas.get(node)?.highestPosition ?? 0) >= position) continue;
       const description = `${this.nameOf(node)} has not applied ${describeMessageAt(room, position)}, which was delivered`;
       items.push({ clause: 'unapplied', nodes: [node], position, messageId: highest, description });
     }

@@ -87,7 +87,7 @@ class BoundedLatency extends CommonProperty<Clause> {
   /** The delivery seems late. Check whether the client was reachable all that time. */
   #checkLate(client: NodeId, room: RoomRecord, position: number): void {
     if (!room.members.isDue(client, position)) return;
-    const waitedUs = this.#waitedUs(client, room, position, this.context.history.previousProgressUs);
+    const waitedUs = this.#waitedUs(client, room, position, this.context.history.previousDeliveryUs);
     if (waitedUs <= this.#deadlineUs) return;
     const description = `${this.nameOf(client)} got ${describeMessageAt(room, position)} ${formatMs(waitedUs)} after it could have; ${this.#limit}`;
     this.context.reportViolation('late', { description, nodes: [client], ...messageFieldsAt(room, position) });
@@ -104,7 +104,7 @@ class BoundedLatency extends CommonProperty<Clause> {
         (missing) => room.log[missing]?.broadcast.messageId,
       );
       if (position === undefined || room.log[position] === undefined) continue;
-      if (this.#waitedUs(client, room, position, room.lastProgressUs.get(client)) <= this.#deadlineUs) continue;
+      if (this.#waitedUs(client, room, position, room.lastDeliveryUs.get(client)) <= this.#deadlineUs) continue;
       this.#reportStillMissing(client, room, position, `; ${this.#limit}`);
     }
   }
@@ -119,20 +119,18 @@ class BoundedLatency extends CommonProperty<Clause> {
     this.context.reportViolation('connected-late', { description, nodes: [client] });
   }
 
-  /**
-   * For how long the client could have delivered this position; below 0 if it cannot. `progressUs` is the time of its
-   * previous delivery in the room.
-   */
-  #waitedUs(client: NodeId, room: RoomRecord, position: number, progressUs: number): number {
+  /** For how long the client could have delivered this position; below 0 if it cannot. */
+  #waitedUs(client: NodeId, room: RoomRecord, position: number, previousDeliveryUs: number): number {
     const { connectivity, sessions } = this.context.history.health;
     const nowUs = this.context.nowUs();
     const gateway = sessions.gatewayOf(client);
     let sinceUs = Math.max(room.log[position]?.dueSinceUs ?? nowUs, sessions.connectedSinceUs(client));
     sinceUs = Math.max(
       sinceUs,
-      progressUs,
+      previousDeliveryUs,
+      // A room that moves to another shard is unavailable while its messages are copied.
       room.lastCopyToNewShardUs,
-      sessions.wantedSinceUs(client),
+      sessions.wantsConnectionSinceUs(client),
       connectivity.runningSinceUs(client),
       connectivity.runningSinceUs(gateway),
     );

@@ -29,6 +29,7 @@ const clauses = {
 
 class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
   applied(node: NodeId, _room: RoomId, position: number): void {
+    // `report` is about the message just applied or delivered; undefined if there is nothing to check.
     const { report } = this.context.history;
     if (report !== undefined) this.#checkMessage(node, report, position, 'applied');
   }

@@ -40,7 +40,7 @@ interface PendingRequest {
 }
 
 /** A violation, unless the answer comes before the deadline. */
-interface PendingItem {
+interface Obligation {
   readonly clause: Clause;
   readonly description: string;
   readonly client: NodeId;
@@ -167,16 +167,17 @@ class Liveness extends CommonProperty<Clause> {
    * itself.
    */
   pending(): string | undefined {
-    for (const item of this.#pendingItems()) if (item.clause !== 'probe-unaccepted') return item.description;
+    for (const { clause, description } of this.#obligations()) if (clause !== 'probe-unaccepted') return description;
     return undefined;
   }
 
+  /** The time to recover after heal is over. */
   onDeadline(): void {
-    for (const { clause, client, ...finding } of this.#pendingItems())
+    for (const { clause, client, ...finding } of this.#obligations())
       this.context.reportViolation(clause, { ...finding, nodes: [client] });
   }
 
-  *#pendingItems(): Iterable<PendingItem> {
+  *#obligations(): Iterable<Obligation> {
     // A probe must be accepted, not just answered, unless its room is deleted.
     const isProbing = ({ request }: BroadcastRecord) => request?.room.end === undefined;
     for (const broadcast of this.#broadcasts) {
@@ -196,7 +197,7 @@ class Liveness extends CommonProperty<Clause> {
     }
     for (const { client, operation } of [...this.#requests.values(), ...this.#reads.values()]) {
       const { kind, room } = operation;
-      // The room may never have been created: no property says what commands do.
+      // The room may never have been created: no property requires that an operator's command takes effect.
       if (!this.context.history.room(room).exists) continue;
       const whose = `${this.nameOf(client)}'s ${kind}`;
       if (kind === 'read') {
@@ -282,7 +283,7 @@ class Liveness extends CommonProperty<Clause> {
   /** Since when nothing fails that this client depends on, while its user wants it to be connected. */
   #healthySinceUs(client: NodeId): number {
     const { connectivity, sessions } = this.context.history.health;
-    return Math.max(connectivity.healthySinceUs(client), sessions.wantedSinceUs(client));
+    return Math.max(connectivity.healthySinceUs(client), sessions.wantsConnectionSinceUs(client));
   }
 }
 
@@ -290,7 +291,8 @@ class Liveness extends CommonProperty<Clause> {
 function isDeliveryDue(broadcast: BroadcastRecord, { room }: BroadcastRequest): boolean {
   if (broadcast.delivered) return false;
   const position = broadcast.positionIn(room);
-  return position === 0 ? room.members.isAnyDue : room.members.isMissingAt(position);
+  // 0: the message has no position in the room's log yet.
+  return position === 0 ? room.members.isAnyoneOwedMessages : room.members.isMissingAt(position);
 }
 
 export const liveness: PropertyFactory = {

@@ -70,7 +70,7 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
   applied(): void {
     if (this.#unresolvedReads.size === 0) return;
     const { report } = this.context.history;
-    // `assigned`: the message that was just applied or delivered has taken an empty position of the room's log.
+    // The report is about the message that was just applied or delivered. `assigned`: it took an empty log position.
     if (report?.match !== 'assigned') return;
     const { broadcast, room } = report;
     const position = broadcast.positionIn(room);

@@ -57,13 +57,13 @@ class Persisted extends DurableConfirmations {
 
   readReturned(
     node: NodeId,
-    number: number,
+    readId: number,
     from: number,
     items: readonly Message[],
     head: number,
     oldest: number,
   ): void {
-    const read = this.context.history.reads.of(number, node);
+    const read = this.context.history.reads.of(readId, node);
     if (read?.isFinalRead !== true) return;
     this.#checkItems(node, read.room, from, items);
     if (head > read.room.length && this.appliedIsReported) {
@@ -122,7 +122,7 @@ class Persisted extends DurableConfirmations {
    * must deliver count.
    */
   #lostIn(room: RoomRecord): readonly BroadcastRecord[] {
-    if (room.unpositioned.size === 0 || !(this.appliedIsReported || room.members.isAnyDue)) return [];
+    if (room.unpositioned.size === 0 || !(this.appliedIsReported || room.members.isAnyoneOwedMessages)) return [];
     return [...room.unpositioned].filter(({ delivered }) => this.appliedIsReported || !delivered);
   }
 

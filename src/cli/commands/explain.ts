@@ -55,11 +55,12 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
 
 /**
  * `path` is the timeline, `moment` the state of the disks when the message was lost, and `contrast` the comparison of
- * both runs, with the rows in its middle `omitted` if it is long. `mutant` is a deliberate bug in the protocol.
+ * both runs, with the rows in its middle `omitted` if it is long. `mutant` is a deliberate bug in the protocol. A
+ * step's `mark` highlights it as a fault or a violation.
  */
 function explainJson(explanation: Explanation | undefined): object {
   if (explanation === undefined) return { reproduced: false };
-  const { failure, isShrunk, result, contrast } = explanation;
+  const { failure, wasShrunkFirst, result, contrast } = explanation;
   const { scenario, protocol, mutant, verdict, path, moment } = result;
   const stepJson = <Step extends { readonly mark: unknown }>({ mark, ...step }: Step) => ({
     ...step,
@@ -73,7 +74,7 @@ function explainJson(explanation: Explanation | undefined): object {
     verdict,
     violation: failure.violation,
     counterexample: failure.counterexample ?? null,
-    shrunk: isShrunk,
+    shrunk: wasShrunkFirst,
     path: path.map(stepJson),
     moment,
     contrast: contrast

@@ -142,20 +142,20 @@ function searchExitCode(
   { scenario }: PreparedScenario,
   output: OutputFolder,
 ): ExitCode {
-  // `isEmpty`: no message was delivered. `lost`: parts of the search whose worker died.
-  const { isInterrupted, isEmpty, lost } = result;
+  // `lost`: parts of the search whose worker died.
+  const { isInterrupted, deliversNothing, lost } = result;
   const isExpected =
     found.length === 0 ? scenario.expect.kind === 'held' : found.every(({ replay }) => replay.result.asExpected);
   return mostSevere([
     isExpected && lost.length === 0 ? ExitCode.asExpected : ExitCode.notAsExpected,
     output.problems.length > 0 ? ExitCode.usage : ExitCode.asExpected,
-    isEmpty && found.length === 0 ? ExitCode.vacuous : ExitCode.asExpected,
+    deliversNothing && found.length === 0 ? ExitCode.vacuous : ExitCode.asExpected,
     isInterrupted ? ExitCode.interrupted : ExitCode.asExpected,
   ]);
 }
 
-function describeProgress({ deviations, done, branches, runs, states }: SearchProgress): string {
-  const part = `${Math.floor((done * 100) / branches)}% of the runs with ${pluralize(deviations, 'deviation')}`;
+function describeProgress({ deviations, done, total, runs, states }: SearchProgress): string {
+  const part = `${Math.floor((done * 100) / total)}% of the runs with ${pluralize(deviations, 'deviation')}`;
   return `${part}  ${pluralize(runs, 'run')}  ${pluralize(states, 'state')}`;
 }
 

@@ -9,7 +9,7 @@ import type { RunRequest } from '../../batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import { type Subject, unsharded } from '../../explore/findings.ts';
 import { caughtFileName, summarize } from '../../explore/summary.ts';
-import { setEngineOptions } from '../../explore/workers/engine-options.ts';
+import { setV8Flags } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { share } from '../../scenario/units.ts';
@@ -42,7 +42,7 @@ import {
   type ShardOption,
   writeReports,
 } from '../reporters.ts';
-import { stopSignals, type Terminal, tool, watchInterruptsDuringRuns } from '../terminal.ts';
+import { tool as nameAndVersion, stopSignals, type Terminal, watchInterruptsDuringRuns } from '../terminal.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
@@ -103,8 +103,8 @@ export async function exploreScenarios(
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   // Fails now rather than after hours of exploring.
   if (request.out !== undefined) output.requireWritable();
-  // The engine options are V8 flags. Any flag invalidates Node's code cache, and programs then start more slowly.
-  if (plan.scenarios.every(({ prepared }) => prepared.scenario.programs === undefined)) setEngineOptions();
+  // Any V8 flag invalidates Node's code cache, and programs then start more slowly.
+  if (plan.scenarios.every(({ prepared }) => prepared.scenario.programs === undefined)) setV8Flags();
   const abortController = new AbortController();
   // Without workers the runs block this thread, so no signal listener is called.
   const polledSignals = settings.workers === 0 ? stopSignals : [];
@@ -137,7 +137,7 @@ export async function exploreScenarios(
         onRunEnd: (run) => progress.endRun(runName(run, subjects)),
         onRun: ({ result }) => {
           if (reporters.has('ndjson')) output.append(runsFileName(shardOption?.shard), runLine(result));
-          progress.addRun(result);
+          progress.addResult(result);
           show();
         },
         onFailure: (caught) => {
@@ -187,7 +187,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     throw conflictError('--until-covered', shardOption.from, 'a shard does not know what the others have covered');
   }
   return {
-    tool,
+    tool: nameAndVersion,
     shardOption,
     forMs,
     firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),

@@ -16,7 +16,7 @@ import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { findScenarioFiles, orDefaultScenarios } from '../inputs.ts';
 import { defaultScenariosHelp, defineCommand, jsonOption, type OptionValues } from '../options.ts';
-import { type Terminal, tool } from '../terminal.ts';
+import { tool as nameAndVersion, type Terminal } from '../terminal.ts';
 
 const listKinds = ['scenarios', 'protocols', 'properties', 'faults', 'keys'] as const;
 
@@ -60,7 +60,7 @@ function listItems(
       summary,
       details: details.map(([label, text]) => ({ label, text })),
     }));
-    terminal.print(JSON.stringify({ tool, [chosen]: list }, undefined, 2));
+    terminal.print(JSON.stringify({ tool: nameAndVersion, [chosen]: list }, undefined, 2));
   } else {
     terminal.print(listText(items, options.verbose === true, terminal.colors));
   }
@@ -152,8 +152,8 @@ function protocolItem(protocol: Protocol): Item {
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
       ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),
       ...about('sometimes', sometimes),
-      ...Object.entries(settings).map(([key, { summary: text, default: standard, min, max }]) => {
-        return [`setting ${key}`, `${text} ${standard} unless set, from ${min} to ${max}`] as const;
+      ...Object.entries(settings).map(([key, { summary: text, default: defaultValue, min, max }]) => {
+        return [`setting ${key}`, `${text} ${defaultValue} unless set, from ${min} to ${max}`] as const;
       }),
       ...Object.entries(mutants).map(([key, { summary: text, breaks }]) => {
         return [`mutant ${key}`, `${text} Breaks ${breaks.join(', ')}.`] as const;

@@ -99,8 +99,8 @@ function compareRunToTrace(
 }
 
 /**
- * For runs whose lines are equal: traces shorten long byte arrays, but the digest (hash of the run) covers them. An
- * incomplete trace has no digest.
+ * For runs whose lines are equal: a difference may be hidden in long byte arrays, which traces shorten. The digest
+ * (hash of the run) covers them. An incomplete trace has no digest.
  */
 function compareDigests(one: string | undefined, other: string | undefined): Difference | undefined {
   if (one === other || one === undefined || other === undefined) return undefined;

@@ -191,7 +191,8 @@ function replayExitCode(result: Replay): ExitCode {
 
 /**
  * A *digest* is the hash of a run, and a *decision* is a recorded random choice. `path` is the timeline, and `moment`
- * the state of the disks when the message was lost. A `mutant` is a deliberate bug in the protocol.
+ * the state of the disks when the message was lost. A `mutant` is a deliberate bug in the protocol. A `mark` highlights
+ * a step as a fault or as the violation.
  */
 function replayJson(
   { outcome, failure, result, violation: found, divergence, isChanged, changedBinaries, unusedDecisions }: Replay,

@@ -231,6 +231,7 @@ function savedFailureOf({ failure, seed }: CaughtFailure, batch: Batch, output: 
   const name = failureFileName(failure, protocol);
   const file = output.failedFiles.has(name) ? null : output.pathOf(name);
   const seeds = runs.filter((run) => signatureOf(run) === signature).map((run) => run.seed);
+  // A `mutant` is a variant of the protocol with a known bug. A `counterexample` is the result of shrinking.
   return { scenario, protocol, mutant, signature, description, seed, seeds, file, counterexample: null };
 }
 

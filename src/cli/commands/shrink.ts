@@ -42,6 +42,7 @@ export async function shrinkFailure(given: string, options: ShrinkRequest, termi
   const runs = options.runs === undefined ? undefined : parseCount('--runs', options.runs, 1, maxRuns);
   const opened = openFailure(given, options.protocol);
   const { file } = opened;
+  // The name of the violated rule, such as `persisted/accepted-lost`.
   const { signature } = opened.failure.violation;
   const replayed = withErrorsInFile(opened, () => replay(opened.failure, opened.prepared));
   const changes = { ...replayed, tool };

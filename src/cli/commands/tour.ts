@@ -77,6 +77,7 @@ function writeReport(run: Run): string {
   const options = runOptionsOf(run.prepared, run.schedule);
   try {
     createFolder(defaultFolder);
+    // The page replays the run, and must get the same `signature` (kind of failure).
     writeWhole(file, [runPage({ options, signature: signatureOf(run), involved: [] })]);
     return `See it: open ${file} in a browser.`;
   } catch (error) {

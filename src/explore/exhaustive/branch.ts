@@ -11,7 +11,7 @@ import { isEvent } from '../../run/event-list.ts';
 import { type Execution, execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
 import type { Simulator, TraceEntry, Tracer } from '../../simulator/index.ts';
-import { retryIfStarved, runWithSharedTimeLimit } from '../../simulator/sandbox/time-limit.ts';
+import { retryOnSpuriousTimeout, runWithSharedTimeLimit } from '../../simulator/sandbox/time-limit.ts';
 import {
   comparePositions,
   type Deviation,
@@ -62,7 +62,7 @@ const runsPerTimeLimit = 16;
 /** Makes every run that deviates once more than the branch. */
 export function expandBranch(prepared: PreparedScenario, branch: Branch, options: BranchOptions): Expansion {
   const lastPosition = branch.deviations.at(-1)?.position ?? startOfRun;
-  const deviations = retryIfStarved(() => possibleDeviationsOf(prepared, branch, options)).filter(
+  const deviations = retryOnSpuriousTimeout(() => possibleDeviationsOf(prepared, branch, options)).filter(
     ({ position }) => comparePositions(position, lastPosition) > 0 && comparePositions(position, branch.until) <= 0,
   );
   const all = deviations.map((deviation) => [...branch.deviations, deviation]);
@@ -81,7 +81,7 @@ export function executeAll(
   let events = 0;
   const executeNext = () => {
     const deviations = all[branches.length] as readonly Deviation[];
-    const { signature, until, newStates, ...tried } = retryIfStarved(() =>
+    const { signature, until, newStates, ...tried } = retryOnSpuriousTimeout(() =>
       executeOne(prepared, deviations, states, options),
     );
     events += tried.events;
@@ -178,7 +178,8 @@ export function signatureOfExecution({ end, checker, phases }: Execution): strin
   // The rule that a stuck run could not satisfy.
   const unmetRule = phases.stuck?.undecidedClause ?? null;
   if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedClause: unmetRule });
-  const isStuck = unmetRule !== null || end === 'events' || end === 'virtual-time';
+  const hasReachedLimit = end === 'events' || end === 'virtual-time';
+  const isStuck = unmetRule !== null || hasReachedLimit;
   return signatureOf({ verdict: isStuck ? 'stuck' : 'held', violations, undecidedClause: unmetRule });
 }
 
@@ -236,7 +237,7 @@ export class StateTracer implements Tracer {
     this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
   }
 
-  /** The rank 1 sorts after the outages of the same microsecond, which have rank 0. */
+  /** The rank 1 sorts after the crashes and power losses of the same microsecond, which have rank 0. */
   #positionAt(atUs: number): RunPosition {
     return [atUs, 1, this.#entries];
   }

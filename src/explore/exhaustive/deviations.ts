@@ -156,9 +156,9 @@ export class PossibleDeviations {
     activity.atRisk = disk.powerLossDecisions();
     const atUs = this.#simulator.nowUs + 1;
     const { outputs, atRisk } = activity;
-    const now = JSON.stringify([outputs, atRisk.inFlight, restartUs(atUs)]);
-    if (state === 'down' || now === activity.lastCrashState) return;
-    activity.lastCrashState = now;
+    const crashState = JSON.stringify([outputs, atRisk.inFlight, restartUs(atUs)]);
+    if (state === 'down' || crashState === activity.lastCrashState) return;
+    activity.lastCrashState = crashState;
     this.#addOutage('crash', id, atUs, []);
   }
 
@@ -169,8 +169,9 @@ export class PossibleDeviations {
         decision,
         value: 0,
       }));
-    const unsynced = inFlight.filter(({ kind }) => !syncOperations.has(kind));
-    for (const operations of [inFlight, unsynced]) this.#addOutage('power-loss', id, atUs, lostOverrides(operations));
+    const withoutSyncs = inFlight.filter(({ kind }) => !syncOperations.has(kind));
+    for (const operations of [inFlight, withoutSyncs])
+      this.#addOutage('power-loss', id, atUs, lostOverrides(operations));
   }
 
   #addOutage(verb: NodeOutage['verb'], id: NodeId, atUs: number, overrides: Deviation['overrides']): void {

@@ -44,10 +44,10 @@ export interface SearchOptions extends PoolOptions {
   readonly onProgress: (progress: SearchProgress) => void;
 }
 
-/** `done` of `branches` runs with one deviation less have been extended. */
+/** `done` of `total` runs with one deviation less have been extended. */
 export interface SearchProgress {
   readonly deviations: number;
-  readonly branches: number;
+  readonly total: number;
   readonly done: number;
   readonly runs: number;
   readonly states: number;
@@ -67,7 +67,7 @@ export interface SearchResult {
   readonly isComplete: boolean;
   readonly isInterrupted: boolean;
   /** Whether the default order delivers no message. */
-  readonly isEmpty: boolean;
+  readonly deliversNothing: boolean;
   /** For each signature (the name of the violated rule), a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
   /** For each branch (a run to extend by one more deviation) whose worker died, the reason. */
@@ -79,7 +79,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   const { keepsGoing, prunes = true, signal, tool } = options;
   rejectStartOrder(prepared);
   // All faults end (heal) at `healAtUs`.
-  const { nodes, lastEffectUs: healAtUs, isEmpty } = defaultOrder(withFaultsFor(prepared, []));
+  const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withFaultsFor(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
   const searched = withFaultsFor(prepared, allOutages);
   const counts = new SearchCounts();
@@ -105,7 +105,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
           if (deviations < options.deviations) next.push(...expansion.branches);
         }
         done++;
-        options.onProgress({ deviations, branches: total, done, runs: totalOf(counts.runs), states: counts.states });
+        options.onProgress({ deviations, total, done, runs: totalOf(counts.runs), states: counts.states });
         return !isOver();
       };
       await searchInParallel(pool, branches, branchOptions(), { take: addExpansion, isStopped });
@@ -119,7 +119,8 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
     failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), tool }),
   );
   const [isInterrupted, isComplete] = [isStopped(), lost.length === 0 && !isOver()];
-  return { runs, events, states, hasMoreStates: states >= maxStates, isComplete, isInterrupted, isEmpty, found, lost };
+  const hasMoreStates = states >= maxStates;
+  return { runs, events, states, hasMoreStates, isComplete, isInterrupted, deliversNothing, found, lost };
 }
 
 class SearchCounts {
@@ -179,6 +180,7 @@ function failureOfDeviations(
   const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
     const others = deviations.filter((_, other) => other !== nth);
     const resultWithout = signatureOf(runPrepared(searched, scheduleOf(others, healAtUs))) ?? 'held';
+    // An element is found by the id of a decision (a random choice): here a packet's fate, or a fault's duration.
     const element = elementOf(
       outage === undefined ? (first?.decision ?? '') : `fault ${faults.next().value?.fault} lasts`,
     );
@@ -241,8 +243,7 @@ export interface DefaultOrder {
   readonly nodes: readonly string[];
   /** When the last effect of an operation happened. Deviations after this time are not tried. */
   readonly lastEffectUs: number;
-  /** Whether no message is delivered. */
-  readonly isEmpty: boolean;
+  readonly deliversNothing: boolean;
 }
 
 /** Effects are expected within this time after the last operation. */
@@ -275,7 +276,7 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
   return {
     nodes: simulator.nodes.flatMap((node) => node?.name ?? []),
     lastEffectUs: lastEffectUs + 1,
-    isEmpty: statistics.deliveries === 0,
+    deliversNothing: statistics.deliveries === 0,
   };
 }
 

@@ -105,7 +105,7 @@ function messageAndPosition({ messageId, room, position }: Partial<FailureViolat
 /** Keeps faults, violations and the rows whose keys are in `about`, and as many others as fit. */
 function rowsAbout(rows: readonly ContrastRow[], about: ReadonlySet<string>): readonly ContrastRow[] {
   const isRelated = (step: PathStep | undefined) =>
-    step !== undefined && (step.mark !== undefined || about.has(keyOf(step)));
+    step !== undefined && (step.mark === 'fault' || step.mark === 'violation' || about.has(keyOf(step)));
   const isAbout = ({ failing, holding }: ContrastRow) => isRelated(failing) || isRelated(holding);
   let freeRows = maxRows.first + maxRows.last - rows.filter(isAbout).length;
   return rows.filter((row) => isAbout(row) || freeRows-- > 0);

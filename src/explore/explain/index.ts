@@ -15,7 +15,7 @@ export interface Explanation {
   /** The shrunk failure. */
   readonly failure: Failure;
   /** Whether the failure had to be shrunk first. */
-  readonly isShrunk: boolean;
+  readonly wasShrunkFirst: boolean;
   readonly result: RunResult;
   /**
    * The comparison of both runs. Undefined if the run fails whichever single element (a fault, an operation or a random
@@ -55,7 +55,7 @@ export function explain(
   const contrast = contrastOf(isEndless ? withShortTimeLimit(scenario) : scenario, schedule, violation);
   return {
     failure: explained,
-    isShrunk: explained !== failure,
+    wasShrunkFirst: explained !== failure,
     result: { ...result, ...causesOf(runOptions, result) },
     contrast,
   };

@@ -20,7 +20,7 @@ const flags = [
 /** V8 prints an error for a flag that it does not know, so newer versions keep their defaults. */
 const newestTestedNode = 26;
 
-export function setEngineOptions(): void {
+export function setV8Flags(): void {
   if (Number.parseInt(process.versions.node, 10) > newestTestedNode) return;
   for (const flag of flags) setFlagsFromString(flag);
 }

@@ -38,6 +38,7 @@ export type SubjectSource =
 
 /** `subject` is an index into the list of sources. */
 export type Task =
+  /** `run` a seed, or `record` its failure for a failure file. */
   | SeedTask
   /** For `explore --exhaustive`: make every run that adds one fault to the given run (`branch`). */
   | { readonly kind: 'expand'; readonly subject: number; readonly branch: Branch; readonly options: BranchOptions }

@@ -3,7 +3,7 @@
  * seeds or shrinking a failure.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { ignoreReportedRejections } from '../../loader/rejections.ts';
+import { ignoreSandboxRejections } from '../../loader/rejections.ts';
 import { openTaskRunner, type SubjectSource, type Task } from './tasks.ts';
 
 export interface WorkerData {
@@ -17,7 +17,7 @@ const { sources, stop } = workerData as WorkerData;
 const port = parentPort;
 if (port === null) throw new Error('worker.ts is for worker threads');
 // A rejected promise of the code under test that already counts as a violation must not end this thread.
-ignoreReportedRejections();
+ignoreSandboxRejections();
 const taskRunner = openTaskRunner(sources, () => Atomics.load(stop, 0) !== 0);
 port.on('message', (task: Task) => port.postMessage(taskRunner.run(task, (progress) => port.postMessage(progress))));
 port.postMessage('ready');

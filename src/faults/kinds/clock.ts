@@ -22,7 +22,7 @@ export class ClockInjector {
 
   /**
    * The IDs of its random decisions end with `target`, `by` (the amount), `direction` (default 0: back, or slow) and
-   * `lasts` (the duration). For a group, all but `target` end with the name of the node.
+   * `lasts` (the duration). If the fault can hit several nodes, all but `target` end with the name of the node.
    */
   #inject(action: ClockAction, decisionId: string): boolean {
     const { targets } = this.#context;

@@ -108,8 +108,8 @@ export function drawInRange(
 }
 
 /**
- * Whether the target means a single node. `one`: any node of a role. `copy`: any copy of a program. `it`: the node of
- * the triggering event.
+ * Whether the target means a single node. `one`: any node of a role. `copy`: any of the nodes that run the same
+ * program. `it`: the node of the triggering event.
  */
 export function isSingleNode({ kind }: Target): boolean {
   return kind === 'one' || kind === 'copy' || kind === 'leader' || kind === 'it' || kind === 'gateway-of';
@@ -153,6 +153,7 @@ export interface SimulatorControl {
   /** `clog` holds packets back, and `grey` makes links slow and lossy. */
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;
+  /** Asks a node to do something, such as disconnect; false if it is down or paused. */
   perform(node: NodeId, operation: Operation): boolean;
 }
 
@@ -169,7 +170,7 @@ export interface ClusterView {
 }
 
 export interface BadCopyBudget {
-  /** Whether one more corrupted copy, in this file of this node, is within the damage that the protocol tolerates. */
+  /** Whether the protocol tolerates one more corrupted copy of its replicated data, in this file of this node. */
   allowsBadCopy(node: NodeId, file: string): boolean;
 }
 
@@ -196,7 +197,7 @@ class TargetResolver {
   constructor(simulator: SimulatorControl, cluster: ClusterView) {
     this.#simulator = simulator;
     this.#cluster = cluster;
-    // A spare is a client that boots only for the final read, so no fault hits it.
+    // A spare is a client that boots only at the end of a run, to read all messages. No fault hits it.
     this.#nodes = simulator.nodes.filter((node) => node !== undefined).filter(({ spec }) => !spec.isSpare);
   }
 

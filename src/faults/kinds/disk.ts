@@ -86,7 +86,7 @@ export class DiskInjector {
     const target = { file, excludesLastBatch: action.spares !== 'nothing' };
     const bytes = disks.rottableBytes(id, target);
     const offset = this.#drawBelow(bytes, `${decisionId} place`);
-    const bits = decisions.decide(`${decisionId} bits`, 1, (word) => 1 + uniformBelow(word, 255));
+    const bits = decisions.decide(`${decisionId} bits`, 1, (random) => 1 + uniformBelow(random, 255));
     disks.rot(id, target, offset, bits);
     return true;
   }
@@ -129,7 +129,7 @@ export class DiskInjector {
    */
   #drawBelow(bound: number, decisionId: string): number {
     return uniformBelow(
-      this.#context.simulator.decisions.decide(decisionId, 0, (word) => word),
+      this.#context.simulator.decisions.decide(decisionId, 0, (random) => random),
       bound,
     );
   }

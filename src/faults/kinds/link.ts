@@ -85,7 +85,7 @@ export class LinkInjector {
   #clogNode(id: NodeId, thirdUs: number, decisionId: string, onClogged: () => void): void {
     const { simulator } = this.#context;
     const { name } = this.#context.node(id);
-    // A spare is a client that boots only for the final read, so no fault hits it.
+    // A spare is a client that boots only at the end, to read what was persisted, so no fault hits it.
     const others = simulator.nodes.flatMap((node) =>
       node === undefined || node.id === id || node.spec.isSpare ? [] : [node.id],
     );
@@ -139,7 +139,7 @@ export class LinkInjector {
     return true;
   }
 
-  /** Releases the packets once: on the event, or when the duration ends. */
+  /** Releases the packets once: at the first event that matches `releaseOn`, or when the duration ends. */
   #hold({ cut, releaseOn, durationUs }: HoldAction, decisionId: string): boolean {
     const oneWayLinks = this.#shapes.of(cut, decisionId);
     if (oneWayLinks.length === 0) return false;
@@ -340,6 +340,7 @@ class PartitionShapes {
     return positioned.sort((a, b) => a.position - b.position || a.id - b.id).map(({ id }) => id);
   }
 
+  /** Cuts off a zone, which is one of the network's regions. */
   #zone(zone: string | undefined, decisionId: string): readonly OneWayLinks[] {
     const { nodesByRegion, simulator } = this.#context;
     const names = [...nodesByRegion.keys()];

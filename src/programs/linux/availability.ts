@@ -55,7 +55,7 @@ function findObstacle(): Obstacle | undefined {
   if (hasTightLimits()) return obstacles.limits;
   const sandbox = new Sandbox();
   try {
-    sandbox.start({ mounts: systemMountOptions([]), filter: compileFilter({}), onTick: () => undefined });
+    sandbox.start({ mounts: systemMountOptions([]), filter: compileFilter({}), onWatchdogTick: () => undefined });
     return undefined;
   } catch (error) {
     // The real machine forbids process_vm_readv(2).

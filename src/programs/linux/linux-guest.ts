@@ -73,6 +73,7 @@ export class LinuxGuest implements Guest {
       this.#kernel.machine.process.reportViolation(error.kind, error.message, thrown);
       return { type: 'exited', code: signalExitBase + SIGKILL, signal: 'SIGKILL', error: thrown };
     } finally {
+      // During a step, this thread (the tracer) is pinned to one CPU.
       unpinTracer();
     }
   }
@@ -90,9 +91,10 @@ export class LinuxGuest implements Guest {
   #start(): void {
     filter ??= compileFilter(callTable);
     const mounts = sandboxMounts(this.#kernel.image);
-    const tracee = this.#sandbox.start({ mounts, filter, onTick: () => this.#watchdog.onTick() });
+    const tracee = this.#sandbox.start({ mounts, filter, onWatchdogTick: () => this.#watchdog.onTick() });
     this.#processes.hooks.add(this.#scheduler);
     this.#processes.hooks.add(this.#watchdog);
+    // Benchmarks subscribe, to measure CPU time and memory.
     if (usageChannel.hasSubscribers) this.#processes.hooks.add(new UsageMeter(this.#sandbox, this.#watchdog));
     for (const subsystem of subsystems) this.#processes.hooks.add(this.#kernel.get(subsystem));
     this.#main = this.#processes.addProcess(firstPid, tracee).process;

@@ -111,7 +111,7 @@ export const cloneArguments = { flags: 0, stack: 1, parentTid: 2, childTid: 3, t
 export const savedMaskOffset = 296;
 
 /** OpenSSL must not use `rdrand` and `rdseed`, which cannot be trapped. */
-export const processorEnvironment = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const;
+export const noHardwareRandomEnv = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const;
 
 function code(...instructions: readonly string[]): Buffer {
   return Buffer.from(instructions.join('').replaceAll(' ', ''), 'hex');
@@ -191,7 +191,7 @@ const injectAddress = sharedAddress + sharedCode.inject.offset;
 /** The instruction pointer before `inject`, during its first call, and during its second. */
 export const injection = {
   start: injectAddress,
-  calling: injectAddress + callInstructionBytes,
+  duringCall: injectAddress + callInstructionBytes,
   done: injectAddress + sharedCode.inject.bytes.length,
 } as const;
 
@@ -201,4 +201,4 @@ export function jumpTo(address: number): Buffer {
 }
 
 /** Stands in for `inject` in the call that maps the shared pages, because `inject` lies in those pages. */
-export const mmapStub = Buffer.concat([code('b8 09000000 0f05'), jumpTo(injection.calling)]); // syscall mmap
+export const mmapStub = Buffer.concat([code('b8 09000000 0f05'), jumpTo(injection.duringCall)]); // syscall mmap

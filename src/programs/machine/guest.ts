@@ -79,7 +79,7 @@ export interface ProcessImage {
   /** The main module, or the binary. Absolute. */
   readonly file: string;
   /** The path of the main module as an `exec:` line would give it. Error messages suggest such a line. */
-  readonly fileInExecAdvice?: string | undefined;
+  readonly fileForErrorHint?: string | undefined;
   /** Without the name of the program. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;

@@ -19,6 +19,7 @@ export interface MachineOptions {
   readonly image: Omit<ProcessImage, 'seed'>;
   readonly diskImage: DiskImage;
   readonly hosts: Hosts;
+  /** Passes the workload's operations to a client program as requests, and its reports to the checker. */
   readonly user: UserAdapter;
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
@@ -160,6 +161,7 @@ export class ProgramMachine implements Machine<Packet> {
       },
       report: (report) => {
         user.report(report, observe);
+        // The program now has a listener for this kind of request.
         if (report.type === 'listens') this.#requests.onListener(report.kind);
       },
       noteTimer: (durationUs) => diagnostics.timerSet(durationUs),

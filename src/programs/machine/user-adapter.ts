@@ -58,6 +58,7 @@ export class UserAdapter {
   report(report: UserReport, observe: Observer): void {
     switch (report.type) {
       case 'listens':
+        // The program has added a listener for this kind of request.
         this.#diagnostics.handledRequests.add(report.kind);
         break;
       case 'delivered':

@@ -36,6 +36,7 @@ const spares: Thread[] = [];
 
 /** A thread that has run no program. */
 export function takeThread(): Thread {
+  // The simulator's guard bans real I/O and real clocks during a run.
   while (spares.length <= spareCount) spares.push(runUnguarded(startThread));
   return spares.shift()!;
 }

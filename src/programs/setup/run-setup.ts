@@ -13,6 +13,7 @@ import { type MachineOptions, ProgramMachine } from '../machine/machine.ts';
 import { codec, Hosts, type Packet } from '../machine/network/index.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
 
+/** `image` describes the process to start, and the *guest* is the running program. */
 export type Setup = Pick<MachineOptions, 'image' | 'diskImage' | 'createGuest'> & { readonly program: string };
 
 export class SetupFailure extends Error {

@@ -60,6 +60,7 @@ export class LogReader implements DiskReader {
   }
 
   #slot(index: number): Slot {
+    // An epoch is the term of a leader. A single server has no elections.
     return { log: 'server', epoch: 0, index };
   }
 }

@@ -107,6 +107,7 @@ class CommandsApplied implements Property {
     const { name, arguments: args } = operation;
     const { role, shard } = nodes[node] ?? {};
     if (name === 'voters' && shard !== undefined) this.#requestVoters(node, shard, `${args.replicas}`);
+    // Commands about rooms go to a gateway, a server that clients connect to.
     if (role !== 'gateway') return;
     const room = `${args.room}`;
     // A command for a room that is not created yet may do nothing.
@@ -148,6 +149,7 @@ class CommandsApplied implements Property {
     return undefined;
   }
 
+  /** The time to recover after the last fault is over. */
   onDeadline(): void {
     for (const [clause, finding] of this.#unmet()) this.#context.reportViolation(clause, finding);
   }

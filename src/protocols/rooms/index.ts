@@ -143,8 +143,10 @@ const sometimes = [
   // A client needed messages that the room no longer keeps.
   'truncated-reader',
   'leader-overloaded',
+  // A gateway learned that a room has moved to another shard.
   'room-rerouted',
   'client-redirected',
+  // A gateway reached its rate limit for new connections.
   'connection-deferred',
   'typing-shown',
   'presence-shown',
@@ -175,6 +177,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'memberJoined',
       'memberLeft',
       'roomDeleted',
+      // A room has moved to the shard of this replica.
       'roomArrived',
       'becameLeader',
     ],

@@ -9,7 +9,7 @@ export function isDelivery({ what, name, detail }: TraceEntry): boolean {
   return what === 'observe' && name === 'delivered' && (detail as Partial<Delivery>)[2]?.id !== undefined;
 }
 
-/** Undefined if the system does not number its messages. */
+/** The message's sequence number in its room. Undefined if the system does not number its messages. */
 export function positionOf({ detail }: TraceEntry): number | undefined {
   return (detail as Delivery)[1] || undefined;
 }

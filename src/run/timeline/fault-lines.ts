@@ -104,7 +104,8 @@ function describeFault(entry: TraceEntry, { nameOf, damage }: TracedFailure): st
   if (operation === 'connect') return `${node} is back online`;
   if (entry.what === 'boot') return `${node} restarts`;
   if (entry.what === 'receive') return `${node} has a new connection to ${nameOf(entry.other)}`;
-  const loss = entry.other === 0 ? damage.get(entry.event) : undefined;
+  const isPacket = entry.other !== 0;
+  const loss = isPacket ? undefined : damage.get(entry.event);
   return `${describeEvent(entry, nameOf)}${loss === undefined ? '' : `: ${loss}`}`;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads.
  * In a trace, `perform` is a request of the workload to a client, and `observe` is a *report* of a node to the checker.
- * *Probes* are test messages after all faults have ended (`heal`).
+ * The `finding` is the violation. *Probes* are test messages after all faults have ended (`heal`).
  */
 import {
   isProbe,
@@ -37,7 +37,7 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
   const packets = amongShown.filter(
     ({ other, node, event, what }) => other !== 0 && !(what === 'receive' && isClient(node) && reported.has(event)),
   );
-  // A disk operation has a `detail` only if it failed.
+  // A disk operation has a `detail` only if it failed. Its `inputs` are its arguments, the file first.
   const writes = amongShown.filter(({ what, detail }) => what === 'disk' && detail === undefined);
   return [
     ...reports,

@@ -7,7 +7,7 @@ import type { TraceEntry } from '../../simulator/index.ts';
 import { isDelivery, messageOf } from './deliveries.ts';
 import { entriesAbout, isSegment, messageFinder } from './mentions.ts';
 import { commandOf } from './message-lines.ts';
-import { isMissing, type Line, type TracedFailure } from './types.ts';
+import { isMessageMissing, type Line, type TracedFailure } from './types.ts';
 
 /** This many deliveries of the affected client are examined. Each costs a pass over the trace. */
 const maxCandidates = 8;
@@ -27,7 +27,7 @@ interface Precedence {
 /** The first and the last server that received the two messages in the wrong order, and the later one's delivery. */
 export function overtakingLines(failure: TracedFailure): readonly Line[] {
   const { entries, finding, isQueue, nameOf } = failure;
-  if (finding.messageId === undefined || !isMissing(failure) || isQueue) return [];
+  if (finding.messageId === undefined || !isMessageMissing(failure) || isQueue) return [];
   const trailOf = (id: MessageId): Trail => ({ id, entries: entriesAbout(entries, id) });
   const missing = trailOf(finding.messageId);
   const sentEvent = missing.entries[0]?.event ?? finding.event;

@@ -13,7 +13,7 @@ import { type Connections, type Exchange, opensStream, type Write } from './conn
 import { isDelivery, messageOf, positionOf } from './deliveries.ts';
 import { isTcpAccept } from './fault-lines.ts';
 import { isSegment } from './mentions.ts';
-import { affectedNodesOf, isMissing, type Line, type TracedFailure } from './types.ts';
+import { affectedNodesOf, isMessageMissing, type Line, type TracedFailure } from './types.ts';
 import { describeWrites } from './write-text.ts';
 
 /** A new connection often has two requests: a handshake, and a subscription with the cursor. */
@@ -47,14 +47,14 @@ export class RequestLines {
       finding.kind === 'duplicated' && isDelivery(entry) && entry.node === finding.nodes[0];
     return [
       ...entries.filter(isTcpAccept).flatMap((accept) => this.#openingRequestLines(accept)),
-      ...(isMissing(this.#failure) ? entries.flatMap((entry) => this.#confirmation(entry)) : []),
+      ...(isMessageMissing(this.#failure) ? entries.flatMap((entry) => this.#confirmation(entry)) : []),
       ...entries.filter(isRepeated).flatMap((delivery) => this.#poll(delivery)),
       ...(violating === undefined ? affectedNodesOf(this.#failure).flatMap((node) => this.#lastPoll(node)) : []),
       ...(violating !== undefined && isDelivery(violating) ? this.#pollWithCursor(violating) : []),
     ];
   }
 
-  /** Adds the last delivery before the request: a client usually takes its cursor from there. */
+  /** Adds the last delivery before the request: the cursor is usually its position (sequence number). */
   #pollWithCursor(delivery: TraceEntry): readonly Line[] {
     const { entries, nameOf } = this.#failure;
     const poll = this.#poll(delivery);
@@ -63,7 +63,7 @@ export class RequestLines {
     const previous = earlier.findLast((entry) => isDelivery(entry) && entry.node === delivery.node);
     if (previous === undefined || (previous.event < this.#sentEvent && positionOf(previous) === undefined)) return poll;
     const line = { entry: previous, text: `${nameOf(previous.node)} gets ${messageOf(previous).id}` };
-    const mayHaveSkipped = isMissing(this.#failure) && previous.event > this.#sentEvent;
+    const mayHaveSkipped = isMessageMissing(this.#failure) && previous.event > this.#sentEvent;
     return [...(mayHaveSkipped ? this.#poll(previous) : []), line, ...poll];
   }
 

@@ -8,14 +8,16 @@ import { isDelivery, positionOf } from './deliveries.ts';
 import type { Line } from './types.ts';
 
 /**
- * A connection is named only if the lines show another one of the same client. For clients other than the affected
- * one, only the packets that servers receive count: two connections explain why their messages changed order.
+ * A connection is named only if the lines show another one of the same client. For clients other than the one that
+ * the violation affects, only the packets that servers receive count: two connections explain why their messages
+ * changed order.
  */
 export function lineSuffixesOf(
   lines: readonly Line[],
   affected: NodeId | undefined,
   connections: Connections,
 ): readonly string[] {
+  // Without an exchange (requests with their responses), no client has used TCP.
   if (connections.exchanges.length === 0) return lines.map(() => '');
   const ofLines = lines.map(({ entry }) => {
     const connection = connectionOf((isDelivery(entry) && connections.segmentCarrying(entry)) || entry);

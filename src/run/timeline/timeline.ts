@@ -17,7 +17,7 @@ import { latestOutput, outputAtReceipts } from './output-lines.ts';
 import { overtakingLines } from './overtaking-lines.ts';
 import { RequestLines } from './request-lines.ts';
 import { lineSuffixesOf } from './tags.ts';
-import { isMissing, type Line, type TracedFailure } from './types.ts';
+import { isMessageMissing, type Line, type TracedFailure } from './types.ts';
 import { withWorkers } from './workers.ts';
 
 /** How many causes are followed back from the violating event. */
@@ -36,7 +36,7 @@ export function timelineOf(given: TracedFailure): readonly PathStep[] {
   const last = violatingEntry(failure, own);
   const requests = new RequestLines(failure, connections, own);
   const asked = requests.explain([...faults, ...own], last);
-  // The later line of an entry wins: a lost packet names its message, and a lying sync its damage.
+  // The later line of an entry wins: a lost packet names its message, and a faulty disk sync its damage.
   const byEntry = new Map(
     [
       ...context,
@@ -56,7 +56,7 @@ export function timelineOf(given: TracedFailure): readonly PathStep[] {
   const steps = lines.map(({ entry, text, role }, nth): PathStep => {
     const { atUs, event, name } = entry;
     const mark = entry === last ? 'violation' : role === 'fault' ? role : undefined;
-    const skips = entry === last && isMissing(failure) && name === 'delivered' && finding.related !== undefined;
+    const skips = entry === last && isMessageMissing(failure) && name === 'delivered' && finding.related !== undefined;
     const lack = skips ? `, a later message, without having got ${finding.messageId}` : '';
     return { atUs, event, text: text + lack + suffixes[nth], mark, detail: describeEvent(entry, nameOf) };
   });
@@ -74,7 +74,7 @@ function isReplaced({ entry }: Line, requests: readonly Line[]): boolean {
 function firstConnectionLines(failure: TracedFailure, own: readonly Line[]): readonly Line[] {
   const { entries, finding, nameOf } = failure;
   const entry = entries.find((each) => each.node === finding.nodes[0] && isTcpAccept(each));
-  if (entry === undefined || !isMissing(failure)) return [];
+  if (entry === undefined || !isMessageMissing(failure)) return [];
   // The client that reads the history at the end starts late on purpose.
   const bootEvent = entries.find(({ node, what }) => node === entry.node && what === 'boot')?.event ?? 0;
   const sentEvent = Math.min(...own.map((line) => line.entry.event));
@@ -147,7 +147,7 @@ function describeEnd(failure: TracedFailure): string {
   const hasGot = entries.some(
     ({ name, node, detail }) => name === 'delivered' && node === affectedNode && mentions(detail, messageId ?? ''),
   );
-  if (messageId !== undefined && (isMissing(failure) || kind === 'stuck') && isClient(affectedNode) && !hasGot)
+  if (messageId !== undefined && (isMessageMissing(failure) || kind === 'stuck') && isClient(affectedNode) && !hasGot)
     return `${nameOf(affectedNode)} still has not got ${messageId}`;
   if (messageId !== undefined && kind === 'lost') return `${messageId} is missing`;
   return kind === 'stuck' || kind === 'late' ? 'tutti stops waiting' : 'the check fails';

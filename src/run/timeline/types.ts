@@ -27,13 +27,13 @@ export interface Line {
   readonly role?: 'fault' | 'recovery' | undefined;
 }
 
-export function isMissing({ finding: { kind } }: TracedFailure): boolean {
+export function isMessageMissing({ finding: { kind } }: TracedFailure): boolean {
   return kind === 'lost' || kind === 'not-delivered';
 }
 
 /** Whether the finding may be about a job that no worker has done. */
 export function waitsForWorker(failure: TracedFailure): boolean {
-  return failure.isQueue === true && (isMissing(failure) || failure.finding.kind === 'stuck');
+  return failure.isQueue === true && (isMessageMissing(failure) || failure.finding.kind === 'stuck');
 }
 
 /** The nodes whose connections and requests are shown. */

@@ -1,6 +1,6 @@
 /**
  * The servers of a soak test, one process each. Each reads its own copy of the configuration, in which proxies replace
- * the addresses of all other servers. Clients reach the gateways through proxies too.
+ * the addresses of all other servers. Clients connect through proxies too.
  */
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';

@@ -9,7 +9,7 @@ type LinkEnds = readonly [from: readonly NodeId[], to: readonly NodeId[]];
 
 /**
  * Injects link faults, and records each as an event. A fault applies from a set of senders to a set of receivers, and
- * is reported to the checker as an outage. A call that would change nothing is ignored.
+ * is reported to the checker as an outage.
  */
 export class LinkControl {
   readonly #log: EventLog;
@@ -54,6 +54,7 @@ export class LinkControl {
       }
       this.#endFault(fault);
     }
+    // A link of limited bandwidth also counts as an outage while its queue is full and drops packets.
     this.#network.endFullBufferOutages();
   }
 

@@ -84,6 +84,7 @@ export class NodeControl {
     const base = new ProcessHost(node, this.#hostParts);
     const host = Object.assign(base, {
       device: node.disk,
+      // A random choice that is recorded for replay. `draw` maps 32 random bits to its value.
       decide: (name: string, draw: (word: number) => number) =>
         this.#hostParts.decisions.decide(`kernel ${ProcessHost.nextDrawId(base, name)}`, 0, draw),
       schedule: (task: ProcessTask) => runQueue.add(task),

@@ -175,7 +175,7 @@ export function findDivergence(one: Checkpoints, other: Checkpoints): Divergence
  * process is deterministic, so equal histories mean equal states.
  */
 export class ProcessHistories extends RunDigest {
-  /** All inputs of the checker, in order. */
+  /** All inputs of the checker of guarantees, in order. */
   readonly checkerInput = new RunningHash();
   readonly #processes: RunningHash[];
 
@@ -193,6 +193,7 @@ export class ProcessHistories extends RunDigest {
     super.addEvent(timeUs, kind, node, other, contentHash);
     const { changesChecker, endsProcess } = eventKindOf(kind);
     if (changesChecker) this.checkerInput.add(hashAppend(hashAppend(kind, node), contentHash));
+    // The event belongs to no node.
     if (node === 0) return;
     const history = this.historyOf(node);
     if (endsProcess) history.reset();

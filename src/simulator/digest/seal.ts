@@ -24,7 +24,7 @@ export class SealError extends Error {
   override readonly name = 'SealError';
 }
 
-/** A packet or an operation. */
+/** A packet, or an operation that the workload asks a node to perform. */
 export interface Sealable {
   readonly kind: string;
 }
@@ -94,7 +94,7 @@ export class Sealer {
 
   /** Hashes a sealed packet again. The result differs from that of `seal` if its bytes were mutated. */
   rehash(packet: Sealable): number {
-    return auditObject(packet, 1);
+    return rehashObject(packet, 1);
   }
 
   #sealNew(packet: Sealable): number {
@@ -248,25 +248,25 @@ function hashPrimitive(value: unknown): number {
  * Rehashes own properties, and calls getters: their results are not frozen, so a change must show in the hash. Parts
  * deeper than `MAX_DEPTH` were sealed earlier, and their stored hash is used.
  */
-function auditObject(object: object, depth: number): number {
+function rehashObject(object: object, depth: number): number {
   if (ArrayBuffer.isView(object)) return hashBytes(object as Uint8Array);
   if (depth > MAX_DEPTH) return sealedHashOf(object) as number;
   if (Array.isArray(object)) {
     let contentHash = beginListHash(object.length);
-    for (const item of object) contentHash = hashAppend(contentHash, auditValue(item, depth));
+    for (const item of object) contentHash = hashAppend(contentHash, rehashValue(item, depth));
     return contentHash;
   }
   const keys = Object.keys(object);
   let sum = 0;
   for (const key of keys) {
     const value = (object as Readonly<Record<string, unknown>>)[key];
-    sum = addPropertyHash(sum, hashKey(key), auditValue(value, depth));
+    sum = addPropertyHash(sum, hashKey(key), rehashValue(value, depth));
   }
   return finishRecordHash(sum, keys.length);
 }
 
-function auditValue(value: unknown, depth: number): number {
-  return typeof value === 'object' && value !== null ? auditObject(value, depth + 1) : hashPrimitive(value);
+function rehashValue(value: unknown, depth: number): number {
+  return typeof value === 'object' && value !== null ? rehashObject(value, depth + 1) : hashPrimitive(value);
 }
 
 /** The maximum nesting depth, including the packet itself. */

@@ -45,7 +45,7 @@ export interface DiskOperation<Value> {
   /** Called at most once. */
   effect(operationId: string): DiskResult<Value>;
   /** The value that goes with an error. */
-  readonly emptyValue: Value;
+  readonly valueOnError: Value;
   /**
    * Replaces `effect` when the device fails. Without this method, a failure has no effect (mode 1) or the full effect
    * (mode 2).
@@ -189,7 +189,7 @@ export class DiskOperations {
     if (operation.fail !== undefined) operation.fail(mode);
     else if (mode === 2) operation.effect(operationId);
     const message = `the device failed at ${operation.kind} ${operation.fileClass}`;
-    return { error: { code: 'io', message }, value: operation.emptyValue };
+    return { error: { code: 'io', message }, value: operation.valueOnError };
   }
 
   #seriesOf(kind: OperationKind, fileClass: string): OperationSeries {

@@ -1,7 +1,7 @@
 /**
  * The `Disk` of one incarnation of a process, from boot to crash. It checks and copies the arguments, and turns each
  * call into an operation whose `effect` runs later. A wrong argument throws at once; a disk failure is passed to the
- * callback, with the operation's `emptyValue` in place of a result.
+ * callback, with the operation's `valueOnError` in place of a result.
  */
 import { copyOf } from '../../bytes/index.ts';
 import type { Disk, DiskCallback, DiskError } from '../../contract/index.ts';
@@ -59,7 +59,7 @@ export class ProcessDisk implements Disk {
     this.#check('list');
     const { directory } = this.#parts();
     this.#issue(
-      { kind: 'list', fileClass: 'directory', inputs: [], emptyValue: [], effect: () => succeeded(directory.list()) },
+      { kind: 'list', fileClass: 'directory', inputs: [], valueOnError: [], effect: () => succeeded(directory.list()) },
       done,
     );
   };
@@ -72,7 +72,7 @@ export class ProcessDisk implements Disk {
       const found = directory.find(file);
       return found === undefined ? fileMissing(file, 0) : succeeded(found.size);
     };
-    this.#issue({ kind: 'size', fileClass, inputs: [file], emptyValue: 0, effect }, done);
+    this.#issue({ kind: 'size', fileClass, inputs: [file], valueOnError: 0, effect }, done);
   };
 
   readonly read = (file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void => {
@@ -89,7 +89,7 @@ export class ProcessDisk implements Disk {
       }
       return succeeded(found.read(offset, length));
     };
-    this.#issue({ kind: 'read', fileClass, inputs: [file, offset, length], emptyValue: noBytes, effect }, done);
+    this.#issue({ kind: 'read', fileClass, inputs: [file, offset, length], valueOnError: noBytes, effect }, done);
   };
 
   readonly write = (file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void => {
@@ -113,7 +113,7 @@ export class ProcessDisk implements Disk {
       found.write(offset, copy, operationId, wrongSector);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'write', fileClass, inputs: [file, offset, copy], emptyValue: undefined, effect }, done);
+    this.#issue({ kind: 'write', fileClass, inputs: [file, offset, copy], valueOnError: undefined, effect }, done);
   };
 
   readonly truncate = (file: string, size: number, done: DiskCallback): void => {
@@ -130,7 +130,7 @@ export class ProcessDisk implements Disk {
       found.truncate(size, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'truncate', fileClass, inputs: [file, size], emptyValue: undefined, effect }, done);
+    this.#issue({ kind: 'truncate', fileClass, inputs: [file, size], valueOnError: undefined, effect }, done);
   };
 
   readonly sync = (file: string, done: DiskCallback): void => {
@@ -159,7 +159,7 @@ export class ProcessDisk implements Disk {
     const fail = (mode: 1 | 2) => {
       if (snapshot !== undefined) found?.failSync(snapshot, mode === 2);
     };
-    this.#issue({ kind: 'sync', fileClass, inputs: [file], emptyValue: undefined, effect, fail }, done);
+    this.#issue({ kind: 'sync', fileClass, inputs: [file], valueOnError: undefined, effect, fail }, done);
   };
 
   readonly rename = (from: string, to: string, done: DiskCallback): void => {
@@ -171,7 +171,7 @@ export class ProcessDisk implements Disk {
       directory.rename(from, to, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'rename', fileClass, inputs: [from, to], emptyValue: undefined, effect }, done);
+    this.#issue({ kind: 'rename', fileClass, inputs: [from, to], valueOnError: undefined, effect }, done);
   };
 
   readonly remove = (file: string, done: DiskCallback): void => {
@@ -183,7 +183,7 @@ export class ProcessDisk implements Disk {
       directory.remove(file, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'remove', fileClass, inputs: [file], emptyValue: undefined, effect }, done);
+    this.#issue({ kind: 'remove', fileClass, inputs: [file], valueOnError: undefined, effect }, done);
   };
 
   readonly syncDirectory = (done: DiskCallback): void => {
@@ -198,7 +198,7 @@ export class ProcessDisk implements Disk {
     // The file system's journal keeps unsynced names: the next sync may still make them durable.
     const fail = () => {};
     this.#issue(
-      { kind: 'syncDirectory', fileClass: 'directory', inputs: [], emptyValue: undefined, effect, fail },
+      { kind: 'syncDirectory', fileClass: 'directory', inputs: [], valueOnError: undefined, effect, fail },
       done,
     );
   };

@@ -7,6 +7,7 @@ export interface StoredFile {
   readonly size: number;
   readonly digest: number;
   readonly unsyncedSectors: number;
+  /** The ids of the random decisions about unsynced data at a power loss. */
   readonly powerLossDecisions: readonly string[];
   cachedBytes(): Uint8Array;
   durableBytes(): Uint8Array;

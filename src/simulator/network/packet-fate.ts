@@ -87,7 +87,7 @@ export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
 export interface Fate {
   arrivalUs: number;
   /** Whether the packet arrives once, unchanged and not deferred. If so, ignore the fields below. */
-  isDefault: boolean;
+  arrivesNormally: boolean;
   copyArrivalUs: number;
   stragglerArrivalUs: number;
   lossReason: LossReason | undefined;
@@ -123,7 +123,7 @@ export class Network {
   /** Overwritten by each call of `decide`. */
   readonly #fate: Fate = {
     arrivalUs: 0,
-    isDefault: true,
+    arrivesNormally: true,
     copyArrivalUs: -1,
     stragglerArrivalUs: -1,
     lossReason: undefined,
@@ -175,7 +175,7 @@ export class Network {
    */
   decide(from: NodeId, to: NodeId, kind: string, key: string | undefined): Readonly<Fate> {
     const fate = this.#fate;
-    if (!fate.isDefault) resetFate(fate);
+    if (!fate.arrivesNormally) resetFate(fate);
     if (from === to) {
       fate.arrivalUs = 1;
       return fate;
@@ -200,7 +200,7 @@ export class Network {
       if (this.#happens(Aspect.loss, lossPpm)) return this.#lose('drop');
       if (this.#happens(Aspect.duplicate, duplicatePpm)) {
         this.#counters.count('duplicate');
-        fate.isDefault = false;
+        fate.arrivesNormally = false;
         fate.copyArrivalUs = waitsUs + this.#drawLatencyUs(link, Aspect.copyLatency, Aspect.copyReorder);
         if (this.#hasRandomOrder) fate.copyDeferrals = this.#drawDeferrals(Aspect.copyOrder);
         if (corruptPpm > 0) fate.copyFlips = this.#drawFlips(Aspect.copyCorrupt, corruptPpm);
@@ -215,7 +215,7 @@ export class Network {
 
   #lose(reason: LossReason): Readonly<Fate> {
     this.#counters.count(reason);
-    this.#fate.isDefault = false;
+    this.#fate.arrivesNormally = false;
     this.#fate.arrivalUs = -1;
     this.#fate.lossReason = reason;
     return this.#fate;
@@ -238,7 +238,7 @@ export class Network {
     const clog = this.linkFaults.clogOn(from, to);
     if (clog !== undefined && delayUs >= 0) {
       this.#counters.count('held');
-      this.#fate.isDefault = false;
+      this.#fate.arrivesNormally = false;
       this.#fate.clog = clog;
     }
     return delayUs;
@@ -263,7 +263,7 @@ export class Network {
     const drawnUs = bernoulli(word, ppm) ? min + uniformBelow(mix32(word), max - min + 1) : 0;
     const lateUs = this.#decisions.resolve(Aspect.straggle, 0, drawnUs);
     if (lateUs === 0) return -1;
-    this.#fate.isDefault = false;
+    this.#fate.arrivesNormally = false;
     this.#counters.count('straggler');
     return lateUs;
   }
@@ -272,14 +272,14 @@ export class Network {
   #drawFlips(aspect: number, ppm: number): number {
     const word = this.#decisions.word(aspect);
     const flips = this.#decisions.resolve(aspect, 0, bernoulli(word, ppm) ? mix32(word) >>> 0 || 1 : 0);
-    if (flips !== 0) this.#fate.isDefault = false;
+    if (flips !== 0) this.#fate.arrivesNormally = false;
     return flips;
   }
 
   #drawDeferrals(aspect: number): number {
     const decisions = this.#decisions;
     const deferrals = decisions.resolve(aspect, 0, drawDeferrals(decisions.word(aspect)));
-    if (deferrals > 0) this.#fate.isDefault = false;
+    if (deferrals > 0) this.#fate.arrivesNormally = false;
     return deferrals;
   }
 
@@ -300,7 +300,7 @@ function reorderDelayUs({ reorderPpm, latency }: LinkModel, word: number): numbe
 }
 
 function resetFate(fate: Fate): void {
-  fate.isDefault = true;
+  fate.arrivesNormally = true;
   fate.copyArrivalUs = -1;
   fate.stragglerArrivalUs = -1;
   fate.lossReason = undefined;

@@ -159,7 +159,7 @@ export class Transport {
     if (network.hasBandwidthLimit) network.setPacketSize(wireBytes(wirePacket));
     const fate = network.decide(from, to, packet.kind, this.#codec?.key?.(packet));
     this.onSend?.(from, to, packet.kind);
-    if (fate.isDefault) {
+    if (fate.arrivesNormally) {
       this.#log.trace('send', from, to, this.#log.event, packet);
       this.#transmit(from, to, wirePacket, contentHash, fate.arrivalUs);
     } else this.#sendWithFaults(from, to, packet, wirePacket, contentHash, fate);
@@ -281,7 +281,7 @@ export class EncodedPacket implements AnyPacket {
     this.isCorrupt = isCorrupt;
   }
 
-  /** A copy with one to three bits flipped, which `word` selects. */
+  /** A copy with one to three bits flipped, which the random 32-bit `word` selects. */
   corrupted(word: number): EncodedPacket {
     const flipped = Uint8Array.from(this.bytes);
     const bits = flipped.length * 8;
@@ -330,7 +330,7 @@ class Wire {
       const decoded = this.#codec.decode(bytes);
       const isRight = decoded === undefined ? isCorrupt : this.#sealer.seal(decoded) === contentHash;
       if (!isRight)
-        this.#runner.recordMisread(
+        this.#runner.recordCodecBug(
           isCorrupt ? `accepts a corrupted ${kind} as valid` : `cannot read the ${kind} that its codec wrote`,
         );
       read = decoded;

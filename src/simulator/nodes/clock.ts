@@ -111,5 +111,5 @@ class LinearClock {
 
 /** A random integer in [-bound, bound]; 0 in a run without a seed. */
 function drawOffset(decisionId: string, bound: number, decisions: Decisions): number {
-  return bound === 0 ? 0 : decisions.decide(decisionId, 0, (word) => uniformBelow(word, 2 * bound + 1) - bound);
+  return bound === 0 ? 0 : decisions.decide(decisionId, 0, (random) => uniformBelow(random, 2 * bound + 1) - bound);
 }

@@ -87,7 +87,7 @@ export class HandlerRunner {
   }
 
   /** Records that the codec of the running process decodes a packet wrongly. */
-  recordMisread(description: string): void {
+  recordCodecBug(description: string): void {
     guard.contractViolations.push({ clause: 'misread', description });
   }
 
@@ -127,10 +127,11 @@ export class HandlerRunner {
     node.state = 'down';
     node.hasDiskFailure = false;
     node.isTerminating = false;
+    // The service queues: `inbox` holds unread packets, and `work` the events of a paused or slow process.
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;
     node.work = undefined;
-    node.hasQueue = false;
+    node.hasServiceQueue = false;
     this.#log.observer.crashed(node.id);
     for (let nth = 0; nth < degradations; nth++) this.#log.observer.recovered(node.id);
   }
@@ -196,7 +197,7 @@ export class HandlerRunner {
 function endMachineEvent({ kernel, runQueue }: NonNullable<SimNode['machine']>): void {
   runQueue.drain();
   kernel.endEvent();
-  runQueue.wake();
+  runQueue.scheduleNextTask();
 }
 
 function isThenable(value: unknown): value is PromiseLike<unknown> {

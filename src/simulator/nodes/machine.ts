@@ -28,7 +28,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   decide(name: string, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
-  /** Virtual time. It is only for reports, so the hash of the run ignores it. */
+  /** Virtual time. It is only for reports, so the hash that compares a run with its replay ignores it. */
   nowUs(): number;
   /** Adds a supervisor message to the output, after the node's name. */
   note(text: string): void;

@@ -193,6 +193,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.readStarted(this.id, read, room);
   }
 
+  /** `head` and `oldest` are the room's newest and oldest retained positions. */
   readReturned(read: number, from: number, items: readonly Message[], head: number, oldest: number): void {
     if (!this.#accepts('readReturned', read, from, items, head, oldest)) return;
     const contentHash = hashAppend(hashAppend(hashAppend(hashMessages(items), from), head), oldest);
@@ -232,6 +233,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.roomDeleted(this.id, room, position);
   }
 
+  /** The room has moved to this node's shard. */
   roomArrived(room: RoomId, moveCount: number): void {
     if (!this.#accepts('roomArrived', room, moveCount)) return;
     this.#addToDigest('roomArrived', moveCount, hashString(room));

@@ -46,6 +46,7 @@ export class RunQueue {
       const index = this.#firstReady();
       if (index < 0) break;
       const { task } = this.#waiting.splice(index, 1)[0]!;
+      // On a slow node each task costs time, which delays the next one.
       this.#node.work?.charge(this.#queue.nowUs);
       if (task.readsNetwork) this.#node.inbox?.charge(this.#queue.nowUs);
       task.run();
@@ -53,7 +54,7 @@ export class RunQueue {
   }
 
   /** Schedules an event for the next task. Called after each handler, and when a pause or a slowdown ends. */
-  wake(): void {
+  scheduleNextTask(): void {
     const atUs = this.#waiting.reduce((us, { task }) => Math.min(us, this.#readyUs(task)), this.#wakeUs);
     if (atUs === this.#wakeUs) return;
     this.#wakeUs = atUs;
@@ -61,7 +62,7 @@ export class RunQueue {
       if (this.#wakeUs !== atUs) return;
       this.#wakeUs = Number.POSITIVE_INFINITY;
       const next = this.#waiting[this.#firstReady()];
-      if (next === undefined) this.wake();
+      if (next === undefined) this.scheduleNextTask();
       else this.#runEvent(next.cause);
     });
   }

@@ -1,8 +1,8 @@
 /**
  * Events for a paused or slow node wait in two queues. `inbox` holds packets that the process has not read yet, and
  * feeds `work`, which holds all events that the process has to handle. When the fault ends, the events are served at
- * once, in order. The queues end with the process. Only protocol nodes queue events here: the kernel of a program has
- * its own run queue. An event's `slot` is the index of its details in the table for its kind.
+ * once, in order. The queues end with the process. Only protocol nodes queue events here: a node that runs a program
+ * has a `machine` with its own run queue. An event's `slot` is the index of its details in the table for its kind.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
@@ -40,7 +40,7 @@ export class ServiceQueues {
 
   stop(node: SimNode, queue: 'work' | 'inbox'): void {
     this.#queueOf(node, queue).isStopped = true;
-    node.hasQueue = node.machine === undefined;
+    node.hasServiceQueue = node.machine === undefined;
   }
 
   resume(node: SimNode, queue: 'work' | 'inbox'): void {
@@ -50,7 +50,7 @@ export class ServiceQueues {
 
   setCost(node: SimNode, queue: 'work' | 'inbox', costUs: number): void {
     this.#queueOf(node, queue).costUs = costUs;
-    node.hasQueue = node.machine === undefined;
+    node.hasServiceQueue = node.machine === undefined;
   }
 
   clearCost(node: SimNode, queue: 'work' | 'inbox'): void {
@@ -67,8 +67,8 @@ export class ServiceQueues {
     }
     if (node.inbox?.isPassThrough === true) node.inbox = undefined;
     if (node.work?.isPassThrough === true) node.work = undefined;
-    node.hasQueue = node.machine === undefined && (node.inbox !== undefined || node.work !== undefined);
-    node.machine?.runQueue.wake();
+    node.hasServiceQueue = node.machine === undefined && (node.inbox !== undefined || node.work !== undefined);
+    node.machine?.runQueue.scheduleNextTask();
   }
 
   #serve(node: SimNode, queue: ServiceQueue, kindAndNode: number, slot: number): void {
@@ -92,9 +92,9 @@ export class ServiceQueues {
 
   /** Only an event that is handled takes time; a stale timer does not. */
   #serveWork(node: SimNode, work: ServiceQueue, kindAndNode: number, slot: number): void {
-    const { event } = this.#log;
+    const eventCountBefore = this.#log.event;
     this.#handle(node, kindAndNode, slot);
-    if (this.#log.event !== event) work.charge(this.#queue.nowUs);
+    if (this.#log.event !== eventCountBefore) work.charge(this.#queue.nowUs);
   }
 
   #serveOrWait(

@@ -62,14 +62,14 @@ export class Starved extends Error {
   }
 }
 
-/** Whether `retryIfStarved` is running. */
+/** Whether `retryOnSpuriousTimeout` is running. */
 let isRetrying = false;
 
 /**
  * Runs code that calls `runWithTimeLimit`, and retries on `Starved`: with a longer timeout, or with a timeout per
  * event. If calls are nested, only the outermost retries.
  */
-export function retryIfStarved<Value>(callback: () => Value): Value {
+export function retryOnSpuriousTimeout<Value>(callback: () => Value): Value {
   if (isRetrying) return callback();
   isRetrying = true;
   try {
@@ -113,7 +113,7 @@ export function handlerLimitMs(): number {
  * `isOver()` is true. Its errors are rethrown, and the guard is off afterwards. Costs about 50 microseconds. Must not
  * be nested. With `enforcesOwnLimit` there is no timeout: the handlers wait for other threads, and limit those.
  *
- * @throws Starved if a timeout cannot be attributed to one handler: call this within `retryIfStarved`.
+ * @throws Starved if a timeout cannot be attributed to one handler: call this within `retryOnSpuriousTimeout`.
  */
 export function runWithTimeLimit(
   batch: (isOver: () => boolean) => void,

@@ -5,7 +5,7 @@
 import type { ContractViolation } from '../../contract/index.ts';
 import { watchBuiltins } from './builtins.ts';
 import { guard, installGuard, runGuarded } from './guard.ts';
-import { retryIfStarved, runWithTimeLimit } from './time-limit.ts';
+import { retryOnSpuriousTimeout, runWithTimeLimit } from './time-limit.ts';
 
 /** The result of protocol code that ran outside any handler. */
 export interface UserCodeResult<Value> {
@@ -24,7 +24,7 @@ export interface UserCodeResult<Value> {
  * of CPU time.
  */
 export function runUserCode<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
-  return retryIfStarved(() => runOnce(callback, limitMs));
+  return retryOnSpuriousTimeout(() => runOnce(callback, limitMs));
 }
 
 function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {

@@ -1,6 +1,7 @@
 /**
  * The browser script of an HTML report. The browser scrolls an empty box as large as the diagram, and a canvas of the
- * window's size shows the visible part. Text from a run reaches the page only as `textContent` or as pixels.
+ * window's size shows the visible part. Text from a run reaches the page only as `textContent` or as pixels. In the row
+ * of a packet, `sentIn` is the index of the row that sent it.
  */
 import { type Color, Diagram, font, formatTime, headerHeight, type Pen, rowHeight, selectRows } from '../diagram.ts';
 import type { Row, Timeline } from '../timeline.ts';

@@ -45,7 +45,7 @@ const changes = { failure, isChanged: false, changedBinaries: [], tool: failure.
 
 function told(given: Partial<Explanation> = {}): readonly string[] {
   const result = resultWith({ violations: [violationOf('ordered/gap')] });
-  const whole: Explanation = { failure, isShrunk: true, result, contrast, ...given };
+  const whole: Explanation = { failure, wasShrunkFirst: true, result, contrast, ...given };
   return explainText(whole, { colors: colorsAt(0), file: 'f.json', changes }).split('\n');
 }
 
@@ -53,7 +53,7 @@ describe('an explanation', () => {
   it('begins with the violation, and ends with the command', () => {
     const lines = told();
     expect(lines[0]).toBe('✗  explained  leader-crash  rooms  1 element, shrunk from 1,200');
-    expect(told({ isShrunk: false })[0]).toMatch(/1 element$/);
+    expect(told({ wasShrunkFirst: false })[0]).toMatch(/1 element$/);
     expect(lines[2]).toBe('  ✗ ordered/gap  c7 delivered general#41 twice');
     expect(lines.at(-1)).toBe('  repeat      npx tutti explain f.json');
   });

@@ -188,7 +188,7 @@ describe('progress', () => {
     let nowMs = 0;
     const progress = new ExplorationProgress({ seeds: 100, forMs: undefined }, 2, () => nowMs);
     nowMs = 2_000;
-    for (let nth = 0; nth < 50; nth++) progress.addRun(resultWith({ seed: '25' }));
+    for (let nth = 0; nth < 50; nth++) progress.addResult(resultWith({ seed: '25' }));
     expect(progress.text()).toBe('50 of 200 runs  25/s  6s left  leader-crash seed 25');
     for (const file of ['a', 'b', 'a']) progress.addFailure(file);
     expect(progress.text()).toContain('  2 failures  ');
@@ -202,7 +202,7 @@ describe('progress', () => {
     progress.startRun('chat seed 1');
     nowMs = 6_000;
     progress.endRun('chat seed 1');
-    progress.addRun(resultWith({ scenario: 'chat' }));
+    progress.addResult(resultWith({ scenario: 'chat' }));
     progress.startRun('chat seed 2');
     nowMs += 17_000;
     expect(progress.text()).toMatch(/ left {2}chat seed 1$/);
@@ -217,7 +217,7 @@ describe('progress', () => {
     let nowMs = 0;
     const progress = new ExplorationProgress({ seeds: undefined, forMs: 30_000 }, 2, () => nowMs);
     nowMs = 10_000;
-    progress.addRun(resultWith());
+    progress.addResult(resultWith());
     expect(progress.text()).toBe('1 run  10.0s per run  20s left  leader-crash seed 1');
   });
 

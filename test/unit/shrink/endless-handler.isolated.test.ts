@@ -44,7 +44,7 @@ limits: { handler: 1500ms }
   expect(limitsMs.splice(0).filter((ms) => ms > 400)).toEqual([1_500]);
 
   // To explain it takes one such run, and then as little patience.
-  expect(small && explain(prepared, small)).toMatchObject({ isShrunk: false });
+  expect(small && explain(prepared, small)).toMatchObject({ wasShrunkFirst: false });
   expect(limitsMs.filter((ms) => ms > 1_000)).toEqual([1_500]);
   expect(limitsMs.length).toBeLessThan(20);
 });

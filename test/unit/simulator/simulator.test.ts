@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host } from '../../../src/contract/index.ts';
 import { Decisions, scheduleOfSeed } from '../../../src/random/index.ts';
-import { latencyDistribution, retryIfStarved } from '../../../src/simulator/index.ts';
+import { latencyDistribution, retryOnSpuriousTimeout } from '../../../src/simulator/index.ts';
 import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 type Log = string[];
@@ -338,7 +338,7 @@ describe('contractViolations', () => {
       return { receive: () => undefined };
     };
     const limits = { events: 1000, virtualUs: 1_000_000, handlerMs: 50 };
-    const { end, notes } = retryIfStarved(() => {
+    const { end, notes } = retryOnSpuriousTimeout(() => {
       const { simulator, notes } = testSimulator([sender, spinner], { limits });
       return { end: simulator.run(), notes };
     });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Membership, wrap } from '../../../src/workload/choices.ts';
+import { Membership, wrapOneBased } from '../../../src/workload/choices.ts';
 
 describe('requested membership', () => {
   const five = [11, 12, 13, 14, 15];
@@ -25,6 +25,6 @@ describe('requested membership', () => {
   });
 
   it('wraps numbers around', () => {
-    expect([-1, 0, 1, 5, 6, 11].map((number) => wrap(number, 5))).toEqual([4, 5, 1, 5, 1, 1]);
+    expect([-1, 0, 1, 5, 6, 11].map((number) => wrapOneBased(number, 5))).toEqual([4, 5, 1, 5, 1, 1]);
   });
 });

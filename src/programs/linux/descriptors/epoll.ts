@@ -7,7 +7,7 @@ import type { Blocking } from '../kernel/wait.ts';
 import { deadlineAfter } from '../time/time-values.ts';
 import { epollEvent } from '../x86-64.ts';
 import { O_CLOEXEC, O_RDWR, OpenDescription, POLLIN } from './description.ts';
-import { awaitReadiness, deadlineOfMs, reportedEvents, withOptionalMask } from './readiness.ts';
+import { awaitReadiness, deadlineOfMs, reportedEvents, withOptionalSignalMask } from './readiness.ts';
 import { descriptorsOf } from './table.ts';
 
 const EPOLL_CTL_ADD = 1;
@@ -23,9 +23,9 @@ export const epollCalls: CallTable = {
   epoll_create1: (call) => create(call, call.int(0)),
   epoll_ctl: control,
   epoll_wait: (call) => wait(call, deadlineOfMs(call, 3)),
-  epoll_pwait: (call) => withOptionalMask(call, call.pointer(4), call.long(5), wait(call, deadlineOfMs(call, 3))),
+  epoll_pwait: (call) => withOptionalSignalMask(call, call.pointer(4), call.long(5), wait(call, deadlineOfMs(call, 3))),
   epoll_pwait2: (call) =>
-    withOptionalMask(call, call.pointer(4), call.long(5), wait(call, deadlineAfter(call, call.pointer(3)))),
+    withOptionalSignalMask(call, call.pointer(4), call.long(5), wait(call, deadlineAfter(call, call.pointer(3)))),
 };
 
 /** epoll_create(2) */

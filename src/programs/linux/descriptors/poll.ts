@@ -6,7 +6,7 @@ import { alignUp, array, type Codec, i32, i64, struct, timespec, timeval, u16 } 
 import type { Blocking } from '../kernel/wait.ts';
 import { deadlineAfter, toTimespec, toTimeval } from '../time/time-values.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
-import { awaitReadiness, deadlineOfMs, reportedEvents, withOptionalMask } from './readiness.ts';
+import { awaitReadiness, deadlineOfMs, reportedEvents, withOptionalSignalMask } from './readiness.ts';
 import { descriptorsOf } from './table.ts';
 
 const POLLPRI = 0x2;
@@ -39,7 +39,7 @@ function* poll(call: Call, deadlineNs: number | undefined): Blocking<Result> {
 /** ppoll(2) */
 function* ppoll(call: Call): Blocking<Result> {
   const deadlineNs = deadlineAfter(call, call.pointer(2));
-  const result = yield* withOptionalMask(call, call.pointer(3), call.long(4), poll(call, deadlineNs));
+  const result = yield* withOptionalSignalMask(call, call.pointer(3), call.long(4), poll(call, deadlineNs));
   if (deadlineNs !== undefined) call.memory.set(call.pointer(2), timespec, toTimespec(leftNs(call, deadlineNs)));
   return result;
 }
@@ -59,7 +59,7 @@ function* select(call: Call): Blocking<Result> {
 function* pselect6(call: Call): Blocking<Result> {
   const deadlineNs = deadlineAfter(call, call.pointer(4));
   const [mask = 0, maskBytes = 0] = call.pointer(5) === 0 ? [] : call.memory.get(call.pointer(5), array(i64, 2));
-  const result = yield* withOptionalMask(call, mask, maskBytes, selectUntil(call, deadlineNs));
+  const result = yield* withOptionalSignalMask(call, mask, maskBytes, selectUntil(call, deadlineNs));
   if (deadlineNs !== undefined) call.memory.set(call.pointer(4), timespec, toTimespec(leftNs(call, deadlineNs)));
   return result;
 }

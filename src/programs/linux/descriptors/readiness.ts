@@ -20,7 +20,7 @@ export function deadlineOfMs(call: Call, index: number): number | undefined {
 }
 
 /** Waits with the signal mask at `address`, unless that is null. */
-export function withOptionalMask(
+export function withOptionalSignalMask(
   call: Call,
   address: number,
   sizeBytes: number,
@@ -36,9 +36,9 @@ export function* awaitReadiness(
   deadlineNs: number | undefined,
   countReady: () => number,
 ): Blocking<Result> {
-  const queues = descriptions.map((description) => description.retain().changes);
+  const waitQueues = descriptions.map((description) => description.retain().changes);
   try {
-    for (let wakeup: Wakeup = 'woken'; ; wakeup = yield { queues, deadlineNs, interruption: 'eintr' }) {
+    for (let wakeup: Wakeup = 'woken'; ; wakeup = yield { queues: waitQueues, deadlineNs, interruption: 'eintr' }) {
       const count = countReady();
       if (count > 0) return count;
       if (wakeup === 'signal') return -errno.EINTR;

@@ -28,6 +28,7 @@ const memoryName = 'tutti-page-cache';
 const memoryBytes = 2 ** 52;
 
 export const mappingCalls: CallTable = {
+  // The real kernel handles anonymous mappings by itself.
   mmap: { argument: 3, bits: MAP_ANONYMOUS, handler: mmap },
   msync,
 };
@@ -129,7 +130,7 @@ function withRealFile(call: Call, path: string, use: (descriptor: number) => Res
 function* msync(call: Call): Blocking<Result> {
   const { kernel, thread } = call;
   const [address, length, flags] = [call.pointer(0), call.long(1), call.int(2)];
-  const checked = call.passThrough();
+  const checked = call.runInRealKernel();
   if (checked < 0 || !(flags & MS_SYNC)) return checked;
   for (const node of kernel.get(PageCache).sharedFiles(thread, address, address + length)) {
     const file = kernel.machine.inodes.open(node, O_RDONLY);

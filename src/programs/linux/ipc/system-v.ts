@@ -53,7 +53,7 @@ export class SystemV implements Subsystem {
  * `endless` is the kind of violation for any exceeded limit.
  */
 function shmget(call: Call): Result {
-  const id = call.passThrough();
+  const id = call.runInRealKernel();
   const info = Buffer.alloc(shmInfo.size);
   call.inject('shmctl', 0, SHM_INFO, info);
   if (shmInfo.decode(info).residentPages * pageBytes <= maxMemoryMb * 2 ** 20) return id;
@@ -63,7 +63,7 @@ function shmget(call: Call): Result {
 /** shmctl(2), semctl(2) and msgctl(2). The buffer follows the command. */
 function control(commandIndex: number, times: { offset: number; size: number }): Handler {
   return (call) => {
-    const result = call.passThrough();
+    const result = call.runInRealKernel();
     if (result === 0 && call.int(commandIndex) === IPC_STAT) {
       call.memory.write(call.pointer(commandIndex + 1) + times.offset, Buffer.alloc(times.size));
     }

@@ -41,7 +41,7 @@ export interface Call {
   /** The string that an argument points to. */
   string(index: number): string;
   /** Runs this call in the real kernel. It must not block. */
-  passThrough(): Result;
+  runInRealKernel(): Result;
   /** Runs another call in the real kernel, on this thread. It must not block. */
   inject(name: string, ...args: readonly Argument[]): Result;
 }

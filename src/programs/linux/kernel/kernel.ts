@@ -48,7 +48,7 @@ export interface Subsystem {
    */
   onResume?(thread: Thread, isRestartable: boolean): void;
   /** An instruction has raised a signal, such as SIGSEGV. The real signal is discarded. */
-  onFault?(thread: Thread, signal: number, siginfo: Buffer): void;
+  onCpuFault?(thread: Thread, signal: number, siginfo: Buffer): void;
 }
 
 export type ExitStatus = { readonly code: number } | { readonly signal: number };

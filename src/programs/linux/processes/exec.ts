@@ -6,7 +6,7 @@ import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';
 import { auxvRandomBytes, prepareProgram } from '../tracer/new-program.ts';
-import { processorEnvironment } from '../x86-64.ts';
+import { noHardwareRandomEnv } from '../x86-64.ts';
 import { ProcessTable } from './process-table.ts';
 
 const AT_EMPTY_PATH = 0x1000;
@@ -29,7 +29,7 @@ export const execCalls: CallTable = {
 export function startProgram(call: Call): Result {
   const { file, args, env } = call.kernel.image;
   // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.
-  const variables = Object.entries({ TZ: 'UTC', ...processorEnvironment, ...env }).map(
+  const variables = Object.entries({ TZ: 'UTC', ...noHardwareRandomEnv, ...env }).map(
     ([name, value]) => `${name}=${value}`,
   );
   const failure = (cause: string | undefined) =>

@@ -24,7 +24,7 @@ const PR_SET_THP_DISABLE = 41;
 
 const timerSlackNs = 50_000;
 
-const passThrough: Handler = (call) => call.passThrough();
+const runInRealKernel: Handler = (call) => call.runInRealKernel();
 const relations = (call: Call) => call.kernel.get(ProcessTree).of(call.process);
 
 const options: Readonly<Record<number, Handler>> = {
@@ -44,14 +44,14 @@ const options: Readonly<Record<number, Handler>> = {
   [PR_GET_DUMPABLE]: () => 1,
   [PR_SET_TIMERSLACK]: () => 0,
   [PR_GET_TIMERSLACK]: () => timerSlackNs,
-  [PR_SET_KEEPCAPS]: passThrough,
-  [PR_GET_KEEPCAPS]: passThrough,
-  [PR_SET_NAME]: passThrough,
-  [PR_GET_NAME]: passThrough,
-  [PR_CAPBSET_READ]: passThrough,
-  [PR_SET_NO_NEW_PRIVS]: passThrough,
-  [PR_GET_NO_NEW_PRIVS]: passThrough,
-  [PR_SET_THP_DISABLE]: passThrough,
+  [PR_SET_KEEPCAPS]: runInRealKernel,
+  [PR_GET_KEEPCAPS]: runInRealKernel,
+  [PR_SET_NAME]: runInRealKernel,
+  [PR_GET_NAME]: runInRealKernel,
+  [PR_CAPBSET_READ]: runInRealKernel,
+  [PR_SET_NO_NEW_PRIVS]: runInRealKernel,
+  [PR_GET_NO_NEW_PRIVS]: runInRealKernel,
+  [PR_SET_THP_DISABLE]: runInRealKernel,
 };
 
 export const prctlCalls: CallTable = { prctl: (call) => options[call.int(0)]?.(call) ?? -errno.EINVAL };

@@ -13,6 +13,7 @@ const maxSliceExponent = 8;
 export class Scheduler implements Subsystem {
   readonly #context: TaskContext;
   readonly #random: () => number;
+  /** A task is the scheduling state of one thread. */
   readonly #tasks = new Map<Thread, Task>();
   #current: Task | undefined;
   #sliceLeft = 0;

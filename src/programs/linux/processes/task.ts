@@ -78,7 +78,7 @@ export class Task {
     const stop = thread.tracee.run();
     if (stop === stops.seccomp) this.handle();
     else if (stop !== SIGSEGV || !this.#emulateTscRead())
-      hooks.each((hook) => hook.onFault?.(thread, stop, thread.tracee.siginfo));
+      hooks.each((hook) => hook.onCpuFault?.(thread, stop, thread.tracee.siginfo));
   }
 
   #handlerOf(name: string): Handler {

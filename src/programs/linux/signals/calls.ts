@@ -42,7 +42,7 @@ function changeAction(call: Call): Result {
   if (call.pointer(1) !== 0) {
     if (maskHas(unblockable, signal)) return -errno.EINVAL;
     const action = call.memory.get(call.pointer(1), sigaction);
-    if (action.handler > SIG_IGN) call.passThrough();
+    if (action.handler > SIG_IGN) call.runInRealKernel();
     signals.setAction(signal, action);
   }
   if (call.pointer(2) !== 0) call.memory.set(call.pointer(2), sigaction, previous);
@@ -65,7 +65,7 @@ function changeMask(call: Call): Result {
 /** sigreturn(2). The real kernel takes the mask from the frame, where the handler may have changed it. */
 function sigreturn(call: Call): Result {
   const { thread } = call;
-  const result = call.passThrough();
+  const result = call.runInRealKernel();
   const mask = thread.tracee.signalMask;
   if (mask !== 0n) thread.tracee.signalMask = 0n;
   signalsOf(call.process).setMask(thread, mask);

@@ -77,6 +77,7 @@ class SignalReader extends OpenDescription {
 function recordOf(info: Buffer): Buffer {
   const { signal, code, pid, uid, value } = siginfo.decode(info);
   const integer = Number(BigInt.asIntN(32, value));
+  // `siginfo_t` is a union: a timer's id and overrun count take the place of `pid` and `uid`.
   const source = code === SI_TIMER ? { timerId: pid, overrun: uid } : { pid, uid };
   const payload = signal === SIGCHLD && code > 0 ? { status: integer } : { integer, value };
   return encode(signalfdSiginfo, { signal, code, ...source, ...payload });

@@ -55,7 +55,7 @@ export class Signals implements Subsystem {
   }
 
   /** A signal from a CPU fault can be neither blocked nor ignored. */
-  onFault(thread: Thread, signal: number, info: Buffer): void {
+  onCpuFault(thread: Thread, signal: number, info: Buffer): void {
     const signals = this.of(thread.process);
     if (signals.catches(signal) && !maskHas(signals.mask(thread), signal)) signals.enterHandler(thread, signal, info);
     else this.#kernel.terminate(thread.process, { signal });

@@ -111,6 +111,10 @@ export class UdpSocket extends Socket {
     this.#ports.bound.delete(this);
   }
 
+  get #machineAddress(): string {
+    return this.#kernel.image.address;
+  }
+
   get #local(): InetAddress {
     return this.#ports.bound.get(this) ?? { address: this.family === AF_INET ? '0.0.0.0' : '::', port: 0 };
   }
@@ -141,12 +145,12 @@ export class UdpSocket extends Socket {
   }
 
   #sourceFor(to: InetAddress): InetAddress {
-    const address = isLoopback(to.address) ? loopbackFor(to.address) : this.#kernel.image.address;
+    const address = isLoopback(to.address) ? loopbackFor(to.address) : this.#machineAddress;
     return isWildcard(this.#local.address) ? { ...this.#local, address } : this.#local;
   }
 
   #isOwn(address: string): boolean {
-    return isLoopback(address) || address === this.#kernel.image.address;
+    return isLoopback(address) || address === this.#machineAddress;
   }
 
   /** An IPv6 socket takes IPv4 names too. */

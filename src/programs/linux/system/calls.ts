@@ -105,7 +105,7 @@ function getrandom(call: Call): Result {
 
 /** mincore(2). Every mapped page counts as resident. */
 function mincore(call: Call): Result {
-  const result = call.passThrough();
+  const result = call.runInRealKernel();
   if (result === 0) call.memory.write(call.pointer(2), Buffer.alloc(Math.ceil(call.long(1) / pageBytes), 1));
   return result;
 }

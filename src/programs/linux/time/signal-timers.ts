@@ -48,6 +48,7 @@ class PosixTimer {
       const isPending = signalsOf(process).isPending(this.#info);
       if (!isPending) this.#previousOverrun = this.#overrun;
       this.#overrun = isPending ? this.#overrun + count : count - 1;
+      // `siginfo_t` is a union: a timer's id and overrun count take the place of `pid` and `uid`.
       siginfo.encodeInto(this.#info, 0, { signal, code: SI_TIMER, pid: id, uid: this.#overrun, value });
       if (!isPending && notify !== SIGEV_NONE) signalsOf(process).send(this.#info, thread);
     });

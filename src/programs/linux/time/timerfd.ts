@@ -19,6 +19,7 @@ export const timerfdCalls: CallTable = {
 function create(call: Call): Result {
   const kind = clockKind(call.int(0));
   const flags = call.int(1);
+  // `processor` stands for the CPU-time clocks.
   if (kind === 'processor' || flags & ~(O_CLOEXEC | O_NONBLOCK)) fail('EINVAL');
   return descriptorsOf(call.process).add(new TimerFile(call.kernel, kind, flags), flags);
 }
@@ -37,7 +38,7 @@ class TimerFile extends OpenDescription {
     super(O_RDWR | flags);
     this.timer = new IntervalTimer(kernel, clock, (count) => {
       this.#expirations += count;
-      // Linux restarts a periodic timer only at the next read, so later expirations are no edges.
+      // Linux restarts a periodic timer only at the next read, so later expirations do not trigger `EPOLLET`.
       if (this.#expirations === count) this.notify(POLLIN);
     });
   }

@@ -10,6 +10,7 @@ export function systemMountOptions(binaries: readonly string[]): readonly string
   );
 }
 
+/** Adds the user's project (`sourceRoot`) to the system's folders. */
 export function sandboxMounts({ binaries, sourceRoot, mountPoint }: ProcessImage): readonly string[] {
   return [...systemMountOptions(binaries), '--ro-bind', sourceRoot, mountPoint];
 }

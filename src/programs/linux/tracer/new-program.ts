@@ -42,7 +42,7 @@ let vdsoPatches: readonly Patch[] | undefined;
  */
 export function prepareProgram(tracee: Tracee, randomBytes: Buffer): void {
   const { memory } = tracee;
-  // This file can write to read-only pages.
+  // Writes through `/proc` also reach read-only pages.
   const file = openSync(`/proc/${tracee.realTid}/mem`, 'r+');
   const patch = (address: number, bytes: Buffer) => writeSync(file, bytes, 0, bytes.length, address);
   try {

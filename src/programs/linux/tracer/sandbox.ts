@@ -26,9 +26,10 @@ export class SandboxError extends Error {
 interface SandboxOptions {
   /** Options of bwrap(1). */
   readonly mounts: readonly string[];
+  /** A BPF program for seccomp(2). */
   readonly filter: Buffer;
   /** The periodic timer on CPU time, which detects endless loops, has stopped a thread. */
-  onTick(): void;
+  onWatchdogTick(): void;
 }
 
 const stub = '/usr/bin/env';
@@ -47,6 +48,7 @@ const SIG_IGN = 1;
 export const stackBytes = 8 * 2 ** 20;
 
 export class Sandbox {
+  /** Memory that the tracer shares with all processes. */
   readonly pages = SharedPages.take();
   #group: TracedGroup | undefined;
   #initId: number | undefined;
@@ -58,7 +60,8 @@ export class Sandbox {
   /** Returns process 2, which is ready for execve(2). Call `kill` also after an error. */
   start(options: SandboxOptions): Tracee {
     const group = this.#launch(options);
-    const init = new Tracee({ group, pages: this.pages, onTick: options.onTick }, this.#initId!, this.#initId!);
+    const context = { group, pages: this.pages, onWatchdogTick: options.onWatchdogTick };
+    const init = new Tracee(context, this.#initId!, this.#initId!);
     // Maps the shared pages, which injected calls need, and zeroes the bytes of `AT_RANDOM`.
     prepareProgram(init, Buffer.alloc(auxvRandomBytes));
     const call: Tracee['inject'] = (name, ...args) => {

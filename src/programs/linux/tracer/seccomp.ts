@@ -62,7 +62,7 @@ export function compileFilter(table: CallTable): Buffer {
     encode(sockFilter, { code: BPF_JEQ, operand: AUDIT_ARCH, skipIfTrue: 1 }),
     end(SECCOMP_RET_TRAP),
     load(data.instructionLow),
-    when(BPF_JEQ, injection.calling, load(data.instructionHigh), when(BPF_JEQ, 0, rulesOf(uncheckedCalls))),
+    when(BPF_JEQ, injection.duringCall, load(data.instructionHigh), when(BPF_JEQ, 0, rulesOf(uncheckedCalls))),
     rulesOf(table),
   ]);
 }

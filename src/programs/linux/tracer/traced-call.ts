@@ -53,8 +53,8 @@ export class TracedCall implements Call {
     return this.#strings[index];
   }
 
-  passThrough(): Result {
-    return this.thread.tracee.passThrough();
+  runInRealKernel(): Result {
+    return this.thread.tracee.runInRealKernel();
   }
 
   inject(name: string, ...args: readonly Argument[]): Result {

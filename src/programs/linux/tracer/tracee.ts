@@ -18,9 +18,10 @@ import type { SharedPages } from './shared-pages.ts';
 /** The threads of a sandbox share these. */
 export interface TraceContext {
   readonly group: TracedGroup;
+  /** Memory that the tracer also maps. It holds the arguments of injected calls. */
   readonly pages: SharedPages;
   /** The watchdog's periodic timer, which detects endless loops, has stopped a thread. */
-  onTick(): void;
+  onWatchdogTick(): void;
 }
 
 const siginfoBytes = 128;
@@ -47,7 +48,7 @@ export class Tracee {
   /** Whether the real thread is still stopped at the entry of that call. */
   #isAtCall = false;
   #childId = 0;
-  #processor: number | undefined;
+  #pinnedCpu: number | undefined;
 
   /** The thread must be stopped. */
   constructor(context: TraceContext, realTid: number, realPid: number) {
@@ -94,7 +95,7 @@ export class Tracee {
   }
 
   /** Runs the program's current system call in the real kernel. */
-  passThrough(): number {
+  runInRealKernel(): number {
     if (!this.#isAtCall) return this.callAt(injection.start, this.callNumber, []);
     this.#resume(PTRACE.SYSCALL);
     this.#loadRegisters();
@@ -212,14 +213,14 @@ export class Tracee {
   /** The program does not notice the watchdog's stops. */
   #resume(type: number, signal = 0): number {
     let stop = this.#resumeOnce(type, signal);
-    for (; stop === SIGSTOP; stop = this.#resumeOnce(type, 0)) this.#context.onTick();
+    for (; stop === SIGSTOP; stop = this.#resumeOnce(type, 0)) this.#context.onWatchdogTick();
     if (stop === stops.gone) throw killedFromOutside();
     return stop;
   }
 
   #resumeOnce(type: number, signal: number): number {
     this.#isAtCall = false;
-    this.#processor = pinToTracerCpu(this.realTid, this.#processor);
+    this.#pinnedCpu = pinToTracerCpu(this.realTid, this.#pinnedCpu);
     request(type, this.realTid, 0, signal);
     return this.#context.group.awaitStop(this.realTid);
   }

@@ -34,6 +34,7 @@ export class UsageMeter implements Subsystem {
   onThreadExit(thread: Thread): void {
     const { realTid } = thread.tracee;
     this.#threads.delete(thread);
+    // The id is 0 if the real thread is already gone.
     if (realTid !== 0)
       this.#processorMs += Number.parseInt(readFileSync(`/proc/${realTid}/schedstat`, 'latin1'), 10) / 1e6;
   }

@@ -20,7 +20,7 @@ const CLOCK_PROCESS_CPUTIME_ID = 2;
 const sigevent = struct({ value: i64, signal: i32, rest: chars(52) });
 const tracerClock = processorClock();
 
-/** fork(2) and execve(2) both remove the timer. */
+/** Makes the thread itself call timer_create(2). fork(2) and execve(2) both remove the timer. */
 export function startWatchdogTimer(thread: Tracee): void {
   const timer = Buffer.alloc(i32.size);
   const period = { nanoseconds: tickMs * 1e6 };

@@ -1,7 +1,8 @@
 /**
  * The file system of a running machine: its system calls, and the open files of its process. Directories and inodes are
  * always in the cache, so lookups take no time and never fail. Left out: permissions and access times. A call returns a
- * `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it.
+ * `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it. The caller gets an `Answer`: the
+ * result, or a `pending` id under which the result follows.
  */
 import { posix } from 'node:path';
 import type { SimDisk } from '../../../simulator/disk/disk.ts';
@@ -30,6 +31,7 @@ interface FileSystemOptions extends DiskImage {
 }
 
 export class FileSystem {
+  /** The machine's inodes, layered over the user's read-only project folder. */
   readonly #overlay: Overlay;
   readonly #changes: ChangeNotifier;
   readonly #directories: DirectoryCalls;

@@ -18,8 +18,10 @@ export class OpenFile {
   readonly node: Inode;
   position = 0;
   flags: number;
+  /** The file system. As in OverlayFS, a file is copied up to the simulated disk at its first change. */
   readonly #overlay: Overlay;
   readonly #changes: ChangeNotifier;
+  /** How many of the file's failed syncs this description has reported to the program, or was opened after. */
   #reportedFailures: number;
 
   constructor(node: Inode, flags: number, overlay: Overlay, changes: ChangeNotifier) {
@@ -64,7 +66,7 @@ export class OpenFile {
       if (offset === undefined) this.position = from + bytes.length;
       return bytes.length;
     });
-    work.details = [start(), bytes];
+    work.tracedArguments = [start(), bytes];
     if (this.flags & O_DSYNC) work.next = (written) => this.#syncContent(content, written);
     return work;
   }

@@ -1,7 +1,7 @@
 /**
  * The tree of inodes on a machine's disk, across all its boots. As in OverlayFS, the user's project folder is a
  * read-only lower layer: a file is copied up to the simulated disk at its first change, and its old bytes are durable
- * there.
+ * there. The `source` of an inode is its original in the lower layer.
  */
 import {
   closeSync,
@@ -150,7 +150,7 @@ export class Overlay implements Volume {
     return file.lowerBytes;
   }
 
-  /** Reads from the page cache. A loader reads only the header of a library, so large real files are read in parts. */
+  /** Reads from the page cache. ld.so reads only the header of a library, so large real files are read in parts. */
   read(file: Inode, offset: number, length: number): Uint8Array {
     this.mappings.collectMappedWrites(file, offset, length);
     if (file.content !== undefined) return file.content.read(offset, length);

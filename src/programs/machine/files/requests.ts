@@ -11,8 +11,8 @@ export class DiskWork<Value> {
   readonly kind: OperationKind;
   readonly paths: readonly string[];
   readonly effect: (operationId: string) => Value | Failure;
-  /** More arguments for the digest and the trace. */
-  details: readonly unknown[] = [];
+  /** More arguments for the trace, and for the hash of the run's events. */
+  tracedArguments: readonly unknown[] = [];
   /** Applies an I/O error. The disk chooses `variant`: with 2, a failed sync also evicts the dirty pages. */
   fail: (variant: 1 | 2) => void = () => undefined;
   /** More work before the call returns. */
@@ -75,8 +75,8 @@ export class DiskDispatcher {
       kind: work.kind,
       // The operation's id is built from this: `log-#`, or `old>new` for a rename.
       fileClass: names.map(fileClassOf).join('>'),
-      inputs: [...names, ...work.details],
-      emptyValue: { errno: 'EIO' },
+      inputs: [...names, ...work.tracedArguments],
+      valueOnError: { errno: 'EIO' },
       effect: (operationId) =>
         this.#resultOf(this.#cancelled.has(pending) ? { errno: 'EINTR' } : work.effect(operationId)),
       fail: work.fail,

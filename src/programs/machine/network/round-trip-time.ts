@@ -5,7 +5,7 @@ export class RoundTripTime {
   readonly #nowUs: () => number;
   #smoothedUs: number | undefined;
   #variationUs = 0;
-  #timed: { readonly end: number; readonly sentUs: number } | undefined;
+  #timed: { readonly endSequence: number; readonly sentUs: number } | undefined;
 
   constructor(nowUs: () => number) {
     this.#nowUs = nowUs;
@@ -17,8 +17,8 @@ export class RoundTripTime {
     return Math.min(rtoUs.max, baseUs * 2 ** backoffs);
   }
 
-  sent(end: number): void {
-    this.#timed ??= { end, sentUs: this.#nowUs() };
+  sent(endSequence: number): void {
+    this.#timed ??= { endSequence, sentUs: this.#nowUs() };
   }
 
   /** Karn's algorithm: the acknowledgement of a retransmitted segment is no sample. */
@@ -26,8 +26,8 @@ export class RoundTripTime {
     this.#timed = undefined;
   }
 
-  acknowledged(end: number): void {
-    if (this.#timed === undefined || end < this.#timed.end) return;
+  acknowledged(endSequence: number): void {
+    if (this.#timed === undefined || endSequence < this.#timed.endSequence) return;
     const sampleUs = this.#nowUs() - this.#timed.sentUs;
     const beforeUs = this.#smoothedUs;
     this.#timed = undefined;

@@ -15,7 +15,7 @@ export class Socket {
   readonly handshakes = new Set<Socket>();
   readonly acceptQueue: Socket[] = [];
   /** Whether the process gets an event when the socket is ready. */
-  readonly awaits = { readable: true, writable: false };
+  readonly notifyWhen = { readable: true, writable: false };
   /** `status.progress` at the last `takeEvents`. It grows with each arrival, so a change is an epoll edge. */
   #progress = 0;
 
@@ -41,13 +41,13 @@ export class Socket {
   takeEvents(): readonly SocketEvent[] {
     const { isReadable, isWritable, progress } = this.status;
     if (this.options.reportsEdges) {
-      this.awaits.readable ||= progress !== this.#progress;
-      this.awaits.writable ||= !isWritable;
+      this.notifyWhen.readable ||= progress !== this.#progress;
+      this.notifyWhen.writable ||= !isWritable;
       this.#progress = progress;
     }
     const isReady = { writable: isWritable, readable: isReadable };
-    const due = (['writable', 'readable'] as const).filter((each) => this.awaits[each] && isReady[each]);
-    for (const readiness of due) this.awaits[readiness] = false;
+    const due = (['writable', 'readable'] as const).filter((each) => this.notifyWhen[each] && isReady[each]);
+    for (const readiness of due) this.notifyWhen[readiness] = false;
     return due.map((readiness) => ({ type: 'socket', socket: this.id, readiness }));
   }
 }

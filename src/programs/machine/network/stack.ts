@@ -75,7 +75,7 @@ export class NetworkStack {
 
   receive(from: NodeId, packet: Packet): void {
     if (packet.kind === 'syn-ack') this.#options.hosts.recordSuccessfulConnect(this.#options.host.id);
-    // A `silent` link drops packets without any error. One that is `down` resets connections.
+    // `link` is this machine's connection to the network. If `silent` it drops packets, if `down` it sends resets.
     if (this.#table.link === 'silent' || this.#table.deliver(packet) || packet.kind === 'rst') return;
     if (packet.kind !== 'syn' || !this.#acceptSyn(from, packet)) this.#options.host.send(from, resetFor(packet));
   }
@@ -154,7 +154,7 @@ export class NetworkStack {
 
   #accept(listener: Socket): SocketId | Failure {
     if (!listener.isListening) return { errno: 'EINVAL' };
-    listener.awaits.readable = true;
+    listener.notifyWhen.readable = true;
     const socket = listener.acceptQueue.shift();
     if (socket === undefined) return { errno: 'EAGAIN' };
     this.#options.diagnostics.hasUsedNetwork = true;
@@ -195,7 +195,7 @@ export class NetworkStack {
     this.#options.diagnostics.hasUsedNetwork = true;
     connection.setOptions(socket.options);
     socket.connection = connection;
-    socket.awaits.writable = true;
+    socket.notifyWhen.writable = true;
     this.#table.watch(connection, () => this.#notify(socket));
     return undefined;
   }
@@ -234,17 +234,17 @@ export class NetworkStack {
     return isWildcard(local.address) ? { address, port: local.port } : local;
   }
 
-  #read({ connection, awaits }: Socket, maxBytes: number): Uint8Array | Failure {
+  #read({ connection, notifyWhen }: Socket, maxBytes: number): Uint8Array | Failure {
     if (connection === undefined) return { errno: 'ENOTCONN' };
     const result = connection.read(maxBytes);
-    awaits.readable = isFailure(result) ? result.errno === 'EAGAIN' : result.length > 0 || maxBytes === 0;
+    notifyWhen.readable = isFailure(result) ? result.errno === 'EAGAIN' : result.length > 0 || maxBytes === 0;
     return result;
   }
 
-  #write({ connection, awaits, family }: Socket, bytes: Uint8Array): number | Failure {
+  #write({ connection, notifyWhen, family }: Socket, bytes: Uint8Array): number | Failure {
     if (connection === undefined) return { errno: 'EPIPE' };
     const result = connection.write(bytes);
-    awaits.writable ||= isFailure(result) ? result.errno === 'EAGAIN' : result < bytes.length;
+    notifyWhen.writable ||= isFailure(result) ? result.errno === 'EAGAIN' : result < bytes.length;
     if (family !== 'unix') return result;
     // A Unix socket knows at once that its peer has closed. TCP learns it from the RST, and fails the next write.
     this.#table.changed(connection);

@@ -44,7 +44,7 @@ export class TcpConnection {
   readonly #roundTrip: RoundTripTime;
   #options: SocketOptions = {};
   #syn: Syn | undefined;
-  /** Replaces the server's initial sequence number. A segment with another epoch gets a reset. */
+  /** Stands in for the server's initial sequence number. A segment with another epoch gets a reset. */
   #epoch = 0;
   #errno: string | undefined;
   #isAckPending = false;
@@ -199,6 +199,7 @@ export class TcpConnection {
     else this.#retry();
   }
 
+  /** The time until `TCP_USER_TIMEOUT` ends the connection. */
   get #userTimeLeftUs(): number {
     return Math.max(0, this.#stalledSinceUs + (this.#options.userTimeoutUs || Infinity) - this.#environment.nowUs());
   }

@@ -116,6 +116,7 @@ export class ModuleService implements ModuleCalls {
   /** Keeps V8's code cache of the bundle: tutti's own code, which runs in the thread of each process. */
   readonly saveBundleCode = saveBundleCode;
 
+  /** `file` is a path of the simulated machine, which sees the real directory `sourceRoot` at `mountPoint`. */
   #tsconfigOf(file: string): TsConfigResult | null {
     const { sourceRoot, mountPoint } = this.#image;
     if (!file.startsWith(`${mountPoint}/`)) return null;

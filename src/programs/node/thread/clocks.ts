@@ -2,13 +2,13 @@
 import { primordials } from './builtins.ts';
 import { countClockRead } from './event-loop.ts';
 import { binding, type Internal, internal, replace, whenLoaded } from './system.ts';
-import { monotonicUs, spend, startUs, wallUs } from './time.ts';
+import { monotonicUs, spendTime, startUs, wallUs } from './time.ts';
 
 const readUs = 1;
 
 function readMonotonicUs(): number {
   countClockRead();
-  spend(readUs);
+  spendTime(readUs);
   return monotonicUs();
 }
 

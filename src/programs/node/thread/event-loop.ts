@@ -1,14 +1,14 @@
 /**
  * libuv's event loop on virtual time, under Node's own timers: timers, poll, check, close (docs.libuv.org, "Design
  * overview"). A turn is one iteration, and it is busy if it does not wait. It runs within one callback of the real
- * loop, so no real I/O callback can run in between. Events from the simulator wait in the `inbox`. `spend` lets virtual
- * time pass, and `block` waits for an event or a deadline.
+ * loop, so no real I/O callback can run in between. Events from the simulator wait in the `inbox`. `spendTime` lets
+ * virtual time pass, and `block` waits for an event or a deadline.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { MachineEvent } from '../../machine/guest.ts';
 import { memoryMb } from '../channel.ts';
 import { binding, errorOf, exit, internal, replace, system, systemNoReply } from './system.ts';
-import { block, inbox, monotonicUs, spend, startUs } from './time.ts';
+import { block, inbox, monotonicUs, spendTime, startUs } from './time.ts';
 
 type Task = () => void;
 
@@ -68,7 +68,7 @@ export function keepAlive(handle: object, isAlive: boolean): void {
 export const activeHandles = (): object[] => [...referenced];
 
 /** Binds a callback to the current asynchronous context, for `AsyncLocalStorage` and hooks. Call the result once. */
-export function withContext<Args extends unknown[]>(
+export function withAsyncContext<Args extends unknown[]>(
   callback: (...args: Args) => void,
   type = 'TASK',
 ): (...args: Args) => void {
@@ -83,7 +83,7 @@ export function withContext<Args extends unknown[]>(
 export function queueTask(task: Task, delayUs = 0): void {
   const dueUs = monotonicUs() + delayUs;
   const index = pending.findLastIndex((other) => other.dueUs <= dueUs) + 1;
-  pending.splice(index, 0, { dueUs, task: withContext(task) });
+  pending.splice(index, 0, { dueUs, task: withAsyncContext(task) });
 }
 
 /** Like `queueTask`, after a random delay (derived from `name`): thread pool work completes in any order. */
@@ -94,7 +94,7 @@ export function queueWork(name: string, task: Task, extraUs = 0): void {
 
 /** Like `queueTask`, in the close phase. */
 export function queueClose(task: Task): void {
-  closing.push(withContext(task));
+  closing.push(withAsyncContext(task));
 }
 
 /**
@@ -187,7 +187,7 @@ function poll(): void {
       `runs ${maxBusyTurns} turns of its event loop without waiting; look for a loop of setImmediate`,
     );
   }
-  if (isBusy) spend(Math.ceil(busyTurnCount / turnsPerSlowdown));
+  if (isBusy) spendTime(Math.ceil(busyTurnCount / turnsPerSlowdown));
   else {
     reportTimerDurations();
     block(dueUs);
@@ -197,7 +197,7 @@ function poll(): void {
   // A synchronous call within a listener may take events from the inbox, or add some.
   for (let left = inbox.length; left > 0 && inbox.length > 0; left--) {
     const event = inbox.shift()!;
-    runTask(withContext(() => listeners.get(event.type)?.(event as never)));
+    runTask(withAsyncContext(() => listeners.get(event.type)?.(event as never)));
   }
 }
 
@@ -243,7 +243,7 @@ export function runEventLoop(lifecycle: Lifecycle): void {
 
 function* run(lifecycle: Lifecycle): Generator<number> {
   runTask(lifecycle.start);
-  spend(mainScriptUs);
+  spendTime(mainScriptUs);
   if (isAlive()) runTimers();
   for (;;) {
     for (; realTurnCount > 0; realTurnCount--) yield 1;

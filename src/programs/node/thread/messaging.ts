@@ -1,7 +1,7 @@
 /** `MessageChannel` and `Atomics` within one thread. Programs use them to yield and to sleep. */
 import { keepAlive, queueClose, queueTask, requestRealTurns } from './event-loop.ts';
 import { type Internal, internal, replace } from './system.ts';
-import { spend } from './time.ts';
+import { spendTime } from './time.ts';
 
 export function installMessaging(): void {
   replacePorts();
@@ -75,7 +75,7 @@ function replaceWaits(): void {
     // No other thread exists that could end the wait early.
     wait(array: Int32Array, index: number, value: number, timeout: unknown) {
       const outcome = wait(array, index, value, 0);
-      if (outcome === 'timed-out') spend(Math.ceil(limitMs(timeout) * 1_000));
+      if (outcome === 'timed-out') spendTime(Math.ceil(limitMs(timeout) * 1_000));
       return outcome;
     },
     waitAsync(array: Int32Array, index: number, value: number, timeout: unknown) {

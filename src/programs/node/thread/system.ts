@@ -98,8 +98,8 @@ function linuxThreadId(): number {
 }
 
 /**
- * The main file, arguments, environment and seed of the process. Set before any `install` function runs, but after
- * modules load: threads start ahead of their process.
+ * The main file, arguments, environment and seed of the process. Not yet set while this thread's own modules load:
+ * threads start ahead of their process.
  */
 export let image: ProcessImage;
 
@@ -157,12 +157,12 @@ export const systemNoReply = stubs(enqueue) as {
 
 const waitListeners: (() => void)[] = [];
 
-export function beforeEachWait(listener: () => void): void {
+export function beforeEachWaitForEvent(listener: () => void): void {
   waitListeners.push(listener);
 }
 
 /** Lets the simulator continue, and blocks until the next event. */
-export function nextStep(deadlineUs: number | undefined): Step {
+export function waitForNextEvent(deadlineUs: number | undefined): Step {
   for (const listener of waitListeners) listener();
   return exchange({ type: 'waiting', deadlineUs }) as Step;
 }
@@ -200,7 +200,7 @@ function readError(thrown: unknown): ThrownError {
 
 /** Advice that shows the `exec:` line for running this program as a Linux process. */
 export function execAdvice(): string {
-  const command = `node ${/\.[cm]?tsx?$/.test(image.file) ? '--import tsx ' : ''}${image.fileInExecAdvice}`;
+  const command = `node ${/\.[cm]?tsx?$/.test(image.file) ? '--import tsx ' : ''}${image.fileForErrorHint}`;
   return `on Linux, \`exec: ${command}\` in place of \`run\` allows it`;
 }
 

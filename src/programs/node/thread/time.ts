@@ -3,7 +3,7 @@
  * Events that arrive meanwhile wait in the inbox for the event loop.
  */
 import type { ClockReadings, MachineEvent } from '../../machine/guest.ts';
-import { nextStep } from './system.ts';
+import { waitForNextEvent } from './system.ts';
 
 /** A busy process advances its own clock at most this far beyond the machine's clock. */
 const maxLeadUs = 1_000;
@@ -38,7 +38,7 @@ function setClocks(clocks: ClockReadings): void {
 
 /** Blocks until one event or the deadline, which may be infinite. */
 export function block(deadlineUs: number): void {
-  const [event, clocks] = nextStep(deadlineUs === Infinity ? undefined : deadlineUs);
+  const [event, clocks] = waitForNextEvent(deadlineUs === Infinity ? undefined : deadlineUs);
   setClocks(clocks);
   if (event.type !== 'deadline') inbox.push(event);
 }
@@ -54,7 +54,7 @@ export function blockUntil(matches: (event: MachineEvent) => boolean): MachineEv
 }
 
 /** The process computes or sleeps for this long. */
-export function spend(durationUs: number): void {
+export function spendTime(durationUs: number): void {
   const endUs = nowUs + durationUs;
   if (endUs - machineUs < maxLeadUs) nowUs = endUs;
   else while (machineUs < endUs) block(endUs);

@@ -74,8 +74,8 @@ export class ClientRooms {
   }
 
   /**
-   * Continues from the stored cursors. Skipped messages are reported again, because the previous process may
-   * not have done so.
+   * Continues from the stored cursors. Messages that were skipped, because the room no longer kept them, are reported
+   * again: the previous process may not have done so.
    */
   restore(store: ClientStore | undefined, { cursors, skipped }: StoredState): void {
     this.#store = store;

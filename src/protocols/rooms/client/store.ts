@@ -167,7 +167,10 @@ function ifSuccessful<Value = undefined>(next: (value: Value) => void) {
   };
 }
 
-/** Tells the checker which messages a client has durably received. A `Slot` is a message's index in the file. */
+/**
+ * Tells the checker which messages a client has durably received. A `Slot` is a message's index in the file. The file
+ * is not replicated, so it has no epochs (Raft's terms) and no voters.
+ */
 export class ClientStoreReader implements DiskReader {
   readonly #image = new FileImage();
   #end = 0;

@@ -11,7 +11,7 @@ const maxMissedHellos = 4;
 
 /**
  * The progress of a client's session in one room: its numbered requests are committed up to `through`, and its messages
- * have positions above `floor`. `reported` is the value that the client got last.
+ * have positions (sequence numbers in the room) above `floor`. `reported` is the value that the client got last.
  */
 interface ReportedProgress {
   current: SessionProgress;

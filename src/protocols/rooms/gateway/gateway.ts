@@ -4,8 +4,9 @@
  * Operators can `drain` it, make it `serve` again, `move` a room to a shard, and `delete` or `create` one.
  *
  * An *effect* is the change that a committed log entry made to a room. A client numbers its requests within a
- * *session*, and the session's *progress* says how many are committed. A `nonce` identifies a client's process.
- * `observe.sometimes` marks rare paths, to measure test coverage.
+ * *session*, and the session's *progress* says how many are committed, with a hash of them (`digest`). A `nonce`
+ * identifies a client's process, and a `joinNumber` one membership in a room. A *page* is a packet of consecutive
+ * messages. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId, Operation, Process, RoomId } from '../../../contract/index.ts';
 import type { Effect } from '../state/entry.ts';

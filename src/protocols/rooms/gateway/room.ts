@@ -191,11 +191,11 @@ export class GatewayRoom {
 
   #sendPagesTo(subscriber: Subscriber): void {
     const { host, settings, room, rules } = this.#options;
-    const { page, window } = settings;
+    const { page: pageSize, window } = settings;
     while (subscriber.sent < this.#head) {
       const from = Math.max(subscriber.sent + 1, this.#oldest);
       const inFlight = from - 1 - Math.max(subscriber.acknowledged, this.#oldest - 1);
-      const limit = Math.min(page, window - inFlight, this.#head + 1 - from);
+      const limit = Math.min(pageSize, window - inFlight, this.#head + 1 - from);
       if (limit <= 0) {
         // The window is full. A correct `resumePoint` returns `acknowledged`, so no message is skipped.
         advanceCursor(subscriber, rules.resumePoint(subscriber.acknowledged, this.#head));

@@ -51,7 +51,8 @@ export class GatewayShard {
     const { settings, replicas } = options;
     this.#host = host;
     this.#options = options;
-    this.#recentEffects = new RecentEffects(settings.cache, 0);
+    const { cache: maxEffects } = settings;
+    this.#recentEffects = new RecentEffects(maxEffects, 0);
     // The first replica leads a new shard; afterwards any guess is as good.
     this.#leader = replicas[0]!;
     this.#tick();
@@ -59,7 +60,8 @@ export class GatewayShard {
 
   /** Sends to the leader. If a new leader answers first, the packet is repeated there. */
   send(packet: Packet): void {
-    if (this.#unanswered.length < this.#options.settings.cache) this.#unanswered.push(packet);
+    const { cache: maxKept } = this.#options.settings;
+    if (this.#unanswered.length < maxKept) this.#unanswered.push(packet);
     this.#host.send(this.#leader, packet);
   }
 

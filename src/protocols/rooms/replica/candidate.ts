@@ -10,6 +10,7 @@ import type { ReplicaState, Role } from './replica-state.ts';
 export class Candidate implements Role {
   readonly #replica: ReplicaState;
   readonly #onElected: () => void;
+  /** Node id 0 means that no leader is known. */
   readonly leader = 0;
   #isTransferee = false;
   #isStopped = false;

@@ -28,18 +28,19 @@ export class Leader implements Role {
   readonly #onDeposed: () => void;
   readonly #term: number;
   readonly #progress: ProgressTracker;
+  /** The gateways (servers that clients connect to) that receive committed changes. */
   readonly #subscriptions: Subscriptions;
   readonly #reads: LeaderReads;
   /** Decides which client requests enter the log. */
   readonly #admission: Admission;
-  /** Moves rooms between shards. */
+  /** Moves rooms between shards, part by part. */
   readonly #migrations: RoomMigrator;
   readonly #reconfiguration: Reconfiguration;
   readonly #transfer: LeadershipTransfer;
   /** The last index of each batch since the last heartbeat that may be uncommitted. */
   #batchesInFlight: number[] = [];
   #hasBatchTimer = false;
-  /** The end of the pause that `batchUs` asks for, by the monotonic clock. */
+  /** The end of the minimum pause between batches (`batchUs`), by the monotonic clock. */
   #nextBatchUs = 0;
   /** `log.durable` at the last heartbeat, and when the disk last made progress. */
   #durable = 0;
@@ -64,7 +65,7 @@ export class Leader implements Role {
     log.onSynced = () => this.#advance();
     const inherited = log.last;
     // No commit relies on this disk's copy of later entries yet, so their corruption needs no repair.
-    log.acknowledgedLimit = () => Math.max(inherited, replica.commitIndex);
+    log.lastIndexReliedOn = () => Math.max(inherited, replica.commitIndex);
     log.propose(this.#term, { kind: 'no-op' });
     log.flush();
     this.#progress.sendAll();
@@ -82,7 +83,7 @@ export class Leader implements Role {
     host.clearTimer('heartbeat');
     host.clearTimer('batch');
     log.onSynced = () => {};
-    log.acknowledgedLimit = () => Number.POSITIVE_INFINITY;
+    log.lastIndexReliedOn = () => Number.POSITIVE_INFINITY;
   }
 
   receive(from: NodeId, packet: Packet): void {

@@ -33,7 +33,10 @@ export class RoomMigrator {
     }
   }
 
-  /** Runs after a linearizable read. A room that is moving gets no answer, and the gateway asks again. */
+  /**
+   * Answers with the room's epoch, which the gateway needs to request a move. Runs after a linearizable read. A room
+   * that is moving gets no answer, and the gateway asks again.
+   */
   prepareMove(gateway: NodeId, { room, requestId, targetShard }: PacketOf<'prepareMove'>): void {
     const { queries, host, options, state } = this.#replica;
     const hostedRoom = state.rooms.get(room);

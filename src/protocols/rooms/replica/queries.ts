@@ -97,8 +97,9 @@ export class RoomQueries {
 
   /**
    * Reports the last applied request of a session. If the room has forgotten the session, the session's last message
-   * gives the answer, because requests are applied in order. The session's messages have positions above `floor`.
-   * `isExact`: the room remembers the session. `isComplete`: it does, or it retains all messages above `floor`.
+   * gives the answer, because requests are applied in order. The session's messages have positions (sequence numbers in
+   * the room) above `floor`. `isExact`: the room remembers the session. `isComplete`: it does, or it retains all
+   * messages above `floor`.
    */
   #reportSession(gateway: NodeId, { client, nonce, room: name, session, floor }: PacketOf<'sessionStatus'>): void {
     const { host, state } = this.#replica;
@@ -162,7 +163,8 @@ export class RoomQueries {
     const { log, options, state } = this.#replica;
     const { head = 0, oldest = 1 } = state.rooms.get(name) ?? {};
     const from = Math.max(requestedFrom, oldest);
-    const indexes = state.rooms.get(name)?.messageIndexesFrom(from, Math.min(limit, options.settings.page)) ?? [];
+    const { page: pageSize } = options.settings;
+    const indexes = state.rooms.get(name)?.messageIndexesFrom(from, Math.min(limit, pageSize)) ?? [];
     this.#pageReads++;
     log.read(indexes, (entries) => {
       this.#pageReads--;

@@ -53,7 +53,7 @@ export class ReplicaState {
   readonly hardState: HardState;
   readonly log: Log;
   state: State;
-  /** What the newest committed entries changed in rooms, for the gateways. */
+  /** What the newest committed entries changed in rooms, for the gateways (the servers that clients connect to). */
   readonly recentEffects: RecentEffects;
   readonly queries: RoomQueries;
   readonly snapshots: SnapshotTaker;
@@ -72,10 +72,10 @@ export class ReplicaState {
     this.state =
       stateBytes === undefined ? initialState(this.#stateOptions, options.members) : this.#stateOf(stateBytes);
     options.rules.assert(this.commitIndex === log.base.index, 'the recovered state ends where the log begins');
-    this.recentEffects = new RecentEffects(options.settings.cache, this.state.applied);
+    const { snapshotBytes, append: chunkEntries, cache: cachedEntries } = options.settings;
+    this.recentEffects = new RecentEffects(cachedEntries, this.state.applied);
     this.queries = new RoomQueries(this);
     const onTaken = () => host.observe.sometimes('snapshot-taken');
-    const { snapshotBytes, append: chunkEntries } = options.settings;
     this.snapshots = new SnapshotTaker({ log, onTaken, snapshotBytes, chunkEntries, ...disk });
     this.snapshotReceiver = new SnapshotReceiver(this, disk);
   }
@@ -112,7 +112,7 @@ export class ReplicaState {
       if (effect !== undefined) effects.push(effect);
     }
     this.recentEffects.add(index, effects);
-    this.log.evictThrough(index);
+    this.log.evictFromMemoryThrough(index);
     this.snapshots.takeIfDue(this.state);
   }
 

@@ -136,7 +136,8 @@ class Replica {
   #isUpToDate({ lastLogIndex, lastLogTerm, isLogComplete }: PacketOf<'requestVote'>): boolean {
     const { log, options } = this.#replica;
     if (isLogComplete && log.isDamaged) return true;
-    const ownEnd = options.rules.voterLogEnd(log.acknowledgedThrough, log.last === log.base.index);
+    const isCoveredBySnapshot = log.last === log.base.index;
+    const ownEnd = options.rules.voterLogEnd(log.acknowledgedThrough, isCoveredBySnapshot);
     return options.rules.isUpToDate({ index: lastLogIndex, term: lastLogTerm }, ownEnd);
   }
 
@@ -212,7 +213,7 @@ interface ReconfigureRequest {
   /** Distinguishes answers to this request from those to earlier ones. */
   readonly requestId: number;
   readonly voters: readonly NodeId[];
-  /** The number of this change, one above the leader's count; 0 until the leader has reported its count. */
+  /** One above the number of committed changes of voters; 0 until the leader has reported that number. */
   changeNumber: number;
 }
 

@@ -32,11 +32,11 @@ export class SnapshotReceiver {
   }
 
   receiveChunk(sender: NodeId, packet: PacketOf<'snapshotChunk'>): void {
-    const { index, sizeBytes, from, bytes } = packet;
+    const { index, sizeBytes, from: offset, bytes } = packet;
     if (this.#isBusy || index <= this.#replica.log.base.index) return;
     const isOther = this.#partial !== undefined && this.#index !== index;
     const nextOffset = isOther ? 0 : (this.#partial?.sizeBytes ?? 0);
-    if (from !== nextOffset) {
+    if (offset !== nextOffset) {
       this.#answer(sender, { index, nextOffset, isValid: true });
       return;
     }

@@ -1,6 +1,6 @@
 /**
- * Log entries of a shard, the effects (changes to rooms) that are sent to gateways, and their binary formats. Two
- * entries with the same index and term are identical (Raft, section 5.3).
+ * Log entries of a shard, the effects (changes to rooms) that are sent to gateways (the servers that clients connect
+ * to), and their binary formats. Two entries with the same index and term are identical (Raft, section 5.3).
  */
 import {
   byteString,
@@ -20,6 +20,7 @@ import { ByteReader, ByteWriter, endOfFrame, frameOverheadBytes, writeFrame } fr
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from './configuration.ts';
 
+/** `request` is the id of the request. */
 const joinOrLeave = { room: text, request: text };
 const requests = { message: { room: text, bytes: byteView }, join: joinOrLeave, leave: joinOrLeave };
 /** A client's request. The log applies each once. */
@@ -53,6 +54,7 @@ export const senderFormat: Format<Sender> = {
   }),
 };
 
+/** `sets`: the voters, two sets during joint consensus. `changeCount` counts the changes that operators requested. */
 export const configurationFields = { sets: list(list(u32)), targetVoters: list(u32), changeCount: u53 };
 
 /**
@@ -133,7 +135,7 @@ export const memberFormat = record({
   joinNumber: u53,
   /** The room's last position before the join. */
   since: u53,
-  /** The join request; empty for initial members. */
+  /** The id of the join request; empty for initial members. */
   request: text,
 });
 export type Member = ValueOf<typeof memberFormat>;

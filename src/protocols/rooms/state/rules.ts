@@ -42,7 +42,10 @@ export interface DeliveryRules {
    * newest position.
    */
   cursorAfterPage(lastOfPage: number, head: number): number;
-  /** The position after which a gateway continues for a client whose window is full. No message may be skipped. */
+  /**
+   * The position after which a gateway (the client's server) continues when the client's flow-control window is full.
+   * No message may be skipped.
+   */
   resumePoint(acknowledged: number, head: number): number;
 }
 
@@ -140,7 +143,7 @@ export interface Rules extends DeliveryRules {
    * committed (Ongaro on raft-dev, 2015).
    */
   mayChangeVoters(isLastCommitted: boolean, commitTerm: number, term: number): boolean;
-  /** The voters that a replica requests once its pending change is done: those of the latest command. */
+  /** The voters that a replica requests once its pending change is done: those that an operator named last. */
   queuedChange(voters: readonly NodeId[]): readonly NodeId[];
   /** Whether a change of voters continues: only until exactly the target replicas vote. */
   continuesChange(isReached: boolean): boolean;

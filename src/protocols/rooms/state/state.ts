@@ -72,7 +72,8 @@ export class State {
   }
 
   /**
-   * Applies the next entry, and reports it to `observe`. Returns its change to a room (its effect), for the gateways.
+   * Applies the next entry, and reports it to `observe`. Returns its change to a room (its effect), for the gateways:
+   * the servers that clients connect to.
    */
   apply({ index, body }: Entry, observe: Observer): Effect | undefined {
     if (index !== this.#applied + 1)

@@ -13,10 +13,11 @@ import { type Batch, findBatch, logStart, readBatch } from './batch.ts';
 export interface LogReaderOptions<Item> {
   /** The last entry that the snapshot covers. */
   readonly base: LogPosition;
-  /** An entry was added to the log. Its frame begins at byte `from` of the segment. */
+  /** An entry was added to the log. Its frame (encoded bytes) begins at byte `from` of the segment. */
   readonly add: (entry: Entry, segment: number, from: number) => Item;
   /** The log's last entry was truncated. */
   readonly remove?: (item: Item) => void;
+  /** An option so that tests can pass a buggy rule. Its argument says whether a valid batch follows the bad bytes. */
   readonly isTornTail?: Rules['isTornTail'];
 }
 
@@ -26,7 +27,7 @@ export class LogReader<Item extends { readonly term: number }> {
   /** Terms of entries that are on disk but not in the log, by index. Empty if the log has no damage. */
   readonly detachedTerms = new Map<number, number>();
   /** The highest index that each segment ever held. */
-  readonly highestIndexes = new Map<number, number>();
+  readonly maxIndexBySegment = new Map<number, number>();
   readonly #options: LogReaderOptions<Item>;
   #damagedThrough = logStart;
   #segment = 0;
@@ -78,7 +79,7 @@ export class LogReader<Item extends { readonly term: number }> {
       if (this.#isTorn || segment !== this.#segment + 1) this.#expectedChecksum = undefined;
       this.#segment = segment;
       this.#end = 0;
-      this.highestIndexes.set(segment, 0);
+      this.maxIndexBySegment.set(segment, 0);
     }
     while (this.#end < bytes.length) {
       let batch = readBatch(bytes, segment, this.#end);
@@ -101,9 +102,9 @@ export class LogReader<Item extends { readonly term: number }> {
     this.#expectedChecksum = batch.checksum;
     this.#isEndUnknown = false;
     const { entries, damagedThrough } = batch;
-    this.highestIndexes.set(
+    this.maxIndexBySegment.set(
       batch.segment,
-      Math.max(this.highestIndexes.get(batch.segment) ?? 0, entries.at(-1)!.index),
+      Math.max(this.maxIndexBySegment.get(batch.segment) ?? 0, entries.at(-1)!.index),
     );
     if (!this.#isContiguous(batch)) {
       for (const { index, term } of entries) this.detachedTerms.set(index, term);

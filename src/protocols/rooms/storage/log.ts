@@ -41,7 +41,7 @@ export class Log {
    * Returns the highest index at which a commit may rely on this replica's copy. Damage after it needs no repair. Only
    * a leader can give a limit: nobody else counts its copy of the entries that it has appended itself.
    */
-  acknowledgedLimit: () => number = () => Number.POSITIVE_INFINITY;
+  lastIndexReliedOn: () => number = () => Number.POSITIVE_INFINITY;
   /** Called when durable entries were found damaged. The log now ends before them. */
   onDamage: () => void = () => {};
   readonly #options: LogOptions;
@@ -200,7 +200,7 @@ export class Log {
   }
 
   /** Frees the memory of entries up to `applied` that are durable. */
-  evictThrough(applied: number): void {
+  evictFromMemoryThrough(applied: number): void {
     const upTo = Math.min(applied, this.#durable, this.last - this.#options.cache);
     while (this.#evictedThrough < upTo) this.#entryAt(++this.#evictedThrough)!.entry = undefined;
   }
@@ -294,7 +294,7 @@ export class Log {
 
   /** A durable entry cannot be read any more. */
   #markDamaged(index: number): void {
-    if (!this.isDamaged) this.#damagedThrough = this.positionAt(Math.min(this.#durable, this.acknowledgedLimit()));
+    if (!this.isDamaged) this.#damagedThrough = this.positionAt(Math.min(this.#durable, this.lastIndexReliedOn()));
     if (index <= this.base.index) {
       // The snapshot is damaged, so everything that it covered is lost.
       this.#snapshot = noSnapshot;
@@ -322,7 +322,7 @@ export interface LogTail {
 
 interface SegmentsOptions extends DiskOptions {
   /** The highest index that each segment ever held. */
-  readonly highestIndexes: ReadonlyMap<number, number>;
+  readonly maxIndexBySegment: ReadonlyMap<number, number>;
   /** A segment of this size is full. */
   readonly segmentBytes: number;
   readonly tail: LogTail;
@@ -331,7 +331,7 @@ interface SegmentsOptions extends DiskOptions {
 /** The files of the log. Batches are appended to the last segment file, until it is full. */
 class Segments {
   readonly #options: SegmentsOptions;
-  readonly #highestIndexes: Map<number, number>;
+  readonly #maxIndexBySegment: Map<number, number>;
   #tail: LogTail;
   /**
    * The segment of the last durable batch. The segment is kept after a snapshot: if the snapshot gets damaged, this
@@ -341,7 +341,7 @@ class Segments {
 
   constructor(options: SegmentsOptions) {
     this.#options = options;
-    this.#highestIndexes = new Map(options.highestIndexes);
+    this.#maxIndexBySegment = new Map(options.maxIndexBySegment);
     this.#tail = options.tail;
     const { segment, end } = options.tail;
     this.#durableSegment = end > 0 ? segment : segment - 1;
@@ -363,7 +363,7 @@ class Segments {
     const { segment, end: from } = isNew ? { segment: last.segment + 1, end: 0 } : last;
     const bytes = writeBatch({ segment, from, previousChecksum: last.checksum, previousTerm, damagedThrough }, entries);
     this.#tail = { segment, end: from + bytes.length, checksum: storedChecksum(bytes, 0) };
-    this.#highestIndexes.set(segment, Math.max(this.#highestIndexes.get(segment) ?? 0, entries.at(-1)!.index));
+    this.#maxIndexBySegment.set(segment, Math.max(this.#maxIndexBySegment.get(segment) ?? 0, entries.at(-1)!.index));
 
     const file = segmentFile(segment);
     const done = () => {
@@ -386,11 +386,11 @@ class Segments {
 
   /** Segments that only hold entries up to `index`. The caller removes them. */
   releaseThrough(index: number): string[] {
-    const released = [...this.#highestIndexes].filter(
+    const released = [...this.#maxIndexBySegment].filter(
       ([segment, last]) => segment < this.#durableSegment && last <= index,
     );
     return released.map(([segment]) => {
-      this.#highestIndexes.delete(segment);
+      this.#maxIndexBySegment.delete(segment);
       return segmentFile(segment);
     });
   }

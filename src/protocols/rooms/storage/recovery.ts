@@ -1,7 +1,8 @@
 /**
  * Crash recovery. At boot a replica reads term, vote, snapshot and log, removes a torn write at the log's end, and
- * makes the rest durable. It writes the last batch again, because the previous process may have failed to sync it.
- * Without a valid term and vote, or without its files, a replica never takes part again: it might vote twice.
+ * makes the rest durable. It writes the last batch (the entries of one write) again, because the previous process may
+ * have failed to sync it. Without a valid term and vote, or without its files, a replica never takes part again: it
+ * might vote twice.
  *
  * Damage (corruption before the log's end) is repaired from other replicas (Alagappan et al. 2018, Protocol-Aware
  * Recovery). The replica keeps the entries before the damage and remembers `damagedThrough`, the end of its log before
@@ -119,6 +120,7 @@ class Recovery {
     const segments = new Map(numbers.map((number) => [number, segmentFile(number)]));
     const snapshot = this.#snapshot === undefined ? noSnapshot : storedSnapshotOf(this.#snapshot);
     const logReader = new LogReader<StoredEntry>({
+      // The last entry that the snapshot covers.
       base: snapshot.base,
       isTornTail: this.#options.rules.isTornTail,
       add: (entry, segment, from) => {
@@ -149,10 +151,10 @@ class Recovery {
   }
 
   #finish(logReader: LogReader<StoredEntry>, snapshot: StoredSnapshot, vote: FoundHardState, sizeBytes: number): void {
-    const { items: entries, segment, last, damagedThrough, highestIndexes, isTorn: wasTorn } = logReader;
+    const { items: entries, segment, last, damagedThrough, maxIndexBySegment, isTorn: wasTorn } = logReader;
     const end = this.#options.rules.nextBatchOffset(logReader.end, sizeBytes);
     const tail = { segment, end, checksum: last?.checksum ?? initialChecksum };
-    const log = new Log({ snapshot, entries, damagedThrough, tail, highestIndexes, ...this.#options });
+    const log = new Log({ snapshot, entries, damagedThrough, tail, maxIndexBySegment, ...this.#options });
     const hardState = new HardState(this.#options, vote);
     hardState.whenDurable(() => this.#onRecovered({ hardState, log, stateBytes: this.#snapshot?.stateBytes, wasTorn }));
   }

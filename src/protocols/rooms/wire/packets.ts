@@ -25,7 +25,7 @@ import type { Message } from '../../../contract/index.ts';
 import { type Entry, effectFormat, memberFormat, readEntry, requestFormat, senderFormat } from '../state/entry.ts';
 
 const entry = checked<Entry>(
-  (writer, { frame }) => writer.bytes(frame),
+  (writer, { frame: encoded }) => writer.bytes(encoded),
   (reader) => readEntry(reader.bytes(), 0),
 );
 const message: Format<Message> = {

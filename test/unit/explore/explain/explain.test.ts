@@ -22,9 +22,9 @@ describe('an explanation', () => {
   it('shrinks a failure that was not shrunk', () => {
     const { counterexample: _, ...bare } = shrunk;
     const told = explain(prepared, bare);
-    expect(told).toMatchObject({ isShrunk: true });
+    expect(told).toMatchObject({ wasShrunkFirst: true });
     expect(told?.failure.counterexample?.elements).toHaveLength(4);
-    expect(explanation?.isShrunk).toBe(false);
+    expect(explanation?.wasShrunkFirst).toBe(false);
   });
 
   it('is undefined if the run does not fail any more', () => {

@@ -2,7 +2,7 @@ import { isMainThread } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { guard } from '../../../../src/simulator/sandbox/guard.ts';
 import {
-  retryIfStarved,
+  retryOnSpuriousTimeout,
   runInterruptible,
   runWithSharedTimeLimit,
   runWithTimeLimit,
@@ -12,7 +12,7 @@ import {
 const { pid } = process;
 
 /** On a busy machine too. */
-const runToEnd = (batch: () => void, ms: number) => retryIfStarved(() => runWithTimeLimit(batch, ms));
+const runToEnd = (batch: () => void, ms: number) => retryOnSpuriousTimeout(() => runWithTimeLimit(batch, ms));
 
 /** Far more than what the batches below need, where they end. */
 const ampleMs = 60_000;
@@ -48,7 +48,7 @@ describe('runWithTimeLimit', () => {
         while (performance.now() < endMs);
       }
     };
-    expect(retryIfStarved(() => runWithTimeLimit(slowEvents, 100))).toBe('done');
+    expect(retryOnSpuriousTimeout(() => runWithTimeLimit(slowEvents, 100))).toBe('done');
   });
 
   it('works again after an endless batch, and forgets the one before', () => {
@@ -101,7 +101,7 @@ describe('runWithTimeLimit', () => {
   });
 });
 
-describe('retryIfStarved', () => {
+describe('retryOnSpuriousTimeout', () => {
   it('begins again if a batch had real time and no processor time', () => {
     let runs = 0;
     const sleepsAtFirst = () => {
@@ -117,7 +117,7 @@ describe('retryIfStarved', () => {
     const sleepsAtFirst = () => {
       if (runs === 1) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ampleMs);
     };
-    retryIfStarved(() => {
+    retryOnSpuriousTimeout(() => {
       runs++;
       runToEnd(sleepsAtFirst, 1);
     });

@@ -1,7 +1,7 @@
 /** The parts of `fs.cp` that Node 22 and later have in C++. */
 import { posix } from 'node:path';
 import { isFailure } from '../../../machine/failure.ts';
-import { addName, mkdir, remove, scan } from './directories.ts';
+import { addName, mkdir, remove, scandir } from './directories.ts';
 import { withCode } from './formats.ts';
 import { readlink, setAttributes } from './metadata.ts';
 import { absolute, kindOf, statusOf } from './paths.ts';
@@ -55,7 +55,7 @@ function* copyLink(from: string, to: string, keepsLinkText: boolean): FsCoroutin
 export function* copyDirectory(fromDirectory: Path, toDirectory: Path, ...options: CopyOptions): FsCoroutine {
   const [overwrites, followsLinks, failsIfExists, keepsLinkText, keepsTimes] = options;
   yield* mkdir(toDirectory, 0o777, true);
-  for (const { name } of scan(fromDirectory)) {
+  for (const { name } of scandir(fromDirectory)) {
     const from = `${decodePath(fromDirectory)}/${name}`;
     const to = `${decodePath(toDirectory)}/${name}`;
     const kind = kindOf(from, followsLinks);

@@ -6,14 +6,14 @@ import type { SourceNode } from '../../../machine/files/source-tree.ts';
 import { binding, internal, system, systemNoReply } from '../system.ts';
 import { absolute, applyUmask } from './paths.ts';
 import { findIfUnchanged, sourceTree, whilePathsMayChange } from './source.ts';
-import { awaitDisk, type Call, type FsCoroutine, orThrow, type Path, runNow } from './work.ts';
+import { awaitDisk, type ErrorContext, type FsCoroutine, orThrow, type Path, runNow } from './work.ts';
 
 /** Node itself uses the lower numbers. */
 const firstDescriptor = 17;
 /** RLIMIT_NOFILE. */
 const maxDescriptors = 65_536;
 
-/** An unchanged project file, which this thread reads without a system call. */
+/** A file of the user's project (the source tree) that the run has not changed. It is read without a system call. */
 interface LocalFile {
   readonly node: SourceNode;
   position: number;
@@ -58,7 +58,12 @@ export function linuxFlags(flags: number): number {
 }
 
 /** `flags` are those of Linux. */
-export function* open(path: Path, flags: number, mode: number, call: Call = ['open', path]): FsCoroutine<number> {
+export function* open(
+  path: Path,
+  flags: number,
+  mode: number,
+  call: ErrorContext = ['open', path],
+): FsCoroutine<number> {
   if (machineFiles.size + sourceFiles.size >= maxDescriptors) orThrow({ errno: 'EMFILE' }, ...call);
   const whole = absolute(path);
   const node = flags === 0 || whole.startsWith('/dev/') ? orThrow(findIfUnchanged(whole, true), ...call) : undefined;

@@ -51,14 +51,14 @@ export function* addName(syscall: 'link' | 'symlink' | 'rename', from: Path, to:
   orThrow(yield* mutatingCall(() => system.files[syscall](first, absolute(to))), syscall, from, to);
 }
 
-export function scan(path: Path): readonly DirectoryEntry[] {
+export function scandir(path: Path): readonly DirectoryEntry[] {
   return orThrow(entriesOf(path), 'scandir', path);
 }
 
 function* rmSync(path: Path, isRecursive: boolean): FsCoroutine {
   const kind = kindOf(path, false);
   if (kind === 'directory' && isRecursive)
-    for (const { name } of scan(path)) yield* rmSync(`${decodePath(path)}/${name}`, true);
+    for (const { name } of scandir(path)) yield* rmSync(`${decodePath(path)}/${name}`, true);
   if (kind !== undefined) yield* remove(kind === 'directory' ? 'rmdir' : 'unlink', path);
 }
 
@@ -73,7 +73,7 @@ function recursiveListing(root: string, encoding: Encoding, hasTypes: boolean): 
   const counts: number[] = [];
   const all: DirectoryEntry[] = [];
   for (const directory of directories) {
-    const entries = scan(directory === '' ? root : `${root}/${directory}`);
+    const entries = scandir(directory === '' ? root : `${root}/${directory}`);
     counts.push(entries.length);
     for (const { name, kind } of entries) {
       const path = posix.join(directory, name);
@@ -95,7 +95,7 @@ export const directoryOperations = {
   symlink: (from: Path, to: Path) => addName('symlink', from, to),
   rename: (from: Path, to: Path) => addName('rename', from, to),
   readdir: (path: Path, encoding: Encoding, hasTypes: boolean) =>
-    withoutDisk(() => listing(scan(path), encoding, hasTypes)),
+    withoutDisk(() => listing(scandir(path), encoding, hasTypes)),
   readdirRecursive: (path: Path, encoding: Encoding, hasTypes: boolean) =>
     withoutDisk(() => recursiveListing(decodePath(path), encoding, hasTypes)),
 };

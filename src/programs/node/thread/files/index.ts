@@ -5,7 +5,7 @@ import { close, linuxFlags, open } from './descriptors.ts';
 import { directoryOperations, opendir } from './directories.ts';
 import { FileHandle } from './file-handle.ts';
 import { validDescriptor, validMode } from './formats.ts';
-import { jobClasses, rebindJobClasses } from './jobs.ts';
+import { poolJobClasses, rebindPoolJobClasses } from './jobs.ts';
 import { metadataByDescriptor, metadataByPath } from './metadata.ts';
 import { installNativeReaders } from './native-readers.ts';
 import { installWorkingDirectory } from './paths.ts';
@@ -39,7 +39,8 @@ const byDescriptor: Operations = {
 };
 
 const { FSReqCallback, StatWatcher } = binding('fs');
-const classes: Readonly<Record<string, unknown>> = { FSReqCallback, StatWatcher, FileHandle, ...jobClasses };
+/** A *pool job* reads, writes or copies whole files in one task of Node's thread pool. */
+const classes: Readonly<Record<string, unknown>> = { FSReqCallback, StatWatcher, FileHandle, ...poolJobClasses };
 
 function replacementOf(name: string): unknown {
   const onDescriptor = byDescriptor[name];
@@ -57,8 +58,9 @@ export function installFiles(): void {
     const names = Object.keys(owner).filter((name) => typeof owner[name] === 'function');
     replace(owner, Object.fromEntries(names.map((name) => [name, replacementOf(name)])));
   }
+  // Some parts of Node read files in C++, without these bindings.
   installNativeReaders();
-  rebindJobClasses();
+  rebindPoolJobClasses();
   installDiskCompletions();
   installWatchers();
   installWorkingDirectory();

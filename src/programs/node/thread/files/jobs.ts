@@ -22,7 +22,7 @@ function jobClass(name: string, operation: Operation, ...extraResults: unknown[]
 
 const noDescriptor = -1;
 
-export const jobClasses = {
+export const poolJobClasses = {
   ReadFileJob: jobClass('readFile', readFile, noDescriptor),
   WriteFileJob: jobClass('writeFile', (path, flags, mode, data) => writeFile(path, bytesOf(data), flags, mode)),
   CpDirJob: jobClass('cp', copyDirectory),
@@ -33,7 +33,7 @@ export const jobClasses = {
  * second instance of the module sees the replacements, and supplies `readFile` and `writeFile`. Call this after the
  * binding is replaced.
  */
-export function rebindJobClasses(): void {
+export function rebindPoolJobClasses(): void {
   if (binding('fs').ReadFileJob === undefined) return;
   const { BuiltinModule } = internal('internal/bootstrap/realm');
   const { readFile, writeFile } = new BuiltinModule('fs').compileForInternalLoader();

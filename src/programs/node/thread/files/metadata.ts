@@ -1,4 +1,7 @@
-/** The functions of the `fs` binding that read and set the attributes of files. */
+/**
+ * The functions of the `fs` binding that read and set the attributes of files. `system` makes the system calls of the
+ * simulated machine, which has its own ids for open files (`machineFile`).
+ */
 
 import { isFailure } from '../../../machine/failure.ts';
 import type { Attributes } from '../../../machine/files/calls.ts';

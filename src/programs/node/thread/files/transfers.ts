@@ -9,7 +9,7 @@ import { system } from '../system.ts';
 import { closeAfter, fstat, linuxFlags, machineFile, open, read, write } from './descriptors.ts';
 import { bytesOf, offsetOf } from './formats.ts';
 import { statusOf } from './paths.ts';
-import { awaitDisk, type Call, type FsCoroutine, orThrow, type Path } from './work.ts';
+import { awaitDisk, type ErrorContext, type FsCoroutine, orThrow, type Path } from './work.ts';
 
 const { O_WRONLY, O_CREAT, O_EXCL, O_TRUNC } = openFlags;
 const COPYFILE_EXCL = 1;
@@ -73,7 +73,7 @@ export function* writeFile(file: Path | number, bytes: Uint8Array, flags: number
 }
 
 export function* copyFile(from: Path, to: Path, options: number): FsCoroutine {
-  const errorContext: Call = ['copyfile', from, to];
+  const errorContext: ErrorContext = ['copyfile', from, to];
   yield* closeAfter(yield* open(from, 0, 0, errorContext), function* (source) {
     const { kind, mode, ino } = fstat(source);
     const existing = statusOf(to, true);

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { type Answer, type FileEvent, isPending, type Pending } from '../../../machine/files/calls.ts';
-import { keepAlive, queueWork, subscribe, withContext } from '../event-loop.ts';
+import { keepAlive, queueWork, subscribe, withAsyncContext } from '../event-loop.ts';
 import { binding, type Internal, internal } from '../system.ts';
 import { blockUntil } from '../time.ts';
 
@@ -16,7 +16,7 @@ export type FsCoroutine<Value = void> = Generator<Pending, Value, unknown>;
 export type Path = string | Uint8Array;
 
 /** The name of a call and its paths, for errors. */
-export type Call = readonly [syscall: string, path?: Path, dest?: Path];
+export type ErrorContext = readonly [syscall: string, path?: Path, dest?: Path];
 
 type FileAnswer = Extract<FileEvent, { readonly type: 'file-answer' }>;
 
@@ -50,7 +50,7 @@ export function errorNumberOf({ errno }: Failure): number {
 }
 
 /** Returns the value, or throws the error that Node's C++ code would throw for the failure. */
-export function orThrow<Value>(result: Value | Failure, ...[syscall, ...paths]: Call): Value {
+export function orThrow<Value>(result: Value | Failure, ...[syscall, ...paths]: ErrorContext): Value {
   if (!isFailure(result)) return result;
   const errno = errorNumberOf(result);
   const [code, description] = internal('internal/errors').uvErrmapGet(errno);
@@ -101,7 +101,7 @@ export function runInPool<Value>(
       return;
     }
     if (!step.done) {
-      waiting.set(step.value.pending, withContext(advance));
+      waiting.set(step.value.pending, withAsyncContext(advance));
       keepAlive(waiting, true);
     } else if (step.value === undefined) done(null);
     else done(null, step.value);

@@ -41,6 +41,7 @@ function checkAddon(name: string): void {
   failToLoad(`the native addon of ${name} is not allowed; ${advice}`);
 }
 
+/** Only a file of the project that the program has not changed exists on the real disk. */
 function realPathOf(file: string): string {
   const source = findIfUnchanged(file, true);
   if (source === undefined || isFailure(source)) failToLoad(`${file} is not a file of the project`);

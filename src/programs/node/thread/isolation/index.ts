@@ -2,7 +2,7 @@
 
 import { primordials, resetBuiltin } from '../builtins.ts';
 import { replaceDate } from '../clocks.ts';
-import { beforeEachWait, binding, type Internal, internal, replace, systemNoReply } from '../system.ts';
+import { beforeEachWaitForEvent, binding, type Internal, internal, replace, systemNoReply } from '../system.ts';
 import { installAddons } from './addons.ts';
 import { restrictModules } from './allow-list.ts';
 import { fixLocale, fixTimeZone } from './locale.ts';
@@ -40,7 +40,7 @@ function watchTimeZone(): void {
       systemNoReply.process.warn(`has TZ=${TZ}, but every simulated machine uses UTC`);
   };
   check();
-  beforeEachWait(check);
+  beforeEachWaitForEvent(check);
 }
 
 function isolateGlobals(global: typeof globalThis): void {

@@ -130,14 +130,14 @@ function replaceReport(report: Internal): void {
   };
 }
 
-const targets = new WeakMap<object, unknown>();
+const weakRefTargets = new WeakMap<object, unknown>();
 
 /** A `WeakRef` keeps its target, and no finalizer runs. ECMAScript allows both. */
 export function hideGarbageCollection(global: typeof globalThis): void {
   const StrongRef = new Proxy(global.WeakRef, {
     construct(Real, args, newTarget) {
       const reference = Reflect.construct(Real, args, newTarget);
-      targets.set(reference, args[0]);
+      weakRefTargets.set(reference, args[0]);
       return reference;
     },
   });

@@ -5,7 +5,7 @@
 import { isTypeScript } from '../modules/typescript.ts';
 import { binding, internal, system } from '../system.ts';
 
-const isCompiled = (frame: NodeJS.CallSite): boolean => isTypeScript(frame.getFileName() ?? '');
+const isTypeScriptFrame = (frame: NodeJS.CallSite): boolean => isTypeScript(frame.getFileName() ?? '');
 
 /** V8 infers other names for Node's functions when a flag has invalidated Node's code cache. */
 const withoutNodeNames = (stack: string): string => stack.replace(/^( +at ).* \((node:\S+)\)$/gm, '$1$2');
@@ -17,6 +17,6 @@ export function installStacks(): void {
     const visible = frames.filter((frame) => !frame.getFileName()?.startsWith(ownFolder));
     const stack = prepareStackTraceCallback(global, error, visible);
     if (typeof stack !== 'string') return stack;
-    return withoutNodeNames(visible.some(isCompiled) ? system.modules.applySourceMaps(stack) : stack);
+    return withoutNodeNames(visible.some(isTypeScriptFrame) ? system.modules.applySourceMaps(stack) : stack);
   });
 }

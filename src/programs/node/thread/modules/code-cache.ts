@@ -3,7 +3,7 @@
  * A process is a worker thread here. `system` and `systemNoReply` call the simulator's thread, which keeps the caches.
  */
 import type { CachedCode } from '../../modules/calls.ts';
-import { beforeEachWait, binding, type Internal, internal, system, systemNoReply } from '../system.ts';
+import { beforeEachWaitForEvent, binding, type Internal, internal, system, systemNoReply } from '../system.ts';
 import { keepDefaultExport } from './typescript.ts';
 
 const { compileFunctionForCJSLoader } = binding('contextify');
@@ -33,7 +33,7 @@ export function installCodeCache(): void {
   cache = system.modules.loadCode();
   let events = 0;
   // The process waits once after each event.
-  beforeEachWait(() => {
+  beforeEachWaitForEvent(() => {
     if (savePoints.includes(++events)) save(events);
   });
 }

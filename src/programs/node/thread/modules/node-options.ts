@@ -1,4 +1,4 @@
-/** The options of `NODE_OPTIONS` that concern modules. */
+/** The options of `NODE_OPTIONS` that concern modules. `image` has the start parameters of the process. */
 import { image, systemNoReply } from '../system.ts';
 
 /** TypeScript loaders are skipped, because tutti compiles TypeScript itself. */

@@ -1,6 +1,7 @@
 /**
  * Caches module resolutions and sources of installed packages across processes. Without this cache, resolving and
- * reading take a third of the startup of a process with Socket.IO.
+ * reading take a third of the startup of a process with Socket.IO. The simulator's thread keeps the cache, and `system`
+ * calls into that thread.
  */
 import { isFailure } from '../../../machine/failure.ts';
 import { findIfUnchanged, listChangedPaths } from '../files/source.ts';
@@ -31,8 +32,8 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
   };
   try {
     const value = compute();
-    const source = findIfUnchanged(path, true);
-    const realPath = source === undefined || isFailure(source) ? undefined : source.realPaths[0];
+    const hostFile = findIfUnchanged(path, true);
+    const realPath = hostFile === undefined || isFailure(hostFile) ? undefined : hostFile.realPaths[0];
     if (!hasWarned) systemNoReply.modules.saveLookup(key, value, realPath);
     return value;
   } finally {

@@ -1,7 +1,7 @@
 /** libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. */
 import { isFailure } from '../../../machine/failure.ts';
 import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions } from '../../../machine/network/calls.ts';
-import { keepAlive, queueClose, queueTask, runTask, withContext } from '../event-loop.ts';
+import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
 import { system, systemNoReply } from '../system.ts';
 import { type Request, StreamHandle, statusOf, uvError } from './stream-handle.ts';
 
@@ -74,7 +74,7 @@ export abstract class SocketHandle extends StreamHandle {
   shutdown(request: Request): number {
     if (!this.#isWritable) return uvError('ENOTCONN');
     this.#isWritable = false;
-    this.#shuttingDown = withContext((status) => request.oncomplete(status), 'SHUTDOWNWRAP');
+    this.#shuttingDown = withAsyncContext((status) => request.oncomplete(status), 'SHUTDOWNWRAP');
     queueTask(() => this.#shutDownIfDrained());
     return 0;
   }
@@ -92,7 +92,7 @@ export abstract class SocketHandle extends StreamHandle {
     this.#updateKeepsProcessAlive();
     queueClose(() => {
       for (const complete of cancelled) if (complete !== undefined) runTask(() => complete(uvError('ECANCELED')));
-      if (typeof callback === 'function') this.inContext(() => callback.call(this));
+      if (typeof callback === 'function') this.inAsyncContext(() => callback.call(this));
       this.destroyContext();
     });
   }
@@ -160,7 +160,7 @@ export abstract class SocketHandle extends StreamHandle {
     if (!this.#isWritable) return uvError(this.socket === undefined ? 'EBADF' : 'EPIPE');
     const rest = this.#writes.length > 0 || this.#connecting !== undefined ? bytes : this.#tryWrite(bytes);
     if (typeof rest === 'number') return rest;
-    this.#writes.push({ rest, complete: withContext((status) => request.oncomplete(status), 'WRITEWRAP') });
+    this.#writes.push({ rest, complete: withAsyncContext((status) => request.oncomplete(status), 'WRITEWRAP') });
     this.#updateKeepsProcessAlive();
     return 'pending';
   }
@@ -199,7 +199,7 @@ export abstract class SocketHandle extends StreamHandle {
 
   #awaitConnect(request: Request): void {
     const complete = (status: number) => request.oncomplete(status, this, request, status === 0, status === 0);
-    this.#connecting = withContext(complete, request.constructor.name.toUpperCase());
+    this.#connecting = withAsyncContext(complete, request.constructor.name.toUpperCase());
     this.#isWritable = true;
     this.#updateKeepsProcessAlive();
   }
@@ -217,7 +217,7 @@ export abstract class SocketHandle extends StreamHandle {
     const client = this.createAcceptedHandle();
     client.#adopt(socket);
     client.#isWritable = true;
-    this.inContext(() => this.onconnection?.(0, client));
+    this.inAsyncContext(() => this.onconnection?.(0, client));
   }
 
   #read(): void {

@@ -123,7 +123,7 @@ export abstract class StreamHandle {
     this.#resource.emitDestroy();
   }
 
-  protected inContext(callback: () => void): void {
+  protected inAsyncContext(callback: () => void): void {
     this.#resource.runInAsyncScope(runCatching, undefined, callback);
   }
 
@@ -134,7 +134,7 @@ export abstract class StreamHandle {
       offset += part.length;
       this.bytesRead += part.length;
       userBuffer?.set(part);
-      this.inContext(() => {
+      this.inAsyncContext(() => {
         streamBaseState[kReadBytesOrError] = part.length;
         streamBaseState[kArrayBufferOffset] = part.byteOffset;
         this.userBuffer = this.onread?.(userBuffer === undefined ? part.buffer : undefined) ?? userBuffer;
@@ -144,7 +144,7 @@ export abstract class StreamHandle {
 
   /** An error, or the end of the stream. */
   protected emitStatus(status: number): void {
-    this.inContext(() => {
+    this.inAsyncContext(() => {
       streamBaseState[kReadBytesOrError] = status;
       this.onread?.();
     });

@@ -3,7 +3,7 @@
  * round trip, as in TLS 1.3. Each side sends one line, with the server name (SNI) and ALPN. Plain bytes follow.
  * Certificates are not exchanged, and every peer counts as authorized.
  */
-import { queueTask, withContext } from '../event-loop.ts';
+import { queueTask, withAsyncContext } from '../event-loop.ts';
 import { binding, type Internal, replace } from '../system.ts';
 import { isWritePending, type Request, readResult, StreamHandle, uvError, writeRequest } from './stream-handle.ts';
 
@@ -120,7 +120,7 @@ class TLSWrap extends StreamHandle {
       const result = status || perform();
       if (result !== 'pending') request.oncomplete(result);
     };
-    this.#waiting.push(withContext(resume));
+    this.#waiting.push(withAsyncContext(resume));
   }
 
   #establish({ name, protocols }: Hello): void {
@@ -128,14 +128,14 @@ class TLSWrap extends StreamHandle {
     this.#protocols = this.#protocols.filter((each) => protocols.includes(each)).slice(0, 1);
     this.start();
     this.#isEstablished = true;
-    this.inContext(() => this.onhandshakedone());
+    this.inAsyncContext(() => this.onhandshakedone());
     for (const resume of this.#waiting.splice(0)) resume(0);
   }
 
   #fail(): void {
     const error = new Error('wrong version number: the peer does not speak TLS');
     for (const resume of this.#waiting.splice(0)) resume(uvError('EPROTO'));
-    this.inContext(() => this.onerror(Object.assign(error, { code: 'ERR_SSL_WRONG_VERSION_NUMBER' })));
+    this.inAsyncContext(() => this.onerror(Object.assign(error, { code: 'ERR_SSL_WRONG_VERSION_NUMBER' })));
   }
 }
 
