@@ -98,8 +98,8 @@ describe('after', () => {
 });
 
 it('a client without a listener for broadcasts is reported', () => {
-  const { violations } = run({ programs: { client: { run: 'job.cjs', role: 'client' } }, workload: { broadcasts: 1 } });
-  expect(violations[0]?.description).toContain("call user.on('broadcast'");
+  const keys = { programs: { client: { run: 'job.cjs', role: 'client' } }, workload: { broadcasts: 1 } };
+  expect(() => run(keys)).toThrow("call user.on('broadcast'");
 });
 
 it('a signal runs its handler, or ends the process until the restart', () => {
