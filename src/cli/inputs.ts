@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
-import { asFound, type Failure, failureFileName, failureOfSeed } from '../failures/failure.ts';
+import { asFound, type Failure, failureFileName, failureOfSeed, originOf } from '../failures/failure.ts';
 import {
   type FailureFile,
   failureText,
@@ -264,11 +264,11 @@ function recordFailure(given: string, protocol: string | undefined): string {
 }
 
 /** Writes the failure as `explore` does. Returns the path. @throws InputError if it cannot be written. */
-function writeFailure(failure: Failure, { protocol }: PreparedScenario): string {
+function writeFailure(failure: Failure, prepared: PreparedScenario): string {
   const output = new OutputFolder(defaultFolder, (problem) => {
     throw new InputError([problem]);
   });
-  const name = failureFileName(failure, protocol.name);
+  const name = failureFileName(failure, prepared.protocol.name, originOf(prepared));
   saveFailure(output, name, failure);
   return output.pathOf(name);
 }

@@ -177,7 +177,7 @@ export const runAndExploreOptions = {
     seeds: {
       short: 'n',
       value: 'count',
-      help: 'number of seeds for each scenario (default: 1 for run, 100 for explore)',
+      help: 'number of seeds for each scenario (default: 1 for run, 100 for explore). For programs under chaos, explore skips seeds whose class of faults is red or left out',
     },
     seed: { short: 's', value: 'seed', help: "the first seed (default: 1; for a single run, the scenario's own)" },
   }),

@@ -9,7 +9,7 @@
  */
 
 import type { CaughtFailure } from '../batch/records.ts';
-import { type SeedListener, SeedLoop } from '../batch/seed-loop.ts';
+import { type FailedRun, type SeedListener, SeedLoop } from '../batch/seed-loop.ts';
 import type { RunRequest } from '../batch/tasks.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { fingerprintOf } from '../loader/fingerprint.ts';
@@ -108,6 +108,8 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     canaryResults = await runCanaries(canaries, subjects.length, pool, signal);
     if (!canaryResults.some(isMissed)) await runSeeds(loop, subjects, { ...options, endMs });
     await recordFailures(loop, pool, subjects, { ...options, endMs });
+    // Shrinking may have moved all recorded failures of a cell to other rows.
+    await loop.record(failedRunsIn(regrouped(subjects, loop), 0, 1));
   } finally {
     signal?.removeEventListener('abort', stop);
     clearTimeout(grace);
@@ -127,7 +129,13 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     wantsCoverage: options.untilCovered,
     runs,
     lost,
-    caught: groupFailures({ subjects, runs }).flatMap((group) => caughtFailuresOf(group, loop)),
+    caught: [
+      ...new Set(
+        [...groupFailures({ subjects, runs }), ...regrouped(subjects, loop)].flatMap((group) =>
+          caughtFailuresOf(group, loop),
+        ),
+      ),
+    ],
     canaries: canaryResults,
     errors: [
       ...canaries.flatMap(({ error }) => error ?? []),
@@ -245,10 +253,8 @@ async function recordFailures(
   subjects: readonly Subject[],
   options: TimedOptions,
 ): Promise<void> {
-  const failedRuns = (groups: readonly FailureGroup[], from: number, to: number) =>
-    groups.flatMap(({ key, signature, runs }) => runs.slice(from, to).map((ran) => ({ ran, signature, group: key })));
   const groups = groupFailures({ subjects, runs: loop.runs });
-  await loop.record(failedRuns(groups, 0, 1));
+  await loop.record(failedRunsIn(groups, 0, 1));
   if (options.shrinkRuns === 0) return;
   // A group's cell in the table of results: its class of faults and its kind of finding.
   const cellOfGroup = ({ subject, runs }: FailureGroup) => cellOf(runs[0]!.result, subjects[subject]);
@@ -261,7 +267,7 @@ async function recordFailures(
   await shrinkFailures(shortest, loop, pool, options);
   if (loop.isInterrupted || performance.now() >= options.endMs) return;
   // Each run with a handler that never returns waits for the time limit, so one failure of this kind is enough.
-  const others = failedRuns(
+  const others = failedRunsIn(
     shrunk.filter(({ signature }) => signature !== 'contract/endless'),
     1,
     maxPerGroup,
@@ -273,6 +279,19 @@ async function recordFailures(
     pool,
     options,
   );
+}
+
+function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number): readonly FailedRun[] {
+  return groups.flatMap(({ key, signature, runs }) =>
+    runs.slice(from, to).map((ran) => ({ ran, signature, group: key })),
+  );
+}
+
+/** The groups of failures, by the faults that are left after shrinking. */
+function regrouped(subjects: readonly Subject[], loop: SeedLoop): readonly FailureGroup[] {
+  const { runs } = loop;
+  const caught = groupFailures({ subjects, runs }).flatMap((group) => caughtFailuresOf(group, loop));
+  return groupFailures({ subjects, runs, caught });
 }
 
 /** The recorded failures among the runs of a group with the fewest events. */

@@ -86,7 +86,10 @@ function joinFindings(
   };
 }
 
-/** Of each group of equal failures, keeps those with the fewest events: as many as one machine would record. */
+/**
+ * Of each group of equal failures, keeps those with the fewest events: as many as one machine would record. All
+ * failures of programs (which have a `folder`) stay, because shrinking may have moved them to other rows of the table.
+ */
 function shortestFailures(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
   const sorted = [...caught].sort(
     (one, other) =>
@@ -96,10 +99,10 @@ function shortestFailures(caught: readonly CaughtFailure[]): readonly CaughtFail
       one.seedIndex - other.seedIndex,
   );
   const counts = new Map<string, number>();
-  return sorted.filter(({ group }) => {
+  return sorted.filter(({ group, failure }) => {
     const count = (counts.get(group) ?? 0) + 1;
     counts.set(group, count);
-    return count <= maxPerGroup;
+    return count <= maxPerGroup || failure.folder !== undefined;
   });
 }
 
@@ -115,7 +118,7 @@ function explorationKey({ findings: { plan, tool, shard } }: ShardFile): string 
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 7;
+const blobFormat = 8;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {

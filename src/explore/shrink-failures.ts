@@ -6,7 +6,7 @@ import type { Pool } from './workers/pool.ts';
 
 /**
  * A run with real programs takes about a second. So all their failures together get `total` runs for shrinking, and
- * each failure between `min` and `max`. `tutti shrink` goes further.
+ * each failure at most a share between `min` and `max`. `tutti shrink` goes further.
  */
 const programShrinkRuns = { total: 240, min: 20, max: 80 };
 

@@ -24,6 +24,7 @@ import {
   rowsOf,
   type Survival,
   survivalOf,
+  withFaultsLeft,
 } from './survival.ts';
 
 /** An unexpected failure. */
@@ -70,7 +71,8 @@ export function summarize(findings: Findings): ExplorationSummary {
     const own = failures.filter((failure) => failure.subject === subject);
     const fileOf = ({ row, column }: Cell) =>
       own.find(({ cell, file }) => cell?.row === row && cell.column === column && file)?.file?.name;
-    return subject.faultClasses === null || subject.isRegression ? [] : survivalOf(subject, batch.runs, fileOf);
+    const caught = findings.caught.filter((one) => subjects[one.subject] === subject);
+    return subject.faultClasses === null || subject.isRegression ? [] : survivalOf(subject, batch.runs, fileOf, caught);
   });
   return { findings, batches, failures, coverage: coverageOf(findings), survival };
 }
@@ -93,19 +95,23 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
   });
   return failures.map((failure, index) => {
     const cells = failures.filter(({ subject }) => subject === failure.subject).map(({ cell }) => cell);
-    const hasEarlier = keys[index] !== undefined && keys.indexOf(keys[index]) < index;
-    return { ...failure, isRepeat: hasEarlier || alsoFailsWithoutFaults(failure.cell, cells) };
+    const isShrunk = keys[index] !== undefined;
+    return {
+      ...failure,
+      isRepeat: isShrunk ? keys.indexOf(keys[index]) < index : alsoFailsWithoutFaults(failure.cell, cells),
+    };
   });
 }
 
 function failuresOf(findings: Findings): readonly UnmarkedFailure[] {
-  return groupFailures(findings).flatMap(({ subject: index, signature, key, runs }) => {
+  return groupFailures(findings).flatMap(({ subject: index, signature, runs }) => {
     const subject = findings.subjects[index];
     const [shortest] = runs;
     if (subject === undefined || shortest === undefined) return [];
     const bySeed = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
     const seeds = bySeed.map(({ result }) => result.seed);
-    const caught = findings.caught.filter(({ group }) => group === key);
+    const ofSignature = findings.caught.filter((one) => one.subject === index && one.signature === signature);
+    const caught = runs.flatMap(({ seedIndex }) => ofSignature.filter((one) => one.seedIndex === seedIndex));
     const cell = cellOf(shortest.result, subject);
     const found = distinctCounterexamples(caught).map(
       (one): UnmarkedFailure => ({
@@ -148,10 +154,20 @@ export interface FailureGroup {
   readonly runs: readonly RunRecord[];
 }
 
-/** In order of subject and key. Leaves out regressions, which have failure files already. */
-export function groupFailures({ subjects, runs }: Pick<Findings, 'subjects' | 'runs'>): readonly FailureGroup[] {
+/**
+ * In order of subject and key. Leaves out regressions, which have failure files already. With `caught`, shrunk failures
+ * are grouped by the faults that are left.
+ */
+export function groupFailures({
+  subjects,
+  runs,
+  caught = [],
+}: Pick<Findings, 'subjects' | 'runs'> & Partial<Pick<Findings, 'caught'>>): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup & { readonly runs: RunRecord[] }>();
-  for (const { ran, signature, group: key } of runs.flatMap((each) => failedRunsOf(each, subjects[each.subject]))) {
+  for (const { ran: found, signature } of runs.flatMap((each) => failedRunsOf(each, subjects[each.subject]))) {
+    const own = caught.filter(({ subject }) => subject === found.subject);
+    const ran = { ...found, result: withFaultsLeft(found.result, own) };
+    const key = groupKeyOf(ran, subjects[ran.subject]);
     getOrCreate(groups, key, () => ({ key, subject: ran.subject, signature, runs: [] })).runs.push(ran);
   }
   for (const { runs } of groups.values()) runs.sort(byFewestEvents);

@@ -3,6 +3,7 @@
  * column for each kind of finding, and the settings under which these runs pass. A cell is red if a run had that
  * finding, and green otherwise. A *vacuous* run, in which too little happened, counts in no row.
  */
+import type { CaughtFailure } from '../batch/records.ts';
 import { allowedClassesOfSeed, classesOfSeed, classOfFault } from '../chaos/index.ts';
 import { findingKinds, type Guarantees } from '../contract/index.ts';
 import { type RunResult, withViolationKindFirst } from '../run/index.ts';
@@ -51,6 +52,18 @@ export function resultsByFinding(result: RunResult, subject: TableSubject | unde
   // A crash of a program has no kind, and may be the cause of all that follows.
   if (kinds.has(undefined)) return [result];
   return Array.from(kinds, (kind) => ({ ...result, violations: withViolationKindFirst(result.violations, kind) }));
+}
+
+/**
+ * A failed run with only the faults that shrinking has left, so that it counts in their row. `caught` are the recorded
+ * failures of its subject.
+ */
+export function withFaultsLeft(failed: RunResult, caught: readonly CaughtFailure[]): RunResult {
+  const shrunk = caught.find(
+    ({ seed, failure: { counterexample, violation } }) =>
+      seed === failed.seed && counterexample !== undefined && (violation.kind ?? 'crashed') === columnOf(failed),
+  );
+  return shrunk?.report === undefined ? failed : { ...failed, faults: shrunk.report.faults };
 }
 
 /**
@@ -116,6 +129,10 @@ export interface Survival {
   readonly passing: PassingSettings | undefined;
   /** Classes that pass alone, and are left out of `passing` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
+  /** Failures that also happen with fewer classes than their runs had. They count in the row `to`. */
+  readonly moved: readonly { readonly seed: string; readonly from: string; readonly to: string }[];
+  /** The number of power losses, if none of them lost or tore unsynced data. Otherwise 0. */
+  readonly harmlessPowerLosses: number;
   /** The vacuous runs, by the row in which they would count. */
   readonly vacuous: readonly { readonly faults: string; readonly seeds: readonly string[] }[];
   /** Weaker guarantees that tolerate every finding of some rows. */
@@ -124,15 +141,20 @@ export interface Survival {
 
 const usualColumns = ['lost', 'duplicated', 'out-of-order', 'stuck'];
 
-/** `results` has at least one run. */
+/** `results` has at least one run. `caught` are the recorded failures among them. */
 export function survivalOf(
   subject: Subject,
   results: readonly RunResult[],
   fileOf: (cell: Cell) => string | undefined,
+  caught: readonly CaughtFailure[] = [],
 ): Survival {
-  const cells = failedRuns(results)
-    .flatMap((result) => resultsByFinding(result, subject))
-    .map((result) => cellOf(result, subject)!);
+  const asFound = failedRuns(results).flatMap((result) => resultsByFinding(result, subject));
+  const failures = asFound.map((failed) => withFaultsLeft(failed, caught));
+  const cells = failures.map((failed) => cellOf(failed, subject)!);
+  const moved = asFound
+    .map((failed, at) => ({ seed: failed.seed, from: rowOf(failed, subject), to: cells[at]!.row }))
+    .filter(({ from, to }) => from !== to);
+  const counted = [...results.filter(({ verdict }) => verdict === 'held'), ...failures];
   const isUsed = (kind: string) => usualColumns.includes(kind) || cells.some(({ column }) => column === kind);
   const columns = [...findingKinds, 'crashed'].filter(isUsed);
   const runRows = results.map((result) => rowOf(result, subject));
@@ -147,23 +169,32 @@ export function survivalOf(
       const runs = cells.filter((cell) => cell.row === row && cell.column === column).length;
       return runs === 0 ? [] : { kind: column, runs, file: fileOf({ row, column }) ?? null };
     });
-    const runs = results.filter(({ verdict }, at) => verdict !== 'vacuous' && runRows[at] === row).length;
+    const runs = new Set(counted.filter((result) => rowOf(result, subject) === row).map(({ seed }) => seed)).size;
     return runs === 0 ? [] : { faults: row, runs, findings };
   });
   const drawn = new Set(results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
-  const missing = (subject.faultClasses ?? []).filter((name) => !runRows.includes(name));
-  const passing = passingSettings(subject, results, rows);
+  const missing = (subject.faultClasses ?? []).filter(
+    (name) => !runRows.includes(name) && !moved.some(({ to }) => to === name),
+  );
+  const passing = passingSettings(subject, results, failures, rows);
   return {
     subject,
     columns,
     rows,
     untried: missing.filter((name) => !drawn.has(name)),
     unexercised: missing.filter((name) => drawn.has(name)),
+    moved,
+    harmlessPowerLosses: harmlessPowerLosses(results),
     vacuous,
     passing,
     failsInMix: greenClasses(subject, rows).filter((name) => passing?.chaos.includes(name) === false),
     weaker: weakerGuarantees(results[0]!.guarantees, rows),
   };
+}
+
+function harmlessPowerLosses(results: readonly RunResult[]): number {
+  const total = (name: string) => results.reduce((sum, { faults }) => sum + (faults.get(name) ?? 0), 0);
+  return ['lost-sector', 'torn-sector', 'lost-name'].some((name) => total(name) > 0) ? 0 : total('power-loss');
 }
 
 function greenClasses({ faultClasses }: Subject, rows: readonly SurvivalRow[]): readonly FaultClass[] {
@@ -172,18 +203,17 @@ function greenClasses({ faultClasses }: Subject, rows: readonly SurvivalRow[]): 
   );
 }
 
-/** Leaves out each class that is red or has no row, and the harshest class of each mix that has failed. */
+/** Leaves out each class that has no row, and each class that is left in one of the `failures`: any may be the cause. */
 function passingSettings(
   subject: Subject,
   results: readonly RunResult[],
+  failures: readonly RunResult[],
   rows: readonly SurvivalRow[],
 ): PassingSettings | undefined {
   if (rows.some(({ faults, findings }) => faults === noFaults && findings.length > 0)) return undefined;
-  let chaos = greenClasses(subject, rows);
+  const suspects = new Set(failures.flatMap((failed) => exercisedClasses(failed, subject)));
+  const chaos = greenClasses(subject, rows).filter((name) => !suspects.has(name));
   const isEligible = (seed: string) => isEligibleSeed(seed, chaos);
-  for (const failed of failedRuns(results)) {
-    if (isEligible(failed.seed)) chaos = chaos.filter((name) => name !== exercisedClasses(failed, subject).at(-1));
-  }
   if (chaos.length === 0 && subject.faultClasses?.length !== 0) return undefined;
   const verdicts = new Map(results.map(({ seed, verdict }) => [seed, verdict]));
   const firstSeed = results.reduce((first, { seed }) => Math.min(first, Number(seed)), Infinity);

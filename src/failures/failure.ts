@@ -177,6 +177,11 @@ export function failureFileName(
   return `${String(scenario.name)}-${protocolLabel}-${violation.kind ?? violation.property}-${seedInFileName(seed)}-${inputHash}.json`;
 }
 
+/** Hashes the scenario before `chaos` adds to it, as an exploration does. So one seed has one file. */
+export function originOf({ scenario, data, protocolSpecifier }: PreparedScenario): Partial<FailureOrigin> {
+  return scenario.chaos === undefined ? {} : { inputHash: inputHashOf(data, protocolSpecifier) };
+}
+
 /** Six hex digits. Distinguishes scenarios of the same name that `--set` has changed, and protocol files. */
 export function inputHashOf(scenario: Failure['scenario'], protocolSpecifier: string | undefined): string {
   return shortHash(

@@ -34,17 +34,20 @@ export function survivalGrid({ columns, rows }: Survival, outFolder: string): re
 const minConvincingRuns = 20;
 
 export function survivalNotes(survival: Survival): readonly string[] {
-  const { rows, untried, unexercised, failsInMix, vacuous, weaker } = survival;
+  const { rows, untried, unexercised, failsInMix, moved, harmlessPowerLosses, vacuous, weaker } = survival;
   const hasFewRuns = rows.some(
     ({ faults, runs, findings }) => faults !== 'no faults' && findings.length === 0 && runs < minConvincingRuns,
   );
   const onlyVacuous = vacuous.map(({ faults }) => faults).filter((name) => !rows.some(({ faults }) => faults === name));
   const vacuousCounts = vacuous.map(({ faults, seeds }) => `${faults} (${pluralize(seeds.length, 'run')})`);
   const notes = [
+    ...movedNotes(moved),
     untried.length > 0 && `${untried.join(', ')}: not tried yet`,
     unexercised.length > 0 && `${unexercised.join(', ')}: drawn, but no such fault happened`,
     onlyVacuous.length > 0 && `${onlyVacuous.join(', ')}: not tested, because every run was vacuous`,
     failsInMix.length > 0 && `${failsInMix.join(', ')}: held alone, but not in a mix; left out of the lines below`,
+    harmlessPowerLosses > 0 &&
+      `power-loss: no unsynced data was lost or torn in ${pluralize(harmlessPowerLosses, 'power loss', 'power losses')}, so recovery from that is untested`,
     hasFewRuns && `a green row with fewer than ${minConvincingRuns} runs proves little: explore for longer`,
     vacuous.length > 0 &&
       `vacuous, and not counted: ${vacuousCounts.join(', ')}; \`tutti run --seed ${vacuous[0]?.seeds[0]}\` says why`,
@@ -54,13 +57,23 @@ export function survivalNotes(survival: Survival): readonly string[] {
   return notes.filter((note) => typeof note === 'string');
 }
 
+/** One note for each pair of rows. */
+function movedNotes(moved: Survival['moved']): readonly string[] {
+  const notes = moved.map(({ from, to }) => {
+    const seeds = new Set(moved.filter((each) => each.from === from && each.to === to).map(({ seed }) => seed));
+    const faults = to === 'no faults' ? 'without faults' : `with ${to} alone`;
+    return `${from}: the failure of seed ${[...seeds].join(', ')} also happens ${faults}, and counts in that row`;
+  });
+  return [...new Set(notes)];
+}
+
 /** The settings under which the programs pass: one sentence, and the lines for the scenario file. */
 export function passingAdvice({ subject, rows, passing }: Survival): { sentence: string; lines: readonly string[] } {
   if (passing === undefined) {
     const failsAlways = rows.some(({ faults, findings }) => faults === 'no faults' && findings.length > 0);
     const sentence = failsAlways
-      ? 'The programs fail without any drawn fault. Fix that first: the same findings in other rows are only saved.'
-      : 'No class of faults has held, so there are no settings for CI yet.';
+      ? 'The programs fail without any drawn fault. Fix that first: the same findings in other rows may have the same cause.'
+      : 'No class of faults has held in all its runs, so there are no settings for CI yet.';
     return { sentence, lines: [] };
   }
   const { chaos, guarantees, firstSeed, seeds } = passing;
@@ -68,8 +81,15 @@ export function passingAdvice({ subject, rows, passing }: Survival): { sentence:
   const set = subject.sets.filter((setting) => !/^(chaos|guarantees)\b/.test(setting));
   const options = { ...(firstSeed > 1 && { seed: String(firstSeed) }), seeds: String(seeds), set };
   const command = commandLine({ command: 'explore', file: subject.file, options });
+  const advice = `run \`${command}\` in CI, with these lines in the scenario:`;
   return {
-    sentence: `To keep the green rows green, run \`${command}\` in CI, with these lines in the scenario:`,
+    sentence: rows.some(({ findings }) => findings.length > 0)
+      ? [
+          'Fix the failures first. Unless shrinking has shown that a failure needs its faults, the bug may also happen',
+          'without them, and a shorter `chaos:` list only hides it.',
+          `Only if the red rows are by design, ${advice}`,
+        ].join('\n')
+      : `To keep the green rows green, ${advice}`,
     lines: [`chaos: [${chaos.join(', ')}]`, guaranteesLine(guarantees)],
   };
 }

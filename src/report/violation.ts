@@ -105,7 +105,8 @@ function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
       ? `from ${pluralize(elementsBefore, 'element')} to none: the run fails without any fault or client operation`
       : `from ${pluralize(elementsBefore, 'element')} to ${formatCount(elements.length)}${minimal}`;
   // Before shrinking is done there can be hundreds of delays and random numbers, and most of them do not matter.
-  const listed = isMinimal ? elements : elements.filter(({ kind }) => kind !== 'random');
+  const others = elements.filter(({ kind }) => kind !== 'random');
+  const listed = isMinimal || elements.length - others.length === 1 ? elements : others;
   const elementLines = listed.slice(0, maxElements).map(({ description, resultWithout }) => {
     return resultWithout === undefined ? description : `${description} (without this: ${resultWithout})`;
   });

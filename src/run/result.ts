@@ -83,7 +83,16 @@ export interface RunViolation extends Violation {
 /** The part of a result that the report of a failure needs. */
 export type FailureReport = Pick<
   RunResult,
-  'verdict' | 'reason' | 'stuck' | 'violations' | 'path' | 'moment' | 'counts' | 'guarantees' | 'clientPrograms'
+  | 'verdict'
+  | 'reason'
+  | 'stuck'
+  | 'violations'
+  | 'path'
+  | 'moment'
+  | 'counts'
+  | 'guarantees'
+  | 'clientPrograms'
+  | 'faults'
 >;
 
 /** Moves the first finding (a violation) of `leadingKind`, such as `not-delivered`, to the front. */
@@ -96,8 +105,8 @@ export function withViolationKindFirst<Finding extends Pick<Violation, 'kind'>>(
 }
 
 export function failureReportOf(result: RunResult): FailureReport {
-  const { verdict, reason, stuck, violations, path, moment, counts, guarantees, clientPrograms } = result;
-  return { verdict, reason, stuck, violations, path, moment, counts, guarantees, clientPrograms };
+  const { verdict, reason, stuck, violations, path, moment, counts, guarantees, clientPrograms, faults } = result;
+  return { verdict, reason, stuck, violations, path, moment, counts, guarantees, clientPrograms, faults };
 }
 
 export type StuckCause =

@@ -19,7 +19,7 @@ import {
   withKindReportedFirst,
   withShortTimeLimit,
 } from '../loader/prepare.ts';
-import { classesOf, reduceCoarsely } from './coarse.ts';
+import { briefPasses, classesOf, dropFaultClasses, reduceCoarsely } from './coarse.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
@@ -52,6 +52,11 @@ export interface ShrinkOptions {
   readonly isStopped?: ((runs: number) => boolean) | undefined;
 }
 
+interface ShrinkSettings extends ShrinkOptions {
+  /** Only removes faults and operations, and gives up early. For explorations of programs, whose runs take seconds. */
+  readonly isBrief?: boolean;
+}
+
 const defaultRuns = 6_000;
 
 /** The most runs for reducing one candidate. */
@@ -73,7 +78,7 @@ const maxRemovableDecisions = 64;
 const shortLength = 8;
 
 /** Undefined if the run no longer fails in the same way. */
-export function shrink(given: PreparedScenario, failure: Failure, options: ShrinkOptions = {}): Failure | undefined {
+export function shrink(given: PreparedScenario, failure: Failure, options: ShrinkSettings = {}): Failure | undefined {
   const prepared = withKindReportedFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false } = options;
   let runsBefore = 0;
@@ -111,15 +116,17 @@ function shrinkWith(
   trials: Trials,
   prepared: PreparedScenario,
   failure: Failure,
-  { runs = defaultRuns, progress }: ShrinkOptions,
+  { runs = defaultRuns, isBrief, progress }: ShrinkSettings,
 ): Failure | undefined {
   const original =
     inSmallerCluster(prepared, lastEventOf(failure), trials) ??
     trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY);
   if (original === undefined) return undefined;
-  const onImprovement = ({ schedule, result }: FailingCandidate) =>
-    progress?.({ elements: elementsOf(schedule).length, events: result.events, runs: trials.runs });
+  const onImprovement = (smaller: FailingCandidate) =>
+    progress?.({ elements: listedElements(smaller).length, events: smaller.result.events, runs: trials.runs });
   const coarse = new Shrinker(healedAtViolation(original, trials), trials, onImprovement);
+  if (prepared.scenario.programs) dropFaultClasses(coarse);
+  if (isBrief) return toFailure(reduceBriefly(coarse.failing, trials, onImprovement), trials, failure, original);
   reduceCoarsely(coarse);
   const start = coarse.failing;
   const reduceFully = (failing: FailingCandidate, maxRuns: number, shareOfEvents: number): Reduction => {
@@ -163,7 +170,7 @@ function shrinkWith(
     const last = reduceFully(unfinished?.shrinker.failing ?? start, runs, 1);
     shortest = last.isMinimal ? last : shorterOf(unfinished, last);
   }
-  return toFailure(withFewerLines(shortest, trials), trials, failure, elementsOf(original.schedule).length);
+  return toFailure(withFewerLines(shortest, trials), trials, failure, original);
 }
 
 /** Ends faults and operations at the violation. A run may go on after it, to classify it, but seldom needs them. */
@@ -178,6 +185,30 @@ interface Reduction {
   readonly shrinker: Shrinker;
   /** Whether every element is needed. */
   readonly isMinimal: boolean;
+}
+
+/** In brief shrinking, a pass ends after this many runs in a row that remove no fault and no operation. */
+const maxFruitlessRuns = 4;
+
+function reduceBriefly(
+  start: FailingCandidate,
+  trials: Trials,
+  onImprovement: (smaller: FailingCandidate) => void,
+): Reduction {
+  let fewest = countFaultsAndOperations(start);
+  const shrinker = new Shrinker(start, trials, (smaller) => {
+    if (countFaultsAndOperations(smaller) < fewest) trials.allow(maxFruitlessRuns, 1);
+    fewest = countFaultsAndOperations(smaller);
+    onImprovement(smaller);
+  });
+  for (const pass of briefPasses) {
+    trials.allow(maxFruitlessRuns, 1);
+    pass(shrinker);
+  }
+  if (shrinker.elements.length >= maxFruitlessRuns) return { shrinker, isMinimal: false };
+  trials.allow(maxFruitlessRuns, 1);
+  while (dropSingles(shrinker));
+  return { shrinker, isMinimal: !trials.isOver };
 }
 
 /** Removes the lines of the scenario that the failure does not need. More elements may become needless then. */
@@ -267,15 +298,24 @@ function dropPairs(shrinker: Shrinker): boolean {
   return elements.some((one, nth) => elements.slice(nth + 1).some((other) => shrinker.drop([one, other])));
 }
 
+const exactTiming: Element = { kind: 'random', class: 'timing', link: undefined, name: 'the exact timing of this run' };
+
+/** A run of programs makes thousands of random decisions. Unless each is known to be needed, they count as one. */
+function listedElements({ prepared, schedule }: FailingCandidate, isMinimal = false): readonly Element[] {
+  const all = elementsOf(schedule);
+  const others = all.filter(({ kind }) => kind !== 'random');
+  return isMinimal || !prepared.scenario.programs || others.length === all.length ? all : [...others, exactTiming];
+}
+
 function toFailure(
   { shrinker: { failing }, isMinimal }: Reduction,
   trials: Trials,
   failure: Failure,
-  elementsBefore: number,
+  original: FailingCandidate,
 ): Failure | undefined {
   const { prepared, schedule } = failing;
   const describe = describeElements(failing);
-  const elements = elementsOf(schedule).map((element): CounterexampleElement => {
+  const elements = listedElements(failing, isMinimal).map((element): CounterexampleElement => {
     const { kind, name } = element;
     const verdict = isMinimal
       ? trials.verdict({ prepared, schedule: withoutElements(schedule, new Set([name])) })
@@ -287,6 +327,8 @@ function toFailure(
   if (shrunk === undefined) return undefined;
   // The order of keys in failure files.
   const { checkpoints, ...fields } = shrunk;
+  const hasDecisions = isMinimal && elements.some(({ kind }) => kind === 'random');
+  const elementsBefore = listedElements(original, hasDecisions).length;
   const counterexample = { elements, elementsBefore, runs: trials.runs, isMinimal };
   return { ...fields, counterexample, found: failureAsFound(failure), ...(checkpoints && { checkpoints }) };
 }

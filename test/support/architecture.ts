@@ -62,7 +62,7 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['loader', [...beforeRun, 'run', 'chaos', 'files', 'programs']],
   ['failures', [...beforeRun, 'run', 'loader']],
   ['batch', [...beforeRun, 'run', 'loader', 'failures']],
-  ['shrink', [...beforeRun, 'run', 'loader', 'failures']],
+  ['shrink', [...beforeRun, 'run', 'chaos', 'loader', 'failures']],
   ['explore', [...beforeRun, 'run', 'chaos', 'files', 'programs', 'loader', 'failures', 'batch', 'shrink']],
   ['api', [...beforeRun, 'run', 'files', 'loader', 'failures', 'batch', 'shrink', 'explore']],
   [

@@ -5,7 +5,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { batchOf, type CaughtFailure, unexpectedSignature } from '../../batch/records.ts';
 import { SeedLoop } from '../../batch/seed-loop.ts';
-import { failureFileName } from '../../failures/failure.ts';
+import { failureFileName, originOf } from '../../failures/failure.ts';
 import { regressionExpectation } from '../../failures/file.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
 import { removeIfPossible } from '../../files/write.ts';
@@ -193,7 +193,8 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   // The loop can run several scenarios (subjects). Here it has one, with index 0.
   const subject = { expect, seed, isRegression: regression !== undefined };
   let caught: CaughtFailure | undefined;
-  const fileNameOf = ({ failure }: CaughtFailure) => failureFileName(failure, prepared.protocol.name);
+  const origin = batchUnit(runs) === 'seed' ? originOf(prepared) : {};
+  const fileNameOf = ({ failure }: CaughtFailure) => failureFileName(failure, prepared.protocol.name, origin);
   const loop = new SeedLoop([subject], worker, {
     tool,
     // The share of runs that are repeated and compared. The smallest share repeats only the first run.
@@ -222,13 +223,17 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   });
   const unfinished = records.length < runs.length;
   const batch = records.length === 0 ? undefined : batchOf(subject, records, { unit: batchUnit(runs), unfinished });
-  return { loop, batch, failure: batch && caught && savedFailureOf(caught, batch, output) };
+  return { loop, batch, failure: batch && caught && savedFailureOf(caught, fileNameOf(caught), batch, output) };
 }
 
-function savedFailureOf({ failure, seed }: CaughtFailure, batch: Batch, output: OutputFolder): SavedFailure {
+function savedFailureOf(
+  { failure, seed }: CaughtFailure,
+  name: string,
+  batch: Batch,
+  output: OutputFolder,
+): SavedFailure {
   const { scenario, protocol, mutant, runs } = batch;
   const { signature, description } = failure.violation;
-  const name = failureFileName(failure, protocol);
   const file = output.failedFiles.has(name) ? null : output.pathOf(name);
   const seeds = runs.filter((run) => signatureOf(run) === signature).map((run) => run.seed);
   // A `mutant` is a variant of the protocol with a known bug. A `counterexample` is the result of shrinking.

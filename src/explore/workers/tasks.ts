@@ -120,7 +120,8 @@ function runTask(
         report({ kind: 'progress', elements, runs });
         return isStopped() || Date.now() >= task.untilMs;
       };
-      const failure = shrink(prepared, task.failure, { runs: task.runs, progress, isStopped: isOver });
+      const isBrief = prepared.scenario.programs !== undefined;
+      const failure = shrink(prepared, task.failure, { runs: task.runs, isBrief, progress, isStopped: isOver });
       return { kind: 'recorded', failure, report: failure && reportOf(failure, prepared) };
     }
   }

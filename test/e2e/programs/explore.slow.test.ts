@@ -1,5 +1,5 @@
 /** `tutti explore` on programs: the table of findings, its failure files, and the time limit. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
@@ -51,6 +51,19 @@ it('a finding that needs no fault is shrunk and printed once, and saved for each
   expect(out.match(/✗ duplicated/g)).toHaveLength(1);
   const [, file = ''] = /\n {2}clocks .* (failures\/\S+)/.exec(out) ?? [];
   expect(JSON.parse(readFileSync(join(folder, file), 'utf8'))).not.toHaveProperty('counterexample');
+});
+
+it('a failure of a seed with faults counts under "no faults" if it needs none, and `run` keeps its file', async () => {
+  const folder = chaosChat('double no-dedupe', { chaos: ['clocks'] });
+  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--seed', '8', '--seeds', '1']);
+  expect(out).toContain('clocks: the failure of seed 8 also happens without faults');
+  const [, name = ''] = /\n {2}no faults .* failures\/(\S+)/.exec(out) ?? [];
+  await tutti(folder, ['run', 'chat.yaml', '--seed', '8']);
+  expect(readdirSync(join(folder, 'failures'))).toEqual([name]);
+  const { counterexample } = JSON.parse(readFileSync(join(folder, 'failures', name), 'utf8'));
+  expect(counterexample.runs).toBeLessThan(30);
+  // The random decisions count as one element.
+  expect(counterexample.elementsBefore).toBeLessThan(100);
 });
 
 it('a failure with large messages in its schedule replays', async () => {

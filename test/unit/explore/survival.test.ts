@@ -3,11 +3,12 @@ import { classesOfSeed } from '../../../src/chaos/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
 import { type Shard, unsharded } from '../../../src/explore/findings.ts';
 import { SeedOrder } from '../../../src/explore/seed-order.ts';
+import { summarize } from '../../../src/explore/summary.ts';
 import { survivalOf } from '../../../src/explore/survival.ts';
 import type { RunResult } from '../../../src/index.ts';
 import { colorsAt, survivalText } from '../../../src/report/index.ts';
 import { type FaultClass, faultClasses } from '../../../src/scenario/index.ts';
-import { subjectWith } from '../../support/findings.ts';
+import { caughtAt, findingsWith, subjectWith } from '../../support/findings.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 const subject = subjectWith({ name: 'chat', file: 'chat.yaml', faultClasses });
@@ -93,24 +94,78 @@ describe('the table', () => {
   power-loss       1      1            ·              ·       ·   failures/lost-power-loss.json
   clocks: not tried yet
   disk-errors: drawn, but no such fault happened
+  power-loss: no unsynced data was lost or torn in 1 power loss, so recovery from that is untested
   a green row with fewer than 20 runs proves little: explore for longer
   disconnects: if this is by design, claim \`delivery: at-least-once\`, and explore again
 
-To keep the green rows green, run \`npx tutti explore chat.yaml --seeds 4\` in CI, with these lines in the scenario:
+Fix the failures first. Unless shrinking has shown that a failure needs its faults, the bug may also happen
+without them, and a shorter \`chaos:\` list only hides it.
+Only if the red rows are by design, run \`npx tutti explore chat.yaml --seeds 4\` in CI, with these lines in the scenario:
 
 chaos: [network, deploys, crashes]
 guarantees: { delivery: exactly-once, order: total, to: members, persisted: true }`);
   });
 
-  it.each<[string, System]>([
-    ['a class', unsynced],
-    ['a mix', (classes) => (classes.includes('network') && classes.includes('disconnects') ? 'lost' : undefined)],
-  ])('names settings whose runs were all made and have held, if %s fails', (_, system) => {
+  it.each<[string, System, number]>([
+    ['a class', unsynced, 1],
+    ['a mix', (classes) => (classes.includes('network') && classes.includes('disconnects') ? 'lost' : undefined), 2],
+  ])('names settings whose runs were all made and have held, if %s fails', (_, system, suspects) => {
     const results = explore(80, system);
     const { chaos, seeds } = tableOf(results).passing!;
     const again = explore(seeds, system, { ...subject, faultClasses: chaos });
-    expect([chaos.length, seeds > 10]).toEqual([faultClasses.length - 1, true]);
+    expect([chaos.length, seeds > 10]).toEqual([faultClasses.length - suspects, true]);
     expect(results.filter(({ verdict }) => verdict === 'held')).toEqual(expect.arrayContaining(again));
+  });
+
+  /** The first ten seeds, of which one fails. `left` are its faults after shrinking. */
+  function summaryWith(seed: string, left?: readonly string[]) {
+    const runs = explore(10, sound).map((held, seedIndex) => {
+      const result = held.seed === seed ? runOf(seed, () => 'lost') : held;
+      return { subject: 0, seedIndex, result, selfCheck: undefined };
+    });
+    const ran = runs.find(({ result }) => result.seed === seed)!;
+    const { failure, ...recorded } = caughtAt(ran, left);
+    const caught = {
+      ...recorded,
+      failure: { ...failure, violation: { ...failure.violation, kind: 'lost' as const } },
+      report: { ...ran.result, ...(left && { faults: new Map(left.map((name) => [name, 1])) }) },
+    };
+    const { survival, failures } = summarize(findingsWith({ subjects: [subject], runs, caught: [caught] }));
+    return { table: survival[0]!, failures, text: survivalText(survival[0]!, 'failures', colorsAt(0)) };
+  }
+
+  it('counts a failure that also happens without its faults under "no faults"', () => {
+    const { table, failures, text } = summaryWith('7', []);
+    expect(failures.map(({ cell }) => cell?.row)).toEqual(['no faults']);
+    expect(text).toMatch(/no faults +2 +1 .* failures\/\S+-7-/);
+    expect(text).not.toMatch(/disk-errors +\d/);
+    expect(text).toContain('disk-errors: the failure of seed 7 also happens without faults');
+    expect(table.passing).toBeUndefined();
+  });
+
+  it('suspects every class of a failed mix, unless shrinking has removed it', () => {
+    const leftOut = (left?: readonly string[]) =>
+      faultClasses.filter((name) => !summaryWith('10', left).table.passing?.chaos.includes(name));
+    expect(leftOut()).toEqual(['power-loss', 'disk-errors']);
+    expect(leftOut(['power-loss'])).toEqual(['power-loss']);
+    expect(summaryWith('10', ['power-loss']).text).toMatch(/power-loss +2 +1 .* failures/);
+  });
+
+  it('says so if no power loss has lost unsynced data', () => {
+    const withFaults = (name: string) =>
+      tableOf([
+        resultWith({
+          seed: '6',
+          faults: new Map([
+            ['power-loss', 40],
+            [name, 2],
+          ]),
+        }),
+      ]);
+    expect(survivalText(withFaults('kept-sector'), 'failures', colorsAt(0))).toMatch(
+      /lost or torn in 40 power losses.*To keep the green/s,
+    );
+    expect(withFaults('lost-sector').harmlessPowerLosses).toBe(0);
   });
 
   it('names the first seed if the exploration began later', () => {
