@@ -4,10 +4,7 @@
  * operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all. *Heal*
  * is the time at which faults end. A *class* is a type of element, such as `loss` or `latency`.
  */
-import { classOfFault } from '../chaos/index.ts';
-import { ruleLabels } from '../faults/index.ts';
 import { patternOf, type Schedule } from '../random/index.ts';
-import type { FaultClass } from '../scenario/index.ts';
 import { type Element, withoutElements } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
 
@@ -34,25 +31,6 @@ export const briefPasses: readonly ((shrinker: Shrinker) => void)[] = [
   // Removing a message changes the timing, so this seldom works for a failure that needs its random decisions.
   (shrinker) => shrinker.elements.some(isRandomDecision) || shrinker.reduce(() => true),
 ];
-
-/**
- * Tries the run without faults, and then with each class of `chaos` (such as `power-loss`) alone. All decisions stay,
- * so that a race keeps most of its timing.
- */
-export function dropFaultClasses(shrinker: Shrinker): void {
-  const { faults: rules } = shrinker.failing.prepared.scenario;
-  const verbs = new Map(ruleLabels(rules).map((label, at) => [label, rules[at]!.verb]));
-  // Lost sectors have no class of their own: they go with their power loss.
-  const classOf = ({ kind, class: name, link }: Element): FaultClass | undefined => {
-    if (kind !== 'fault') return undefined;
-    if (link !== undefined) return 'network';
-    return name === 'disk failure' ? 'disk-errors' : classOfFault(verbs.get(name) ?? '');
-  };
-  const classes = new Set(shrinker.elements.flatMap((element) => classOf(element) ?? []));
-  for (const kept of [undefined, ...classes]) {
-    if (dropAll(shrinker, (element) => ![undefined, kept].includes(classOf(element)))) return;
-  }
-}
 
 function isRandomDecision({ kind }: Element): boolean {
   return kind === 'random';

@@ -19,8 +19,9 @@ import {
   withKindReportedFirst,
   withShortTimeLimit,
 } from '../loader/prepare.ts';
-import { briefPasses, classesOf, dropFaultClasses, reduceCoarsely } from './coarse.ts';
+import { briefPasses, classesOf, reduceCoarsely } from './coarse.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
+import { dropFaultClasses } from './fault-classes.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
   isDiskFault,

@@ -6,7 +6,7 @@
  */
 
 import type { PreparedScenario } from '../loader/prepare.ts';
-import { scheduleOfSeed } from '../random/index.ts';
+import { type Schedule, scheduleOfSeed } from '../random/index.ts';
 import { Shrinker } from './shrinker.ts';
 import { fewerBroadcasts, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
 import type { Candidate, FailingCandidate, TrialRunner, Trials } from './trials.ts';
@@ -127,6 +127,12 @@ function shrinkWindows(shrinker: Shrinker): void {
   }
 }
 
+/** Keeps the operations and faults, and draws all other random choices from the seed. */
+export function withNewSeed(schedule: Schedule, seed: number): Schedule {
+  const overrides = schedule.overrides.filter(({ decision }) => decision.startsWith('fault '));
+  return { ...schedule, base: { seed: String(seed) }, overrides };
+}
+
 /** After this many runs without a failure, shrinking ends: the failure is too rare with new seeds. */
 const maxMisses = 100;
 
@@ -151,12 +157,10 @@ export class ResampledTrials implements TrialRunner {
 
   reproduce({ prepared, schedule }: Candidate, maxEvents: number): FailingCandidate | undefined {
     // An override fixes the value of one random choice (a decision). The seed in `base` draws all others.
-    const overrides = schedule.overrides.filter(({ decision }) => decision.startsWith('fault '));
     for (let nth = 0; nth <= this.#seeds; nth++) {
       const seed = nth === 0 ? this.#lastSeed : nth;
       if (nth === this.#lastSeed) continue;
-      const resampled = { ...schedule, base: { seed: String(seed) }, overrides };
-      const failing = this.#trials.reproduce({ prepared, schedule: resampled }, maxEvents);
+      const failing = this.#trials.reproduce({ prepared, schedule: withNewSeed(schedule, seed) }, maxEvents);
       this.#misses = failing === undefined ? this.#misses + 1 : 0;
       if (failing === undefined) continue;
       this.#lastSeed = seed;

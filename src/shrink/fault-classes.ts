@@ -1,0 +1,57 @@
+/**
+ * The first pass for programs finds out which classes of faults (such as `power-loss`) a failure needs. An *element* is
+ * one fault, operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them.
+ */
+import { classOfFault } from '../chaos/index.ts';
+import { ruleLabels } from '../faults/index.ts';
+import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
+import type { FaultClass } from '../scenario/index.ts';
+import { type Element, withoutElements } from './elements.ts';
+import { withNewSeed } from './new-seeds.ts';
+import type { Shrinker } from './shrinker.ts';
+
+/** Removing a fault changes the timing, so a race may hide in the same run and show again with another seed. */
+const newSeeds = [1, 2, 3];
+
+/** Tries the run without faults, and then with each class alone. */
+export function dropFaultClasses(shrinker: Shrinker): void {
+  const { prepared, schedule } = shrinker.failing;
+  const { faults: rules } = prepared.scenario;
+  const verbs = new Map(ruleLabels(rules).map((label, at) => [label, rules[at]!.verb]));
+  // Lost sectors have no class of their own: they go with their power loss.
+  const classOf = ({ kind, class: name, link }: Element): FaultClass | undefined => {
+    if (kind !== 'fault') return undefined;
+    if (link !== undefined) return 'network';
+    return name === 'disk failure' ? 'disk-errors' : classOfFault(verbs.get(name) ?? '');
+  };
+  const classes = new Set(shrinker.elements.flatMap((element) => classOf(element) ?? []));
+  for (const kept of [undefined, ...classes]) {
+    const removed = shrinker.elements.filter((element) => ![undefined, kept].includes(classOf(element)));
+    if (removed.length === 0 || shrinker.drop(removed)) return;
+    const rest = withoutElements(schedule, new Set(removed.map(({ name }) => name)));
+    const variant = withOnlyRatesOf(prepared, kept);
+    if (
+      variant &&
+      newSeeds.some((seed) => shrinker.tryCandidate({ prepared: variant, schedule: withNewSeed(rest, seed) }))
+    )
+      return;
+  }
+}
+
+/** The keys of a scenario that make faults happen at random, of those that `chaos` sets for programs. */
+const rateKeys = [
+  ['network', 'network', ['loss', 'duplicate', 'reorder']],
+  ['disk-errors', 'disk', ['failRead', 'failWrite', 'failSync']],
+] as const;
+
+/** A new seed would otherwise draw random faults of the removed classes again. */
+function withOnlyRatesOf(prepared: PreparedScenario, kept: FaultClass | undefined): PreparedScenario | undefined {
+  let { data } = prepared;
+  for (const [faultClass, section, keys] of rateKeys) {
+    for (const key of faultClass === kept ? [] : keys) {
+      const values = (data[section] ?? {}) as object;
+      if (key in values) data = { ...data, [section]: { ...values, [key]: '0%' } };
+    }
+  }
+  return data === prepared.data ? prepared : prepareWith(prepared, data);
+}
