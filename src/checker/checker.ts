@@ -292,7 +292,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
    */
   onDeadline(limit?: string): void {
     this.#deadlineText = limit === undefined ? '' : `; ${limit}`;
-    if (this.checksByPosition) this.#expiredDeadlineText = this.#deadlineText;
+    this.#expiredDeadlineText = this.#deadlineText;
     for (const property of this.#properties) property.onDeadline?.();
     this.#deadlineText = '';
   }

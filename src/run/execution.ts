@@ -224,8 +224,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     protocol,
     requests,
     probing: plan.probing,
-    heal: scenario.heal,
-    guarantees: scenario.guarantees,
+    scenario,
     repeatsRead,
     reportsReads: observationsOf(protocol).has('readReturned'),
   });

@@ -7,7 +7,7 @@ import type { ClusterStatus, MessageFinding } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Nemesis } from '../faults/index.ts';
 import { type TimedOperation, uniformBelow } from '../random/index.ts';
-import { formatDuration } from '../scenario/index.ts';
+import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { Simulator, SystemUnderTest } from '../simulator/index.ts';
 import type { PostHealOptions } from '../workload/index.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
@@ -33,12 +33,13 @@ const diagnosisWaitUs = 30_000_000;
  */
 const minQuietPeriods = 4;
 
-export interface RunPhasesOptions extends Omit<PostHealContext, 'membership'> {
+export interface RunPhasesOptions extends Omit<PostHealContext, 'membership' | 'heal' | 'guarantees'> {
   /** Injects the faults. */
   readonly nemesis: Nemesis;
   readonly operations: readonly TimedOperation[];
   readonly probing: Omit<PostHealOptions, 'performed' | 'isNextMessageDue'>;
   readonly chaosEndUs: number;
+  readonly scenario: Pick<Scenario, 'heal' | 'guarantees' | 'limits'>;
   /** For a second run without faults, for comparison: repeats the final read of the first run, and sends no probes. */
   readonly repeatsRead?: FinalReadPlan | undefined;
   /** Whether the protocol reports reads. */
@@ -61,7 +62,7 @@ export class RunPhases {
   workloadStartUs: number | undefined;
   /** Whether all pending deliveries and answers have arrived or timed out. */
   isFinished = false;
-  readonly #options: RunPhasesOptions;
+  readonly #options: RunPhasesOptions & RunPhasesOptions['scenario'];
   readonly #progress: ProgressWatch;
   readonly #requests: Requests;
   readonly #probes: Probes;
@@ -74,7 +75,9 @@ export class RunPhases {
   /** The start of the phase, or the latest progress in it. */
   #progressUs = 0;
 
-  constructor(options: RunPhasesOptions) {
+  constructor(given: RunPhasesOptions) {
+    const { heal, guarantees, limits } = given.scenario;
+    const options = { ...given, heal, guarantees, limits };
     this.#options = options;
     const { simulator, checker, status, probing, requests } = options;
     const membership: PostHealOptions = {
@@ -235,7 +238,9 @@ export class RunPhases {
    * sequence numbers: it then applies a latency limit at all times.
    */
   #awaitedMessage(): MessageFinding | undefined {
-    const { checker, budget } = this.#options;
+    const { simulator, checker, budget, limits } = this.#options;
+    // The last tenth of the run's time is kept for the probes.
+    if (simulator.nowUs * 10 > limits.virtualUs * 9) return undefined;
     if (checker.checksByPosition || budget.isExceeded || this.#stranded !== undefined) return undefined;
     const owed = checker.messages?.owed();
     // `at` is the event that proves a violation. A message that may still arrive has none.

@@ -73,8 +73,8 @@ export class StuckDiagnosis {
         ? `${messageId} was not confirmed to ${name}`
         : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
     const reason =
-      `${missing} in ${formatDuration(waitedUs)} without faults or new messages, but only after a later message. ` +
-      'A wake-up is missing, or a retry takes longer than heal.within';
+      `${missing} in ${formatDuration(waitedUs)} without faults or new messages. ` +
+      'The wait ended only after a later message: a wake-up is missing, or a timeout is longer than heal.within';
     const stuck = this.explain({ cause: 'stranded', nodes, reason });
     return { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } };
   }

@@ -81,7 +81,8 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     if (found < wanted) unmet.push({ kind, name, found, wanted, ofPpm });
   };
   require('deliveries', 'deliveries', runCounts.deliveries);
-  if (runCounts.isPersistenceUntestable) require('persistence', 'persistence', 0);
+  if (runCounts.isPersistenceUntestable)
+    require('persistence', scenario.guarantees.to === 'one' ? 'queue' : 'history', 0);
   const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / allSeedsPpm);
   if (runCounts.refused > refusedAtMost) {
     const counts = { found: runCounts.refused, wanted: refusedAtMost };
@@ -154,6 +155,8 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
     case 'deliveries':
       return 'nothing was delivered';
     case 'persistence':
+      if (name === 'queue')
+        return 'a server restarted, and no job is known to have waited in the queue meanwhile (stop the workers before the restart, and send from another program; `chaos` does that unless the workers are `reliable`)';
       return 'a server restarted, and nothing shows whether messages survived (let clients handle `read`, or write `guarantees: { persisted: false }`)';
     case 'refused':
       return `refused messages: ${found}, at most ${wanted} allowed (workload.refused)`;

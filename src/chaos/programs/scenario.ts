@@ -98,7 +98,9 @@ function drawRestartedAtEnd(draws: Draws, kind: OutageKind, { scenario, profile 
   const servers = nodesHitBy(kind, profile).filter(({ isQueueWorker }) => !isQueueWorker);
   const backends = servers.filter(({ isBackend }) => isBackend);
   if (seedsBefore % 2 === 0 && backends.length > 0 && backends.length < servers.length) return backends;
-  return scenario.guarantees.persisted && draws.chance(60) ? servers : [];
+  // Only this restart is sure to find jobs in a queue.
+  const { persisted, to } = scenario.guarantees;
+  return persisted && (to === 'one' || draws.chance(60)) ? servers : [];
 }
 
 function isStated(data: Section, section: string, key: string): boolean {

@@ -145,8 +145,6 @@ export class MessageChecker {
   /** `not-exercised`: no crash followed a commit. `untestable`: one did, but no read or delivery shows its effect. */
   get persistence(): Persistence {
     if (!this.#options.guarantees.persisted) return 'not-claimed';
-    // A queue keeps no history. Only a job that waits in it during a crash needs persistence, and that job is owed.
-    if (this.#options.guarantees.to === 'one') return this.#isPersistenceTested ? 'tested' : 'not-exercised';
     const crashedAt = this.#faults.crashes.at(-1)?.startAt ?? -1;
     if (![...this.#messages.values()].some(({ committedAt }) => committedAt < crashedAt)) return 'not-exercised';
     return this.#isPersistenceTested ? 'tested' : 'untestable';
@@ -270,15 +268,29 @@ export class MessageChecker {
   }
 
   /** Whether a delivery shows that the servers kept the message through a crash. */
-  #showsSurvival({ confirmedAt, committedAt }: MessageRecord, { subscriptions }: Receiver, at: number): boolean {
+  #showsSurvival(message: MessageRecord, receiver: Receiver, at: number): boolean {
     // The sender may have retried an unconfirmed message.
-    const storedAt = this.#hasConfirmations ? confirmedAt : committedAt;
-    // On a subscription from before the crash, the message may have been in flight. A queue has no better evidence.
-    const latest = this.#options.guarantees.to === 'one' ? undefined : subscriptions.at(-1);
+    const storedAt = this.#hasConfirmations ? message.confirmedAt : message.committedAt;
+    const isQueue = this.#options.guarantees.to === 'one';
+    // On a subscription from before the crash, the message may have been in flight.
+    const latest = receiver.subscriptions.at(-1);
     const subscribedAt = latest?.endAt === never ? latest.startAt : at;
     return this.#faults.crashes.some(
-      ({ startAt, endAt }) => storedAt < startAt && startAt < subscribedAt && endAt < at,
+      (crash) =>
+        storedAt < crash.startAt &&
+        crash.endAt < at &&
+        (isQueue ? this.#tookJobAfter(crash, message, receiver) : crash.startAt < subscribedAt),
     );
+  }
+
+  /**
+   * A worker may finish a job that it already held during the crash. It did not if it was unreachable since before the
+   * job was sent, and hardly if it has finished another job since the restart.
+   */
+  #tookJobAfter(crash: Fault, { sentAt }: MessageRecord, { node, deliveries }: Receiver): boolean {
+    const wasUnreachable = (fault: Fault) =>
+      fault.node === node && fault.startAt < sentAt && fault.endAt > crash.startAt;
+    return this.#faults.all.some(wasUnreachable) || [...deliveries.values()].some((at) => at > crash.endAt);
   }
 
   /** Returns the message, unless nobody sent it in this room. */

@@ -134,15 +134,29 @@ describe('persistence', () => {
 describe('a work queue', () => {
   const queue = { ...oneSender, guarantees: { to: 'one' } };
 
-  it('holds if it was empty during a restart, and says that persistence was not exercised', () => {
+  it('is vacuous if it was empty during a restart, and says how to fill it', () => {
     const run = runChat('queue roles', { ...queue, ...lateCrash });
-    expect([run.verdict, run.persistence]).toEqual(['held', 'not-exercised']);
+    expect([run.verdict, run.reason]).toEqual(['vacuous', expect.stringContaining('stop the workers')]);
+  });
+
+  it('shows no persistence by a job that was on its way to a worker during a restart', () => {
+    const faults = [
+      { at: '50ms', 'stop-reading': 'c2', for: '1s' },
+      { at: '500ms', crash: 'server', restart: '100ms' },
+    ];
+    const operations = [{ at: '40ms', client: 'c1', broadcast: 'general' }];
+    const network = { latency: { p50: '8ms', p90: '8ms', p99: '8ms', max: '8ms' } };
+    const keys = { ...queue, workload: { broadcasts: 0 }, operations, faults, network };
+    expect(runChat('queue roles memory', keys).persistence).toBe('untestable');
   });
 
   it('blames no producer for a job that is stored and never done', () => {
     const run = runChat('queue roles drop', queue);
     expect(run.violations).toMatchObject([
-      { description: 'c1-3 is stored on the disk of server, but no consumer ever got it', missedBy: 'any consumer' },
+      {
+        description: expect.stringMatching(/^c1-3 is stored .* no consumer ever got it; .* 10s \(heal.within\)$/),
+        missedBy: 'any consumer',
+      },
     ]);
     expect(run.path.at(-1)?.text).toBe('no client has got c1-3');
   });
@@ -172,9 +186,14 @@ describe('a stuck run', () => {
     const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
     expect([signatureOf(run), run.reason]).toEqual([
       'liveness/stranded',
-      expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages, but only after a later/),
+      expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages. The wait ended only/),
     ]);
     expect(run.path.at(-1)?.text).toBe('c1 still has not got c1-3');
+  });
+
+  it('does not use up all virtual time before the first probe', () => {
+    const keys = { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] }, heal: { within: '10m' } };
+    expect(outcomeOf(runChat('skip', { ...keys, limits: { virtual: '10m' } }))).toBe('not-delivered');
   });
 
   it('has a probe that waits until the next one wakes the server', () => {
