@@ -141,6 +141,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
       ...canaries.flatMap(({ error }) => error ?? []),
       ...[...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
     ],
+    aborted: [...setupErrors.keys()].sort((one, other) => one - other),
     bug,
     ended: loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done',
     timing: { wallMs: performance.now() - startedMs, workers: options.workers },

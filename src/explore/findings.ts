@@ -88,6 +88,8 @@ export interface Findings {
   readonly caught: readonly CaughtFailure[];
   readonly canaries: readonly Canary[];
   readonly errors: readonly ScenarioError[];
+  /** The indexes of the subjects whose runs one of the `errors` has ended. */
+  readonly aborted: readonly number[];
   /** A bug in tutti that ended the exploration. */
   readonly bug: { readonly message: string; readonly stack: string } | undefined;
   /** Why runs may be missing: an interrupt, `--stop-on-first`, or missing shards. */

@@ -76,6 +76,7 @@ function joinFindings(
     caught: shortestFailures(all.flatMap(({ caught }) => caught)),
     canaries: all.flatMap(({ canaries }): readonly Canary[] => canaries),
     errors: [...errors.values()],
+    aborted: [...new Set(all.flatMap(({ aborted }) => aborted))],
     // A bug in tutti itself.
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
     ended: isPartial && ended === 'done' ? 'partial' : ended,

@@ -48,26 +48,28 @@ export interface FoundFailure {
 
 export interface ExplorationSummary {
   readonly findings: Findings;
-  /** One for each subject with at least one run. */
+  /** One for each subject with at least one run. An aborted subject has not passed, and has one only if it failed. */
   readonly batches: readonly { readonly subject: Subject; readonly batch: Batch }[];
   readonly failures: readonly FoundFailure[];
   readonly coverage: Coverage;
-  /** One for each batch of programs under `chaos`. */
+  /** One for each batch of programs under `chaos`, unless it was aborted. */
   readonly survival: readonly Survival[];
 }
 
 /** If seeds are missing, a batch does not fail because of events that no seed reached. */
 export function summarize(findings: Findings): ExplorationSummary {
-  const { subjects, runs, ended, shard } = findings;
+  const { subjects, runs, ended, shard, aborted } = findings;
   const unfinished = ended !== 'done' || shard !== undefined;
   const batches = subjects.flatMap((subject, index) => {
     const own = runs.filter((ran) => ran.subject === index);
     if (own.length === 0) return [];
-    const isPartial = unfinished && !subject.isRegression;
-    return [{ subject, batch: batchOf(subject, own, { unfinished: isPartial }) }];
+    const isAborted = aborted.includes(index);
+    const batch = batchOf(subject, own, { unfinished: (unfinished || isAborted) && !subject.isRegression });
+    return isAborted && batch.asExpected ? [] : [{ subject, batch }];
   });
   const failures = markRepeats(failuresOf(findings));
   const survival = batches.flatMap(({ subject, batch }) => {
+    if (aborted.includes(subjects.indexOf(subject))) return [];
     const own = failures.filter((failure) => failure.subject === subject);
     const fileOf = ({ row, column }: Cell) =>
       own.find(({ cell, file }) => cell?.row === row && cell.column === column && file)?.file?.name;

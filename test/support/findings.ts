@@ -47,6 +47,7 @@ export function findingsWith(given: Partial<Findings> = {}): Findings {
     caught: [],
     canaries: [],
     errors: [],
+    aborted: [],
     bug: undefined,
     ended: 'done',
     timing: { wallMs: 2_000, workers: 2 },

@@ -149,7 +149,8 @@ export async function runScenarios(
       outcome.bug = loop.bug;
       outcome.reachedUs = worker.reachedUs;
       if (failure !== undefined) outcome.failures.push(failure);
-      if (batch !== undefined) {
+      // The seeds before a setup error are no pass.
+      if (batch !== undefined && !(batch.asExpected && loop.setupErrors.size > 0)) {
         outcome.batches.push(batch);
         if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
         print?.(batch, planned, failure?.file ?? undefined);

@@ -149,6 +149,15 @@ describe('an exploration', () => {
     expect(seedsRun(findings)).toEqual(['1:1', '1:2', '1:3']);
   });
 
+  it('reports no pass for a scenario that a later seed has aborted', async () => {
+    const error = { file: 'a.yaml', line: 1, column: 1, message: 'c1 has no listener' };
+    const findings = await exploredWith((task) => {
+      if (task.kind !== 'run') return undefined;
+      return task.subject === 0 && task.seed === '3' ? { kind: 'setup-error', error } : held(task.seed);
+    });
+    expect(summarize(findings).batches.map(({ subject }) => subject)).toEqual([findings.subjects[1]]);
+  });
+
   it('ends at an interrupt, and records the failures so far', async () => {
     const stopping = new AbortController();
     const listener = { onRun: ({ seedIndex }: { seedIndex: number }) => seedIndex === 1 && stopping.abort() };
