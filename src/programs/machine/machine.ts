@@ -133,6 +133,7 @@ export class ProgramMachine implements Machine<Packet> {
    */
   #disconnect(isSilent: boolean): void {
     if (this.#disconnection !== undefined) return;
+    this.#requests.onDisconnect();
     this.#disconnection =
       !isSilent && this.#options.diagnostics.handledRequests.has('disconnect') ? 'logged-out' : 'offline';
     if (this.#disconnection === 'offline') this.#network.setLink(isSilent ? 'silent' : 'down');

@@ -13,10 +13,13 @@ const requiredListeners = new Map([
   ['read', { purpose: 'reads history', alternative: 'request no reads' }],
 ]);
 
-/** A client gets this long to add its listeners, because it may connect first. */
+/**
+ * A client gets this long to add its listeners, because it may connect first. A fault can delay the connection for any
+ * time, so after a fault a missing listener is only a warning.
+ */
 const listenerLimitUs = 30_000_000;
 
-type QueueHost = Pick<MachineHost, 'schedule' | 'setTimer'>;
+type QueueHost = Pick<MachineHost, 'schedule' | 'setTimer' | 'hasFaultHappened'>;
 
 export class RequestQueue {
   readonly #host: QueueHost;
@@ -26,6 +29,7 @@ export class RequestQueue {
   /** The kinds that the current process listens for. */
   readonly #listened = new Set<string>();
   #held: UserRequest[] = [];
+  #wasDisconnected = false;
 
   constructor(host: QueueHost, diagnostics: Diagnostics, deliver: (request: UserRequest) => void) {
     this.#host = host;
@@ -46,8 +50,14 @@ export class RequestQueue {
   /** The release waits for the end of the current event, in which the process may add more listeners. */
   onListener(kind: string): void {
     this.#listened.add(kind);
+    if (requiredListeners.has(kind)) this.#diagnostics.warnings.delete(describeMissingListener(kind));
     // Without `readsNetwork`, the faults that slow down a client's reading do not delay this task.
     if (this.#held.length > 0) this.#host.schedule({ readsNetwork: false, run: () => this.#release() });
+  }
+
+  /** The workload can take a client offline, too. That does not count as a fault, but has the same effect. */
+  onDisconnect(): void {
+    this.#wasDisconnected = true;
   }
 
   processEnded(): void {
@@ -63,9 +73,14 @@ export class RequestQueue {
 
   #requireListener(kind: string): void {
     if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
-    const { purpose, alternative } = requiredListeners.get(kind)!;
-    const description = `has no listener that ${purpose}; call user.on('${kind}', …) at its start, or ${alternative}`;
+    const description = describeMissingListener(kind);
+    if (this.#wasDisconnected || this.#host.hasFaultHappened()) this.#diagnostics.warnings.add(description);
     // `misused` fails the run for a wrong use of the API.
-    recordContractViolation('misused', description, undefined);
+    else recordContractViolation('misused', description, undefined);
   }
+}
+
+function describeMissingListener(kind: string): string {
+  const { purpose, alternative } = requiredListeners.get(kind)!;
+  return `has no listener that ${purpose}; call user.on('${kind}', …) at its start, or ${alternative}`;
 }

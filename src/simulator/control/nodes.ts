@@ -89,6 +89,7 @@ export class NodeControl {
         this.#hostParts.decisions.decide(`kernel ${ProcessHost.nextDrawId(base, name)}`, 0, draw),
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#hostParts.queue.nowUs,
+      hasFaultHappened: () => this.#log.counters.all.size > 0,
       note: (text: string) => ProcessHost.note(base, text),
       exit: (restartUs: number, hasFailed: boolean) =>
         this.#stopAfter(

@@ -26,7 +26,7 @@ export class EventLog {
   readonly observer: RunObserver;
   readonly digest: RunDigest;
   readonly tracer: Tracer | undefined;
-  readonly counters = new Counters();
+  readonly counters = new Counters(() => this.event);
   readonly #queue: EventQueue;
 
   constructor(
@@ -77,10 +77,18 @@ export class EventLog {
 /** How often each kind of fault happened in a run, by name, in order of first occurrence. */
 export class Counters {
   readonly #counts = new Map<string, number>();
+  readonly #currentEvent: () => number;
 
+  /** The number of the event in which the first fault happened. Infinite until then. */
+  firstFaultEvent = Number.POSITIVE_INFINITY;
   onCount: ((name: string) => void) | undefined;
 
+  constructor(currentEvent: () => number) {
+    this.#currentEvent = currentEvent;
+  }
+
   count(name: string): void {
+    if (this.#counts.size === 0) this.firstFaultEvent = this.#currentEvent();
     this.onCount?.(name);
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
   }

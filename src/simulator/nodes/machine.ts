@@ -30,6 +30,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   schedule(task: ProcessTask): void;
   /** Virtual time. It is only for reports, so the hash that compares a run with its replay ignores it. */
   nowUs(): number;
+  /** Whether any fault has happened in the run, on any node. Only for reports. */
+  hasFaultHappened(): boolean;
   /** Adds a supervisor message to the output, after the node's name. */
   note(text: string): void;
   /**

@@ -4,7 +4,7 @@ import { exploreScenarios } from '../../../src/cli/commands/explore.ts';
 import { simulate } from '../../../src/index.ts';
 import { colorsAt, violationLines } from '../../../src/report/index.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
-import { chatProgram, runChat } from '../../support/fixture-chat.ts';
+import { chatProgram, lateCrash, runChat } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** The fixture sends as `c1`, and consumes under any other name. */
@@ -36,9 +36,37 @@ describe('a mistake in the setup', () => {
     expect({ exitCode, printed, logged }).toEqual({ exitCode: 2, printed: [], logged: [expect.stringMatching(error)] });
   });
 
-  it('names the seed if faults have happened', () => {
+  it('is a warning if a listener is missing after a fault', () => {
     const file = queueFile({ sender: 'c3', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
-    expect(() => simulate(file, { seed: 7 })).toThrow('with seed 7, c3 (program worker) has no listener');
+    const { verdict, warnings } = simulate(file);
+    expect(verdict).not.toBe('held');
+    expect(warnings).toEqual([expect.stringContaining('worker has no listener that sends messages')]);
+  });
+});
+
+describe('a client that adds its listener once it is connected', () => {
+  const operations = [
+    { at: '0s', disconnect: 'c2' },
+    { at: '1s', client: 'c2', broadcast: 'general' },
+    { at: '40s', connect: 'c2' },
+  ];
+  it.each([{ faults: [{ at: '0s', disconnect: 'c2', for: '40s' }] }, { operations }])(
+    'may be offline for a long time: %j',
+    (keys) => {
+      const result = runChat('late-listener', { guarantees: { to: 'connected' }, ...keys });
+      expect(result).toMatchObject({ verdict: 'held', warnings: [] });
+    },
+  );
+});
+
+describe('a wrong use of tutti/user', () => {
+  it('is a finding after a fault', () => {
+    expect(runChat('misuse-offline', lateCrash).violations).toMatchObject([{ clause: 'misused' }]);
+  });
+
+  it('is an error before the first fault, also if the run goes on', () => {
+    const file = queueFile({ workerRole: 'server', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
+    expect(() => simulate(file, { keepGoing: true })).toThrow('add `role: client`');
   });
 });
 

@@ -18,7 +18,7 @@ export class FakeSimulator implements SimulatorControl {
   events = 0;
   runningHost: unknown;
   readonly decisions: Decisions;
-  readonly counters = new Counters();
+  readonly counters = new Counters(() => 0);
   readonly nodes: readonly (FakeNode | undefined)[];
   readonly log: string[] = [];
   readonly #acts: { readonly atUs: number; readonly act: () => void }[] = [];
