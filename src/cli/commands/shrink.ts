@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { InputError } from '../../api/inputs.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { prepareFailure, readFailure } from '../../failures/file.ts';
@@ -11,7 +12,7 @@ import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
 import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.ts';
-import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { type Interrupts, stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
 
 const shrinkOptions = {
   runs: { short: 'r', value: 'count', help: 'number of runs to try at most' },
@@ -39,12 +40,37 @@ Exit codes:
 });
 
 export async function shrinkFailure(given: string, options: ShrinkRequest, terminal: Terminal): Promise<ExitCode> {
+  const abortController = new AbortController();
+  const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
+  try {
+    return await replayAndShrink(given, options, { terminal, interrupts, signal: abortController.signal });
+  } finally {
+    interrupts.stop();
+  }
+}
+
+async function replayAndShrink(
+  given: string,
+  options: ShrinkRequest,
+  { terminal, interrupts, signal }: Pick<ShrinkContext, 'terminal' | 'signal'> & { readonly interrupts: Interrupts },
+): Promise<ExitCode> {
   const runs = options.runs === undefined ? undefined : parseCount('--runs', options.runs, 1, maxRuns);
   const opened = openFailure(given, options.protocol);
   const { file } = opened;
   // The name of the violated rule, such as `persisted/accepted-lost`.
   const { signature } = opened.failure.violation;
-  const replayed = withErrorsInFile(opened, () => replay(opened.failure, opened.prepared));
+  const replayed = withErrorsInFile(opened, () =>
+    interrupts.withInterrupts(() => replay(opened.failure, opened.prepared)),
+  );
+  // Signal listeners run when the event loop polls. The first turn may end without a poll.
+  await nextTurn();
+  await nextTurn();
+  if (replayed === undefined || interrupts.isInterrupted) {
+    const exitCode = ExitCode.interrupted;
+    if (options.json) printJson({ tool, file, asExpected: false, exitCode, counterexample: null }, terminal);
+    else terminal.print(`interrupted before shrinking began; ${file} is unchanged`);
+    return exitCode;
+  }
   const changes = { ...replayed, tool };
   const common = { tool, file, protocolChanged: replayed.isChanged };
   if (replayed.violation?.signature !== signature) {
@@ -62,31 +88,24 @@ export async function shrinkFailure(given: string, options: ShrinkRequest, termi
   }
   // Fails now rather than after minutes of shrinking.
   requireWritable(options.out ?? unusedFileName(file));
-  const abortController = new AbortController();
-  const { signal } = abortController;
-  const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
-  try {
-    const text = await shrinkUntilInterrupted(opened, { runs, protocol: options.protocol, signal, terminal });
-    const shrunk = readFailure(text, file) as Failure;
-    const saved = saveCounterexample(shrunk, { text, file, out: options.out });
-    const { out, state, problem } = saved;
-    const exitCode = problem ? ExitCode.usage : interrupts.isInterrupted ? ExitCode.interrupted : ExitCode.asExpected;
-    if (options.json) {
-      const { violation, digest, counterexample } = shrunk;
-      const result = { out: problem ? null : out, violation, digest, counterexample };
-      printJson({ ...common, asExpected: exitCode === 0, exitCode, ...result }, terminal);
-    } else {
-      const prepared = prepareFailure({ file: out, text, failure: shrunk }, options.protocol);
-      if ('errors' in prepared) throw new InputError(prepared.errors);
-      const { colors } = terminal;
-      const { isInterrupted } = interrupts;
-      terminal.print(shrinkText(replay(shrunk, prepared), { colors, out, file: state, isInterrupted, changes }));
-    }
-    if (problem !== undefined) terminal.log(formatError(problem));
-    return exitCode;
-  } finally {
-    interrupts.stop();
+  const text = await shrinkUntilInterrupted(opened, { runs, protocol: options.protocol, signal, terminal });
+  const shrunk = readFailure(text, file) as Failure;
+  const saved = saveCounterexample(shrunk, { text, file, out: options.out });
+  const { out, state, problem } = saved;
+  const exitCode = problem ? ExitCode.usage : interrupts.isInterrupted ? ExitCode.interrupted : ExitCode.asExpected;
+  if (options.json) {
+    const { violation, digest, counterexample } = shrunk;
+    const result = { out: problem ? null : out, violation, digest, counterexample };
+    printJson({ ...common, asExpected: exitCode === 0, exitCode, ...result }, terminal);
+  } else {
+    const prepared = prepareFailure({ file: out, text, failure: shrunk }, options.protocol);
+    if ('errors' in prepared) throw new InputError(prepared.errors);
+    const { colors } = terminal;
+    const { isInterrupted } = interrupts;
+    terminal.print(shrinkText(replay(shrunk, prepared), { colors, out, file: state, isInterrupted, changes }));
   }
+  if (problem !== undefined) terminal.log(formatError(problem));
+  return exitCode;
 }
 
 interface ShrinkContext {

@@ -71,6 +71,17 @@ describe('tutti shrink', () => {
     expect(readFileSync(join(folder, 'f-shrunk.json'), 'utf8')).toBe(failureText(minimal));
   });
 
+  it('says that nothing has changed if a signal arrives during the first replay', async () => {
+    const shrinking = shrunk(failure);
+    process.emit('SIGTERM');
+    const { code, folder, printed } = await shrinking;
+    expect({ code, printed }).toEqual({
+      code: 130,
+      printed: 'interrupted before shrinking began; f.json is unchanged',
+    });
+    expect(readdirSync(folder)).toEqual(['f.json']);
+  });
+
   it('keeps the given file and other failure files', async () => {
     const { folder, printed } = await shrunk(failure);
     const kept = (name: string) => readFileSync(join(folder, name), 'utf8');
