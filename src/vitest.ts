@@ -25,7 +25,7 @@ export type RunOrExploration = Run | Exploration;
 declare module 'vitest' {
   interface Matchers<T> {
     /**
-     * The run, or every run of the exploration, violates no property. If too little happened to mean anything, both
+     * The run, or every run of the exploration, violates no guarantee. If too little happened to mean anything, both
      * `toHold` and `not.toHold` fail. `not.toHold` shrinks nothing and writes no file.
      *
      * Give the test a timeout of a minute: `it(name, test, 60_000)`. To run many seeds and shrink a failure takes

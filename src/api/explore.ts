@@ -97,7 +97,7 @@ export async function explore(
     onShrinkStatus: ignore,
     onOutput: ignore,
   });
-  // A regression would be the failure file of a fixed bug.
+  // A regression would be a saved failing run of a bug that is now fixed.
   const subjects = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
   const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
     tool,
@@ -105,6 +105,7 @@ export async function explore(
     selfCheckPpm: seedList.length > 1 ? 1 : 0,
     stopOnFirst: false,
     buildsTimelines: true,
+    // No failing run is saved to a file.
     failuresOf: () => [],
     isInterrupted: () => signal?.aborted === true || (timeLimit?.usedShare() ?? 0) >= exploreShareOfTimeout,
     listener: {},

@@ -121,7 +121,7 @@ export function prepareScenario(
   return { ...prepared, input };
 }
 
-/** Turns a SetupError into an InputError. */
+/** Turns a SetupError into an InputError. The option `schedule` fixes a run's random choices. */
 export function withInputErrors<Value>(prepared: PreparedScenario, action: () => Value): Value {
   try {
     return action();

@@ -43,7 +43,7 @@ export interface CaughtFailure {
   readonly subject: number;
   readonly seedIndex: number;
   readonly seed: string;
-  /** The name of the violated rule: `property/clause`. */
+  /** The name of the violated rule: a guarantee and one of its clauses, as in `persisted/accepted-lost`. */
   readonly signature: string;
   /** Equal for failures that count as the same until they are shrunk. */
   readonly group: string;

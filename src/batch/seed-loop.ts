@@ -1,8 +1,8 @@
 /**
  * The loop over seeds that `run` and `explore` share. It hands runs to workers, repeats some to check that they are
- * deterministic (a self-check), records the first failure of each group, and stops at an interrupt or a bug. Its
- * results do not depend on the workers' speed. A *subject* is one scenario, or one regression (the failure file of a
- * fixed bug).
+ * deterministic (a self-check), records the first of similar failures for replay, and stops at an interrupt or a bug.
+ * Its results do not depend on the workers' speed. A *subject* is one scenario, or one regression (the failure file of
+ * a fixed bug).
  */
 
 import type { CompactCheckpoints } from '../failures/failure.ts';
@@ -25,7 +25,7 @@ export interface SeedWorkers {
   run(task: SeedTask, worker: number): Promise<SeedReply>;
 }
 
-/** An unexpected failure. Failures with the same `group` count as one. */
+/** An unexpected failure. The caller gives similar failures the same `group`, and they count as one. */
 export interface FailedRun {
   readonly ran: RunRecord;
   /** The name of the violated rule: `property/clause`. */
@@ -49,7 +49,7 @@ export interface SeedLoopOptions {
   /** The share of runs that are repeated and compared. Any share above 0 includes the first seed. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
-  /** Whether every failing run gets its timeline. Regressions and recorded failures always do. */
+  /** Whether every failure gets its timeline (the events that caused it). Regressions and recorded ones always do. */
   readonly buildsTimelines: boolean;
   /** The failures of a run that are worth a failure file. */
   readonly failuresOf: (ran: RunRecord) => readonly FailedRun[];
@@ -157,7 +157,7 @@ export class SeedLoop {
     const { selfCheckPpm, buildsTimelines, listener } = this.#options;
     const isRegression = this.#subjects[subject]?.isRegression === true;
     const hasSelfCheck = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
-    const task = { kind: 'run', ...request, hasSelfCheck, isExplained: buildsTimelines || isRegression } as const;
+    const task = { kind: 'run', ...request, hasSelfCheck, buildsTimeline: buildsTimelines || isRegression } as const;
     listener.onRunStart?.(request);
     const reply = await this.#workers.run(task, worker);
     listener.onRunEnd?.(request);

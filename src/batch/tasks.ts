@@ -48,7 +48,7 @@ interface RunTask extends RunRequest {
   /** Whether the run is repeated as a self-check: both runs must be identical. */
   readonly hasSelfCheck: boolean;
   /** Whether a failure gets its timeline (the events that caused it), which takes another execution. */
-  readonly isExplained?: boolean;
+  readonly buildsTimeline?: boolean;
 }
 
 /** Runs a failing seed again up to its violation, for the failure file. */
@@ -58,6 +58,7 @@ export interface RecordTask extends Pick<RunRequest, 'subject' | 'seedIndex'> {
   readonly found: CheckedResult;
   /** The name of the violated rule: a property and one of its clauses, such as `contract/endless`. */
   readonly signature: string;
+  /** The name and version of tutti. */
   readonly tool: string;
   /** Those of the original run, to find where a repetition differs. */
   readonly checkpoints: CompactCheckpoints | undefined;
@@ -129,7 +130,7 @@ export function setupErrorOf(subject: LoadedSubject, error: SetupError): Scenari
 }
 
 function run(
-  { seed, untilMs = Infinity, hasSelfCheck, isExplained }: RunTask,
+  { seed, untilMs = Infinity, hasSelfCheck, buildsTimeline }: RunTask,
   subject: LoadedSubject,
   hooks: TaskHooks,
 ): SeedReply {
@@ -147,7 +148,7 @@ function run(
     keepGoing,
     onProgress,
     onResult: onResult && ((early) => onResult(withRegressionName(early), 'explain')),
-    skipsTimeline: !isExplained,
+    skipsTimeline: !buildsTimeline,
   });
   const repeat = () => {
     onResult?.(withRegressionName(result), 'self-check');

@@ -59,7 +59,7 @@ export class ByteReader {
   u53(): number {
     const low = this.u32();
     const high = this.u32();
-    // The engine keeps the result of the sum below as a float, which slows every object that stores it.
+    // V8 keeps the result of the sum below as a float, which slows every object that stores it.
     if (high === 0 && !this.#failed) return low;
     if (high > 0x1fffff) this.#failed = true;
     return this.#failed ? 0 : high * 0x1_0000_0000 + low;

@@ -86,7 +86,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   /** The properties that `notChecked` is about. */
   readonly incompleteProperties = new Set<PropertyFactory>();
   hasViolation = false;
-  /** The history by message id. Undefined if rooms have positions and too many clients. */
+  /** The history by message id, and its *message checker*. Undefined if rooms have positions and too many clients. */
   readonly messages: RunHistory | undefined;
   /**
    * Whether deliveries are checked against each client's cursor: its last position in the room. The message checker
@@ -98,7 +98,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   readonly #violationLog = new ViolationLog();
   /** Set if the first violation is that a message is missing. */
   #missing: MissingMessage | undefined;
-  /** The text of the expired deadline, appended to the next description. */
+  /** Names the deadline for recovery after the last fault, when it expires. Appended to the next description. */
   #deadlineText = '';
   /** The same text, kept for messages that were still missing at the deadline. */
   #expiredDeadlineText = '';
@@ -224,9 +224,10 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     const root = rootViolation(this.violations);
     const isClean = this.checksByPosition && root === undefined;
     const verdict = (isClean ? undefined : this.#verdictById(isFinished)) ?? this.#verdictOfCursors();
-    const head =
+    const rootFinding =
       root && this.#violationLog.withAffected(this.#missing?.finding(verdict.violations, isFinished) ?? root);
-    const all = [...(head ? [head] : []), ...verdict.violations.filter(({ kind }) => kind !== head?.kind)];
+    const others = verdict.violations.filter(({ kind }) => kind !== rootFinding?.kind);
+    const all = rootFinding ? [rootFinding, ...others] : others;
     const violated = all.flatMap(({ kind, affected }) => (kind && affected ? [[kind, affected.length]] : []));
     // With cursors, clients rely on positions. After the first wrong one, further anomalies are only counted.
     const violations = foldFindings(this.violations, this.checksByPosition ? all.slice(0, 1) : all);
@@ -254,6 +255,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     messages.exemptUnrequiredDeliveries();
     const { findings, ...verdict } = messages.checker.verdict(isFinished);
     const end = { event: this.#options.event(), atUs: this.#history.context.nowUs() };
+    // `at` is the event that shows a finding; undefined if only the end of the run shows it.
     const violations = findings
       .filter((finding) => finding.at !== undefined || this.#options.isBeyondBudget?.(finding) !== true)
       .filter(({ kind }) => !this.checksByPosition || (kind !== 'stuck' && (isFinished || !isMissingKind(kind))))
@@ -398,6 +400,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     for (const property of this.#properties) property.roomDeleted?.(node, room, position);
   }
 
+  /** The room has moved to the shard of this node. */
   roomArrived(node: NodeId, room: RoomId, moveCount: number): void {
     for (const property of this.#properties) property.roomArrived?.(node, room, moveCount);
   }

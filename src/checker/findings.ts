@@ -10,8 +10,8 @@ import { messageClauses } from './messages/anomalies.ts';
 import type { MessageVerdict } from './messages/events.ts';
 
 /**
- * The kind of finding for each clause about positions that clients deliver or read. The message checker may replace the
- * kind later.
+ * The kind of finding for each clause about positions that clients deliver or read. The message checker, which follows
+ * each message by its id, may replace the kind later.
  */
 const cursorClauses: Readonly<Record<string, FindingKind>> = {
   'ordered/gap': 'not-delivered',
@@ -20,7 +20,7 @@ const cursorClauses: Readonly<Record<string, FindingKind>> = {
   // The read at the end of the run returns other messages, or too few.
   'persisted/read-back-differs': 'lost',
   'persisted/read-back-short': 'lost',
-  // A client lacks an overdue message when its session or the run ends.
+  // A client lacks an overdue message when its connection or the run ends.
   'bounded-latency/uncovered': 'not-delivered',
   // A test message after the faults is accepted, and never delivered.
   'liveness/probe-undelivered': 'lost',
@@ -71,8 +71,8 @@ export function isMissingKind(kind: FindingKind | undefined): boolean {
 }
 
 /**
- * After a violation about a message, positions and deadlines mean nothing. Violations of these properties follow from
- * it.
+ * After a violation about a message, positions and the deadlines for deliveries and answers mean nothing. Violations of
+ * these properties follow from it.
  */
 const dependentProperties = [
   'ordered',

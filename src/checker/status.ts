@@ -1,10 +1,10 @@
 /**
  * The current state of the cluster: the *gateway* of each client (the server that it talks to), the leaders, which
  * replicas are healthy, whether some replicas are a quorum, and why a room makes no progress. Derived from events of
- * the simulator and from disks. Nothing here is checked. A *slot* is the epoch (in Raft, the term) and index of a log
- * entry, and the *head* is the last slot on a disk. A *position* is the sequence number of a message in its room. A
- * *retired* node never restarts. The *voters* of a shard are the replicas that count for its quorums; during a change
- * of membership there are several sets of them.
+ * the simulator and from disks. Nothing here is checked. A *slot* is the log name, epoch (in Raft, the term) and index
+ * of a log entry, and the *head* is the last slot on a disk. A *position* is the sequence number of a message in its
+ * room. A *retired* node never restarts. The *voters* of a shard are the replicas that count for its quorums; during a
+ * change of membership there are several sets of them.
  */
 import type { DiskReader, MessageId, NodeId, NodeInfo, Outcome, RoomId, Slot } from '../contract/index.ts';
 import { holdsRooms } from '../contract/values.ts';

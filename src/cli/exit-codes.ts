@@ -2,6 +2,7 @@ import type { Batch } from '../run/index.ts';
 
 /** `--help` of each command explains its exit codes. */
 export const ExitCode = {
+  /** Each scenario got the verdict that it expects, which may be a violation. */
   asExpected: 0,
   notAsExpected: 1,
   /** Wrong options, a wrong scenario, a protocol that cannot be loaded or cannot create its nodes. */

@@ -139,7 +139,7 @@ export interface PlannedScenario {
 export interface Plan {
   readonly regressions: readonly Regression[];
   readonly scenarios: readonly PlannedScenario[];
-  /** Names the scenarios that were skipped. */
+  /** Names the skipped scenarios: tutti's Linux examples, and those in a folder that are marked `large: true`. */
   readonly skippedNote: string | undefined;
 }
 
@@ -283,6 +283,7 @@ export function openFailure(given: string, protocol?: string, isAsFound = false)
   const file = parseRunName(given) === undefined ? given : recordFailure(given, protocol);
   const fileText = readText(file);
   const read = readFailure(fileText, file);
+  // Unlike an error, a failure has a `schedule`: the seed or the explicit choices that replay it.
   const isFailure = 'schedule' in read;
   if (!isFailure) throw new InputError([read]);
   const failure = isAsFound ? asFound(read) : read;
@@ -292,7 +293,7 @@ export function openFailure(given: string, protocol?: string, isAsFound = false)
   return { file, text, failure, prepared };
 }
 
-/** Turns a SetupError into an InputError with a line of the failure file. */
+/** If the scenario's protocol cannot be set up, throws an InputError with a line of the failure file. */
 export function withErrorsInFile<Value>(opened: PreparedFailure, action: () => Value): Value {
   try {
     return action();

@@ -19,6 +19,7 @@ interface WorkerContext {
   readonly terminal: Terminal;
   readonly interrupts: Interrupts;
   readonly trace: TraceFile | undefined;
+  /** Whether a run continues after a violation. */
   readonly keepGoing: boolean | undefined;
 }
 
@@ -56,6 +57,7 @@ export class MainThreadWorker implements SeedWorkers {
     const trace = isRun ? this.#context.trace : undefined;
     const run = runs[task.seedIndex] as PlannedRun;
     const prepared = scenarioOf(this.#planned.prepared, run);
+    // A mutant is a variant of the protocol with a known bug.
     const { scenario, protocol, mutant } = prepared;
     // The schedule gives the random choices of the run: recorded ones, or those of the seed.
     const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(run.seed);
@@ -83,6 +85,7 @@ export class MainThreadWorker implements SeedWorkers {
           onResult: (result, next) => {
             resultSoFar = result;
             this.reachedUs = undefined;
+            // The run is repeated next: to find the causes of its failure (`explain`), or to check determinism.
             status =
               next === 'explain' ? `${status}  ${result.verdict}, running again:` : `seed ${runLabel(run)} again`;
           },

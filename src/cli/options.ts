@@ -75,7 +75,7 @@ export function defineCommand<const Arguments extends readonly ArgumentSpec[], c
     }
     const details = definition.details === undefined ? '' : `\n\n${definition.details}`;
     command.addHelpText('after', `\nExample:\n  ${definition.example}${details}`).action(async (...given) => {
-      // Commander passes the options and the command last. Its defaults are dropped, so that modes can reject options.
+      // Commander passes the options and the command last. Its defaults are dropped, or `allowOnly` would reject them.
       const typed = Object.entries(command.opts()).filter(([name]) => command.getOptionValueSource(name) === 'cli');
       const values = given.slice(0, -2) as ArgumentValues<Arguments>;
       onExit(await definition.action(...values, Object.fromEntries(typed) as OptionValues<Options>, terminal));
@@ -94,7 +94,7 @@ export function optionGroup<const Table extends OptionTable>(group: string, tabl
   ) as OptionTable as Table;
 }
 
-/** @throws InputError if an option is given that does not apply to the mode that the option `mode` selects. */
+/** @throws InputError if an option is given that does not go with the option `mode`, such as `--exhaustive`. */
 export function allowOnly<Request extends object>(
   request: Request,
   mode: keyof Request & string,

@@ -72,6 +72,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
   const { findings, failures, batches } = exploration;
   const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
   output.removeWrittenExcept(names);
+  // `caught` is the recording of a failed run.
   for (const { file } of failures) if (file !== undefined) saveFailure(output, file.name, file.caught.failure);
   // `findings.bug` is a bug in tutti itself.
   const bug = findings.bug === undefined ? [] : [usageError('tutti', bugReport(findings.bug))];

@@ -68,6 +68,7 @@ export function openTrace(path: string): TraceFile {
     begin({ mutant = null, seed, ...run }) {
       const { scenario, protocol } = run;
       const nodes = nodeNamesOf(run);
+      // Node ids count from 1. An event that belongs to no node has 0.
       const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
       const header = { tool: nameAndVersion, scenario: scenario.name, protocol: protocol.name, mutant, seed, nodes };
       write(traceHeaderLine(header));

@@ -19,7 +19,7 @@ export interface Observer {
   /** The application receives the message. Positions count from 1. */
   delivered(room: RoomId, position: number, message: Message): void;
   /**
-   * Everything up to `cursor` was delivered before the restart. For clients that store their cursor, at
+   * Everything up to the position `cursor` was delivered before the restart. For clients that store their cursor, at
    * boot and before the first delivery in the room.
    */
   resumed(room: RoomId, cursor: number): void;

@@ -55,7 +55,7 @@ export interface PropertyContext {
   readonly rooms: readonly RoomSpec[];
   /** The minimum number of messages that a room retains. */
   readonly retention: number;
-  /** The kinds of events that the protocol reports to the checker, including the required ones. */
+  /** The kinds of events that the protocol reports. Always includes `broadcast`, `outcome` and `delivered`. */
   readonly observes: ReadonlySet<ObservationName>;
   readonly deadlines: Deadlines;
   readonly history: History;
@@ -127,9 +127,9 @@ export interface ContractViolation {
    * - `not-quiescent`: an idle system keeps writing, or sends more than heartbeats
    * - `asynchronous`: a handler created a promise
    * - `banned`: a call of a nondeterministic function, such as `Date.now`
-   * - `misused`: an invalid call of the `Host`
+   * - `misused`: an invalid call of the `Host`, a process's API for packets, timers and disk
    * - `impure`: a packet is not plain data, or a packet or message was mutated
-   * - `misread`: a codec or a disk reader gave a wrong result
+   * - `misread`: a codec or a disk reader gave a wrong result, or none
    */
   readonly clause:
     | 'asserted'

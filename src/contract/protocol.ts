@@ -81,6 +81,7 @@ export interface Topology {
   readonly shards: number;
   /** Per shard. */
   readonly replicas: number;
+  /** Servers between clients and replicas. */
   readonly gateways: number;
   readonly clients: number;
   readonly rooms: readonly RoomSpec[];

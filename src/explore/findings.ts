@@ -70,6 +70,7 @@ export interface Timing {
 }
 
 export interface Findings {
+  /** The name and version of tutti. */
   readonly tool: string;
   /** A hash of scenarios, code and options, equal for all shards of an exploration. */
   readonly plan: string;
@@ -78,7 +79,7 @@ export interface Findings {
   readonly seeds: number | undefined;
   /** Undefined if all seeds were run. */
   readonly shard: Shard | undefined;
-  /** The option `--until-covered`. */
+  /** `--until-covered`: seeds are added until every expected coverage point is reached. */
   readonly wantsCoverage: boolean;
   /** In order of subject and seed index. */
   readonly runs: readonly RunRecord[];

@@ -39,6 +39,7 @@ export class SeedOrder {
   }
 
   next(): string {
+    // Null if the subject has no table of results.
     const allowed = this.#subject.faultClasses;
     for (;;) {
       const seed = String(this.#firstSeed + ++this.#index);

@@ -1,8 +1,8 @@
 /**
  * Merges the findings of several machines, each of which has run one shard (part) of the seeds. Each machine writes a
  * blob: one line with everything but the runs, one line for each run, because all runs together may exceed the maximum
- * string length, and a checksum. Only the same version of tutti reads it. A *subject* is one scenario or regression. A
- * *canary* is a deliberate bug that the checks must catch.
+ * string length, and a checksum. Only the same version of tutti reads it. A *subject* is one scenario or saved failure.
+ * A *canary* is a deliberate bug that the checks must catch.
  */
 
 import { createHash } from 'node:crypto';

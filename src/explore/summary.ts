@@ -1,10 +1,10 @@
 /**
- * Summarizes findings: results by scenario, distinct failures, and coverage.
+ * Summarizes the raw results of an exploration (`Findings`): results by scenario, distinct failures, and coverage.
  *
  * A *subject* is one scenario or regression (the failure file of a fixed bug), and a *batch* is all its runs. A
  * failure's *signature* is the name of the violated rule. It is *caught* once its seed has failed again and is
  * recorded. For programs under `chaos`, the *survival table* has a row for each class of faults and a column for each
- * kind of finding.
+ * *kind of finding*, such as lost or duplicated.
  */
 
 import type { CaughtFailure, RunRecord } from '../batch/records.ts';
@@ -56,7 +56,7 @@ export interface ExplorationSummary {
   readonly survival: readonly Survival[];
 }
 
-/** If seeds are missing, a batch does not fail because of events that no seed reached. */
+/** If seeds are missing, a batch does not fail because of coverage points that no seed reached. */
 export function summarize(findings: Findings): ExplorationSummary {
   const { subjects, runs, ended, shard, aborted } = findings;
   const unfinished = ended !== 'done' || shard !== undefined;
@@ -218,7 +218,7 @@ function elementKindOf(label: string): string {
   );
 }
 
-/** The coverage points (`sometimes`) that a protocol reached in all its scenarios. */
+/** The coverage points (`sometimes`: named rare events) that a protocol reached in all its scenarios. */
 export interface ProtocolCoverage {
   readonly protocol: string;
   /** The deliberate bug in the protocol, if any. */
@@ -228,7 +228,7 @@ export interface ProtocolCoverage {
   readonly never: readonly string[];
 }
 
-/** Events that a scenario expects and no seed reached. */
+/** Coverage points that a scenario expects and no seed reached. */
 export interface ScenarioCoverage {
   readonly subject: number;
   readonly never: readonly string[];
@@ -236,7 +236,7 @@ export interface ScenarioCoverage {
 
 interface Coverage {
   readonly protocols: readonly ProtocolCoverage[];
-  /** Scenarios with missing events. */
+  /** Scenarios with missing coverage points. */
   readonly scenarios: readonly ScenarioCoverage[];
 }
 

@@ -31,8 +31,9 @@ const faultTimeSchema = z.union([
 ]);
 
 /**
- * A message is stored as its id (`messageId`) and the rest of its text. `request` and `read` identify their operation.
- * A silent disconnect loses all packets without notifying the process.
+ * An action of a simulated user or operator. A message is stored as its id (`messageId`) and the rest of its text.
+ * `request` and `read` are the ids of their operations. A silent disconnect loses all packets without notifying the
+ * process.
  */
 const operationSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('broadcast'), room: z.string(), messageId: z.string(), body: z.string() }),
@@ -426,6 +427,7 @@ export interface Regression {
   readonly prepared: PreparedScenario;
 }
 
+/** Replaces `expect` and `seed` of a regression's scenario. The file's schedule takes the place of a seed. */
 export const regressionExpectation: { readonly expect: Expectation; readonly seed: string } = {
   expect: { kind: 'held' },
   seed: '',

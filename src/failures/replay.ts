@@ -57,7 +57,7 @@ export interface ReplayDivergence {
   readonly steps: readonly PathStep[];
 }
 
-/** If the run has several kinds of findings, the recorded kind leads (comes first). */
+/** If the run has several kinds of findings, the recorded kind comes first. */
 export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
   return { ...runOptionsOf(withKindReportedFirst(prepared, violation), schedule), keepGoing: false };
 }
@@ -126,7 +126,7 @@ function outcomeOf({ expect, violation }: Failure, found: Replay['violation'], i
   return isExpectedRun ? 'reproduced' : 'diverged';
 }
 
-/** For runs that a time limit ended, which have no digest. The description names node and packet. */
+/** For runs aborted because a handler did not return, which have no digest. The description names node and packet. */
 function isSameViolation(found: Replay['violation'], { signature, description }: FailureViolation): boolean {
   return found?.signature === signature && found.description === description;
 }

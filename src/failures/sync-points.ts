@@ -15,7 +15,7 @@ export interface SyncPoint {
   readonly nth: number;
 }
 
-/** Such as `r1#17`. */
+/** Such as `r1#17`. `--at-sync r1#17` makes only the run of this point. */
 export function formatSyncPoint({ node, nth }: SyncPoint): string {
   return `${node}#${nth}`;
 }

@@ -17,7 +17,8 @@ export interface CatalogueEntry {
   /**
    * Patterns of the IDs of its random decisions; undefined if it follows from other faults. In them `happens` is
    * whether the fault is injected, `gap` the time since the previous one, and `lasts` its duration. `KEY` is a
-   * protocol's own label for a packet, and `BOOT` counts the boots of a node.
+   * protocol's own label for a packet, `BOOT` counts the boots of a node, and `FILES` is a file name with its numbers
+   * masked, such as `log-#`.
    */
   readonly decisionId: string | undefined;
   /** Whether runs count it. */
@@ -530,6 +531,7 @@ const nodeFaults = entriesOf('node', [
     setting:
       'heal: { mode: core }, for all replicas but a quorum; faults: [{ at: 1s, crash: replica, restart: never }]',
     default: 'mode: all, which heals every node',
+    // Each decision picks one replica that is not healed. `n` numbers them, from the second on.
     decisionId: 'heal core of SHARD without, … without n',
     budget: 'lost-node',
     scenario: 'core',

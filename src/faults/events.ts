@@ -54,8 +54,8 @@ export class Triggers {
     }
   }
 
-  /** Whether the rule may inject a fault now. */
-  isInActiveWindow(rule: number): boolean {
+  /** False while a rule that is limited to the time `between` two events is outside that time. */
+  mayInjectNow(rule: number): boolean {
     const { timing } = this.#rules[rule] as FaultRule;
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
   }
@@ -89,6 +89,7 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
   const { what, node, other, name, detail } = entry;
   const isAt = (target: Target | undefined, id: NodeId) => target === undefined || matchesTarget(target, id);
   switch (pattern.kind) {
+    // A process has reported something to the checker, such as a delivery.
     case 'observed':
       return what === 'observe' && name === pattern.name && isAt(pattern.of, node);
     // A process has reached a named coverage point.

@@ -54,12 +54,12 @@ export interface NemesisOptions {
  *
  * - `gap`: the time since the previous fault
  * - `delay`: the time since the event that triggered it
- * - `happens`: whether it is injected; 1 with every seed, 0 without one
+ * - `happens`: whether it is injected; 1 with any seed, 0 in a replay that has no seed and does not set it
  * - `target`: the node that it hits
  * - `target led`, `target connected`: the node that was the leader, or the client's gateway, if the rule targets that
  * - `lasts`: the duration
  *
- * So without a seed no fault happens, and removing one fault changes no other.
+ * So such a replay has only the faults that it sets, and removing one fault changes no other.
  */
 export class Nemesis {
   readonly #simulator: SimulatorControl;
@@ -179,7 +179,7 @@ export class Nemesis {
     this.#simulator.schedule(atUs, () => {
       this.#runLastInMicrosecond(() => {
         if (this.#isFrozen) return;
-        if (this.#triggers.isInActiveWindow(rule)) this.#injectIfDecided(rule, nth);
+        if (this.#triggers.mayInjectNow(rule)) this.#injectIfDecided(rule, nth);
         this.#scheduleNext(rule, nth + 1, atUs);
       });
     });

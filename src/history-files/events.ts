@@ -1,6 +1,6 @@
 /**
- * Translates a recording to the events of the message checker. In one file, the order of lines is the order of events.
- * Several files have no common order: all lines of senders come first, and reads come last.
+ * Translates a recording (a parsed log) to the events of the message checker. In one file, the order of lines is the
+ * order of events. Several files have no common order: all lines of senders come first, and reads come last.
  */
 import type { HistoryEvent } from '../checker/index.ts';
 import type { EventKind } from './line.ts';
@@ -104,7 +104,7 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
     case 'recovered':
       return { type, scope: recording.detailsOf<typeof type>(at).scope, node: node < 0 ? undefined : node, at, atUs };
     case 'exempt': // The node need not get the message.
-    case 'stored':
+    case 'stored': // The node's disk has the message at the end.
       return { type, node, message, at, atUs };
     case 'read':
       return { type, node, room, ...readAt(recording, at), at, atUs };

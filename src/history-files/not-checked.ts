@@ -6,7 +6,7 @@ import type { Recording } from './recording.ts';
 interface Settings {
   readonly guarantees: Guarantees;
   readonly checksLatency: boolean;
-  /** The log has every broadcast, join and fault. */
+  /** The log has every send (`broadcast`), join and fault. */
   readonly isComplete: boolean;
 }
 
@@ -18,6 +18,7 @@ export function findNotChecked(
   const hasSeveralFiles = recording.files.length > 1;
   const noOrder = 'several files have no common order';
   const lacksFaults = !isComplete || hasSeveralFiles;
+  // The guarantees allow a loss during a fault, and the log does not show when there was none.
   const excusesEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
   // `connected`: only those who are subscribed at the time must get a message. `members`: everybody in the room.
   const isPubSub = recipients === 'connected' && !excusesEveryLoss;

@@ -25,7 +25,7 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
     return `if ${name} started again with an empty screen, log \`restarted\` there`;
   }
-  // A client that shows its own messages early cannot break `sender-order`, the FIFO order of one sender.
+  // A client that shows its own messages early cannot break the rule (`clause`) `sender-order`: FIFO per sender.
   if (
     kind === 'out-of-order' &&
     clause !== 'sender-order' &&

@@ -21,6 +21,7 @@ const setting = bounds
   .refine(({ min, max, chaos = { min, max } }) => min <= chaos.min && chaos.min <= chaos.max && chaos.max <= max);
 
 const commandValues = z.array(z.union([z.string(), z.number(), z.boolean()])).min(1);
+/** An operator's command to a node. `followedBy` names the command that the node gets shortly after it. */
 const command = z.object({
   name: name.regex(/^[a-z]/),
   arguments: z.record(z.string(), z.enum(commandArgumentKinds).or(commandValues)).optional(),
@@ -55,6 +56,7 @@ const protocolSchema = z.object({
   ),
   // Whether a client may send a packet.
   admits: optional(callable, 'a function of a packet and the rights of a client'),
+  // Reads a node's log from its durable bytes.
   diskReader: optional(callable, 'a function of a node'),
   // The events that the protocol reports to the checker.
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),

@@ -2,7 +2,7 @@ import type { NodeId } from '../contract/index.ts';
 import { patternOf } from './decision-id.ts';
 import type { Override } from './schedule.ts';
 
-/** A decision whose value differs from its default, or from the override of its pattern. */
+/** A random decision whose value differs from its default (the fault-free value), or from its pattern's override. */
 export interface RecordedDecision {
   readonly decisionId: string;
   /** The pattern whose override applied, if any. */

@@ -3,15 +3,16 @@
 import type { NodeId, Operation } from '../contract/index.ts';
 
 /**
- * Fixes a random decision by its id (`send s1>s3 append #1 loss`), or all that match a pattern
- * (`send s1>s3 append * loss`). The value is an integer, or the name of a node for a decision about a node.
+ * Fixes a random decision by its id (`send s1>s3 append #1 loss`: whether the first `append` packet from s1 to s3 is
+ * lost), or all that match a pattern (`send s1>s3 append * loss`). The value is an integer, or the name of a node for a
+ * decision about a node.
  */
 export interface Override {
   readonly decision: string;
   readonly value: number | string;
 }
 
-/** An operation that the application gives to a node at a time. */
+/** An operation that the workload gives to a node at a time. */
 export interface TimedOperation {
   readonly atUs: number;
   readonly node: NodeId;

@@ -33,6 +33,7 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
   const widths = batchWidths(batches.map(({ batch }) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
   const lines = batches.map(({ batch, subject }) => {
     const rerun = ({ seed }: RunResult) => rerunOf(subject, seed);
+    // `headline` is the result alone; `line` adds unexpected violations.
     const detail = subject.isRegression ? 'line' : 'headline';
     return batchText(batch, { colors: options.colors, widths, detail, rerun });
   });

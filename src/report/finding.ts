@@ -23,7 +23,7 @@ const titlesOfClauses = new Map([
   ['contract/threw', 'crashed'],
 ]);
 
-/** `lost`, `not delivered to c2`. A finding without a kind has the name of its clause: `contract/banned`. */
+/** `lost`, `not delivered to c2`. A finding without a kind has the name of its clause: `property/clause`. */
 export function findingTitle({ kind, property, clause, missedBy }: ReportedFinding): string {
   const signature = `${property}/${clause}`;
   if (kind === 'not-delivered' && missedBy !== undefined) return `not delivered to ${missedBy}`;
@@ -86,7 +86,7 @@ export function guaranteesText(guarantees: Guarantees): string {
   return `${isAtomicBroadcast(guarantees) ? 'atomic broadcast: ' : ''}${parts.join(', ')}`;
 }
 
-/** Whether these runs, or this log, tested persistence. Empty if it is not claimed. */
+/** Whether these runs tested persistence. Empty if it is not claimed. */
 export function persistenceText(all: readonly RunResult['persistence'][]): string {
   const tested = all.filter((each) => each === 'tested').length;
   const share = tested === all.length ? '' : ` in ${formatCount(tested)} of ${formatCount(all.length)} runs`;

@@ -431,6 +431,7 @@ export interface ReportContext {
 }
 
 export function explorationReport(exploration: ExplorationSummary, { exitCode, errors, out }: ReportContext): Report {
+  // These `findings` are all raw results of the exploration, not only its violations.
   const { findings, batches, failures, coverage } = exploration;
   const { tool, ended, subjects, lost, canaries, shard } = findings;
   const scenarioFieldsOf = (subject: number) => {

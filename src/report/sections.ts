@@ -128,6 +128,7 @@ function drawnLines(scenario: NonNullable<RunResult['drawn']>): string[] {
   return drawnSections.flatMap((key) => {
     const value = key === 'workload' ? drawnWorkload(scenario[key]) : scenario[key];
     if (value === undefined) return [];
+    // Every generated fault has `atLeast: 0` (it need not happen), so that key is left out.
     if (Array.isArray(value)) return [`${key}:`, ...value.map(({ atLeast: _, ...entry }) => `  - ${flowYaml(entry)}`)];
     return wrapItems(`${key}: ${flowYaml(value)}`.split(', ')).map((line, nth) => (nth === 0 ? line : `  ${line}`));
   });

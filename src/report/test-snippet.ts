@@ -1,7 +1,8 @@
 /**
  * A failure as the source of a vitest test that fails until the bug is fixed. It contains everything but the protocol.
- * The *schedule* lists the faults, operations and random values of the run; the `counterexample` has those that
- * remain after shrinking. A *mutant* is a deliberate bug in the protocol.
+ * The *schedule* lists the faults, operations and random values of the run; the counterexample's `elements` are those
+ * that remain after shrinking. A violation's `signature` names the broken rule. A *mutant* is a deliberate bug in the
+ * protocol.
  */
 import type { Operation } from '../contract/index.ts';
 import type { Failure } from '../failures/failure.ts';

@@ -33,8 +33,9 @@ export function traceHeaderLine(header: TraceHeader): string {
 }
 
 /**
- * One event, without a line end. Nodes have names, and times are in microseconds. `what` is the kind of event, and
- * `other` the node at the other end of a packet.
+ * One event, without a line end. Nodes have names, and times are in microseconds. `what` is the kind of event,
+ * `event` its number, and `cause` the number of the event that sent the packet or set the timer. `other` is the node at
+ * the other end of a packet. `name` names, for example, the timer or the disk operation.
  */
 export function traceLine(
   entry: TraceEntry,

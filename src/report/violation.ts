@@ -1,7 +1,7 @@
 /**
  * A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. An *element*
  * is one fault, operation or random value that a failure needs. A run is *vacuous* if too little happened to prove
- * anything, and has *held* if it has no violation.
+ * anything, and has *held* if it passes.
  */
 
 import type { Failure, NodeCounts } from '../failures/failure.ts';

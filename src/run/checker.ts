@@ -1,6 +1,7 @@
 /**
  * Sets up the checker of a run with the protocol's properties and disk readers, and protects the run from errors in
- * them. A *disk reader* is code of the protocol that parses the synced files of a node.
+ * them. A *property* checks one guarantee, whose named parts are its *clauses*. A *disk reader* is code of the protocol
+ * that parses the synced files of a node.
  */
 
 import {

@@ -17,12 +17,12 @@ interface ViolatedMessage {
   readonly position: number | undefined;
 }
 
-/** An event, and which nodes knew the message just before it. */
+/** An event, and which nodes had the message in memory just before it. */
 interface DecisiveEvent {
   readonly event: number;
   readonly atUs: number;
-  /** The faults, in order; empty if the event is the violating one. */
-  readonly losses: readonly TraceEntry[];
+  /** Simultaneous crashes, power losses or disk wipes, in order; empty if the event is the violating one. */
+  readonly crashes: readonly TraceEntry[];
   readonly holders: ReadonlySet<NodeId>;
 }
 
@@ -52,8 +52,8 @@ export function decisiveMomentOf(
   const record = ({ event }: TraceEntry) => {
     if (event !== decisive.event || found !== undefined || execution === undefined) return;
     const { simulator, diskReaders } = execution;
-    const lostNodes = new Set(decisive.losses.map(({ node }) => node));
-    found = replicasConcerned(replicas, decisive.holders, lostNodes).flatMap(({ id }) =>
+    const crashedNodes = new Set(decisive.crashes.map(({ node }) => node));
+    found = replicasConcerned(replicas, decisive.holders, crashedNodes).flatMap(({ id }) =>
       copyOn(message, simulator.node(id), diskReaders[id], decisive.holders.has(id)),
     );
     simulator.stop();
@@ -68,8 +68,8 @@ export function decisiveMomentOf(
     atUs: decisive.atUs,
     event: decisive.event,
     messageId: message.messageId,
-    faults: decisive.losses.map((entry) => describeEvent(entry, nameOf)),
-    affectedNodes: decisive.losses.map(({ node }) => nameOf(node)),
+    faults: decisive.crashes.map((entry) => describeEvent(entry, nameOf)),
+    affectedNodes: decisive.crashes.map(({ node }) => nameOf(node)),
     replicas: found,
   };
 }
@@ -102,30 +102,30 @@ function decisiveEventOf(
 ): DecisiveEvent {
   const shards = new Map(replicas.map(({ id, spec }) => [id, spec.shard]));
   const holders = new Set<NodeId>();
-  const affected = new Set<number | undefined>();
-  let latest: { readonly losses: TraceEntry[]; readonly holders: ReadonlySet<NodeId> } | undefined;
+  const affectedShards = new Set<number | undefined>();
+  let latest: { readonly crashes: TraceEntry[]; readonly holders: ReadonlySet<NodeId> } | undefined;
   for (const entry of entries) {
     const { node, what, event, atUs } = entry;
     if (event >= violation.event) break;
     if (!shards.has(node)) continue;
     if (eventKinds[what].endsProcess) {
-      const first = latest?.losses[0];
+      const first = latest?.crashes[0];
       const isSimultaneous = first?.atUs === atUs && first.what === what;
-      if (isSimultaneous) latest?.losses.push(entry);
-      else if (affected.has(shards.get(node))) latest = { losses: [entry], holders: new Set(holders) };
+      if (isSimultaneous) latest?.crashes.push(entry);
+      else if (affectedShards.has(shards.get(node))) latest = { crashes: [entry], holders: new Set(holders) };
       holders.delete(node);
     } else if (what === 'boot') {
       holders.delete(node);
     } else if (!holders.has(node) && showsMessage(entry, message)) {
       holders.add(node);
-      affected.add(shards.get(node));
+      affectedShards.add(shards.get(node));
     }
   }
-  const [firstLoss] = latest?.losses ?? [];
-  if (latest === undefined || firstLoss === undefined) {
-    return { event: violation.event, atUs: violation.atUs, losses: [], holders };
+  const [firstCrash] = latest?.crashes ?? [];
+  if (latest === undefined || firstCrash === undefined) {
+    return { event: violation.event, atUs: violation.atUs, crashes: [], holders };
   }
-  return { event: firstLoss.event, atUs: firstLoss.atUs, ...latest };
+  return { event: firstCrash.event, atUs: firstCrash.atUs, ...latest };
 }
 
 /** Whether the node of this entry has the message from now on. */
@@ -142,9 +142,9 @@ function showsMessage({ what, name, detail }: TraceEntry, { messageId, room, pos
 function replicasConcerned(
   replicas: readonly SimNode[],
   holders: ReadonlySet<NodeId>,
-  lostNodes: ReadonlySet<NodeId>,
+  crashedNodes: ReadonlySet<NodeId>,
 ): readonly SimNode[] {
-  const affected = replicas.filter(({ id }) => holders.has(id) || lostNodes.has(id));
+  const affected = replicas.filter(({ id }) => holders.has(id) || crashedNodes.has(id));
   const shards = new Set(affected.map(({ spec }) => spec.shard));
   return shards.size === 0 ? replicas : replicas.filter(({ spec }) => shards.has(spec.shard));
 }
@@ -154,12 +154,11 @@ function copyOn(
   { messageId, room }: ViolatedMessage,
   { name, state, retired, disk }: SimNode,
   reader: DiskReader | undefined,
-  isKnown: boolean,
+  isHolder: boolean,
 ): readonly ReplicaCopy[] {
   const { files, inFlight } = disk.unsyncedChanges();
   if (reader === undefined || room === undefined) return [];
   // A retired node never restarts. Its disk may be wiped, and the reader would still give its old answers.
-  const logSlot = retired ? undefined : reader.slotOf(room, messageId);
-  const onDisk = logSlot !== undefined;
-  return [{ node: name, onDisk, inMemory: isKnown && state !== 'down', unsynced: files, pendingOperations: inFlight }];
+  const onDisk = !retired && reader.slotOf(room, messageId) !== undefined;
+  return [{ node: name, onDisk, inMemory: isHolder && state !== 'down', unsynced: files, pendingOperations: inFlight }];
 }

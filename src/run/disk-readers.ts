@@ -107,7 +107,7 @@ export interface DiskReaderCheckOptions {
   onContractViolation(node: NodeId, violation: ContractViolation): void;
 }
 
-/** Reports the first difference of each wrong reader. Returns whether all are correct. */
+/** Reports the first wrong or missing answer of each reader as `misread`. Returns whether all are correct. */
 export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
   let areCorrect = true;
   const { protocol, layout, simulator, diskReaders, messages, timeLimitMs } = options;

@@ -1,6 +1,6 @@
 /**
  * One execution of a run, from scenario and schedule to its end. This file builds the simulator and everything around
- * it, in one direction. `run.ts` decides the verdict.
+ * it. `run.ts` decides the verdict.
  *
  * The *schedule* is a seed, or a list of *decisions* (values of random choices) to replay. The *nemesis* injects the
  * faults, as in Jepsen. The *chaos* phase has the operations and faults, and *heal* ends all faults. A *disk reader* is
@@ -78,7 +78,7 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly onProgress?: ((at: Progress) => void) | undefined;
   /** Called with the result before its causes are known. Finding them takes up to twice as long again. */
   readonly onResult?: ((result: RunResult) => void) | undefined;
-  /** If the run has several findings, the one of this kind comes first. Files and timelines are about the first one. */
+  /** If the run has several findings, the one of this kind comes first. Saved failures and timelines show it. */
   readonly leadingKind?: FindingKind | undefined;
   /**
    * Leaves the result's timeline (`path`) and disk states (`moment`) empty, and saves the executions that find them.
@@ -291,6 +291,7 @@ interface RunPlan {
 /** @throws SetupError when protocol, scenario and schedule do not fit each other. */
 function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): RunPlan {
   const { scenario, schedule, setupMs = scenario.limits.handlerMs } = options;
+  // A scenario with the key `chaos` is a template, from which each seed generates a scenario that can run.
   if (scenario.chaos !== undefined) {
     throw new SetupError('`chaos` needs a seed that draws the scenario: use simulate() or explore() with seeds', [
       'chaos',
@@ -435,6 +436,7 @@ function createNemesis(
     readonly budget: FaultBudgetTracker;
     readonly simulator: Simulator;
     readonly requests: Requests;
+    /** A recorded fault refers to the event that it waits for by a name such as `c1 observes accepted #3`. */
     readonly needsEventNames: boolean;
   },
 ): Nemesis {

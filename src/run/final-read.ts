@@ -15,8 +15,8 @@ const pageSize = 100;
 /** Final reads are numbered from here, above all reads of a workload. */
 const firstReadNumber = 1_000_000_000;
 
-/** The replay to a spare client counts as complete after this much silence. */
-const replayQuietUs = 30_000_000;
+/** The catch-up of a spare client counts as complete after this much silence. */
+const catchUpQuietUs = 30_000_000;
 
 export interface FinalReadPlan {
   readonly atUs: number;
@@ -24,12 +24,13 @@ export interface FinalReadPlan {
 }
 
 /** A spare client that is receiving history. */
-interface Replay {
+interface CatchUp {
   readonly node: NodeId;
   deliveredCount: number;
   advancedUs: number;
 }
 
+/** It is a `Property` (a checker of one guarantee) only to receive the events of the run. */
 export class FinalRead implements Property {
   /** Defined once the read has started. */
   plan: FinalReadPlan | undefined;
@@ -40,7 +41,7 @@ export class FinalRead implements Property {
    */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
   #nextRead = firstReadNumber;
-  #replay: Replay | undefined;
+  #catchUp: CatchUp | undefined;
   #isStuck = false;
 
   constructor(context: PostHealContext) {
@@ -48,7 +49,7 @@ export class FinalRead implements Property {
   }
 
   get isPending(): boolean {
-    return this.#pending.size > 0 || this.#replay !== undefined;
+    return this.#pending.size > 0 || this.#catchUp !== undefined;
   }
 
   /** Empty if no read is needed or possible. */
@@ -83,24 +84,25 @@ export class FinalRead implements Property {
       return;
     }
     simulator.nodeControl.restart(spare);
-    this.#replay = { node: spare, deliveredCount: 0, advancedUs: simulator.nowUs };
+    this.#catchUp = { node: spare, deliveredCount: 0, advancedUs: simulator.nowUs };
   }
 
   /** Returns whether a spare client was still receiving history. The time limit for the read starts after that. */
-  pollReplay(): boolean {
-    const replay = this.#replay;
-    if (replay === undefined) return false;
+  pollCatchUp(): boolean {
+    const catchUp = this.#catchUp;
+    if (catchUp === undefined) return false;
     const { simulator, checker, heal } = this.#context;
     const { readers } = this.plan!;
-    const { deliveredIds, handledRequests } = simulator.node(replay.node).spec.program!;
+    const { deliveredIds, handledRequests } = simulator.node(catchUp.node).spec.program!;
     const expected = readers.flatMap(({ room }) =>
       checker.messages!.checker.committed(room).map((id) => ({ room, id })),
     );
     const deliveredCount = expected.filter(({ room, id }) => deliveredIds.get(room)?.has(id)).length;
-    if (deliveredCount > replay.deliveredCount) Object.assign(replay, { deliveredCount, advancedUs: simulator.nowUs });
-    const isQuiet = simulator.nowUs - replay.advancedUs >= Math.min(replayQuietUs, heal.withinUs);
+    if (deliveredCount > catchUp.deliveredCount)
+      Object.assign(catchUp, { deliveredCount, advancedUs: simulator.nowUs });
+    const isQuiet = simulator.nowUs - catchUp.advancedUs >= Math.min(catchUpQuietUs, heal.withinUs);
     if (deliveredCount < expected.length && !isQuiet) return true;
-    this.#replay = undefined;
+    this.#catchUp = undefined;
     // The silence of a stuck system says nothing about its history.
     this.#read(readers.filter(({ room }) => !this.#isStuck || deliveredIds.has(room) || handledRequests.has('read')));
     return true;

@@ -1,6 +1,7 @@
 /**
  * Turns the run of a seed into a *schedule*: a list of its faults, operations and decisions, which can be edited and
- * replayed. A *decision* is one random choice of the run, such as the latency of a packet.
+ * replayed. A *decision* is one random choice of the run, such as the latency of a packet. Each has a
+ * fault-free default value.
  */
 import type { Schedule, ScheduledOperation } from '../random/index.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';

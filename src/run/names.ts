@@ -19,7 +19,7 @@ export function knownNamesOf(protocols: Iterable<SystemUnderTest>): KnownNames {
 }
 
 function protocolNamesOf(protocol: SystemUnderTest): ProtocolNames {
-  // `sometimes` are coverage points, and `mutants` are variants of the protocol with a deliberate bug.
+  // `commands` are for operators, `sometimes` are coverage points, and `mutants` are variants with a deliberate bug.
   const { commands, sometimes = [], settings = {}, mutants = {} } = protocol;
   return {
     commands,

@@ -29,6 +29,7 @@ export interface PostHealContext {
   readonly membership: PostHealOptions;
 }
 
+/** As a `Property`, it is called with the events of the run, such as the outcome of each message. */
 export interface Probes extends Property {
   readonly isPending: boolean;
   start(): void;

@@ -25,7 +25,7 @@ export class ProgressWatch implements Property {
   #hasNewReport = true;
   #latestUs = 0;
 
-  /** Messages with the same identity count once. */
+  /** `identify` may give all repetitions of a test message one id, so that they count once. */
   constructor(
     simulator: Simulator,
     status: ClusterStatus,
@@ -40,8 +40,8 @@ export class ProgressWatch implements Property {
 
   /** The time of the latest progress, rounded up to a call of this method. */
   poll(): number {
-    // The copying of a room to another shard is progress. But without checks by position, the run sends test messages
-    // again and again after heal, and these are copied too.
+    // The copying of a room to another shard is progress. But if the checker follows only the ids of messages and not
+    // their positions, the run sends test messages again and again after heal, and these are copied too.
     const isNew =
       this.#hasNewReport || (this.#checker.checksByPosition && this.#status.lastCopyToNewShardUs > this.#latestUs);
     this.#hasNewReport = false;

@@ -64,7 +64,7 @@ export class RepeatedProbes implements Probes {
     const { simulator, membership, checker, heal } = this.#context;
     const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handledRequests.has('broadcast') ?? true;
     for (const [room, nodes] of currentMembers(membership)) {
-      // If the checker of messages has seen a fault, a request to join may be lost.
+      // If the run's history (`checker.messages`) contains a fault, a request to join may be lost.
       const members = nodes
         .map((node) => this.#member(node, room))
         .filter(({ isJoining }) => !(isJoining && checker.messages?.hasFaults));
@@ -99,7 +99,7 @@ export class RepeatedProbes implements Probes {
         : messages?.hasFaults
           ? [...state.cannotSend, ...state.cannotReceive]
           : [];
-      // The checker of messages expects no deliveries to a client that is leaving.
+      // The checker expects no deliveries to a client that is leaving.
       for (const { node, room } of new Set(stuck)) messages?.add({ type: 'leaving', node, room });
     }
     return rooms[0] && this.#symptomOf(rooms[0]);

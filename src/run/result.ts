@@ -16,7 +16,7 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  * - `fault`: an entry of the scenario's `faults` never happened.
  * - `random-fault`: a fault of another section never happened, such as `network.loss`.
  * - `trigger`: the event that ends a `hold` fault (which delays packets) never happened.
- * - `sometimes`: a coverage point of the protocol was never reached.
+ * - `sometimes`: a coverage point (a marked place in the protocol's code) was never reached.
  * - `refused`: too many messages were refused.
  * - `at-least`: a count that each seed must reach, or a share of seeds if `ofPpm` (parts per million) is below
  *   1,000,000.
@@ -154,7 +154,7 @@ export interface RunResult {
   readonly persistence: Persistence;
   /** Why the run is stuck or vacuous; null otherwise. */
   readonly reason: string | null;
-  /** Null if the run is not stuck, or a limit ended it. */
+  /** Null if the run is not stuck, or one of the scenario's `limits` ended it. */
   readonly stuck: Stuck | null;
   /** Likely mistakes in the set-up, even if the run holds. */
   readonly warnings: readonly string[];
@@ -178,7 +178,7 @@ export interface RunResult {
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
-  /** How often each coverage point (a marked place in the protocol's code) was reached. */
+  /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */
   readonly neverReached: readonly string[];

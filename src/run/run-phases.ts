@@ -60,7 +60,7 @@ export class RunPhases {
   stuck: StuckReason | undefined;
   /** The start of the workload. Times of scenarios and schedules count from it. Undefined while programs start up. */
   workloadStartUs: number | undefined;
-  /** Whether all pending deliveries and answers have arrived or timed out. */
+  /** Whether the run has *settled*: all pending deliveries and answers have arrived or timed out. */
   isFinished = false;
   readonly #options: RunPhasesOptions & RunPhasesOptions['scenario'];
   readonly #progress: ProgressWatch;
@@ -242,6 +242,7 @@ export class RunPhases {
     // The last tenth of the run's time is kept for the probes.
     if (simulator.nowUs * 10 > limits.virtualUs * 9) return undefined;
     if (checker.checksByPosition || budget.isExceeded || this.#stranded !== undefined) return undefined;
+    // `messages` is the history by message id, which has a checker of its own.
     const owed = checker.messages?.owed();
     // `at` is the event that proves a violation. A message that may still arrive has none.
     const hasFailed = owed?.at !== undefined || checker.hasViolation || checker.messages?.checker.hasViolation;
@@ -253,7 +254,7 @@ export class RunPhases {
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
       if (heal.mode === 'core') this.#crashPartlyCutOff();
       // The replay: a spare client has booted, and receives the history of its rooms.
-      if (this.#finalRead.pollReplay()) this.#markProgress(simulator.nowUs);
+      if (this.#finalRead.pollCatchUp()) this.#markProgress(simulator.nowUs);
       if (!this.#isPending()) {
         this.#nextPhase();
         return;
@@ -424,7 +425,7 @@ export interface CoreOptions {
  *
  * Returns the excluded replicas in order of node id, without those already retired; none if no quorum is left.
  *
- * The keys of the random choices are `heal core of SHARD without`, `… without 2` and so on, one for each excluded node.
+ * The ids of the random choices are `heal core of SHARD without`, `… without 2` and so on, one for each excluded node.
  * If the core needs the drawn node, the next one by node id is taken. Default: the first unhealthy replica, else
  * the last healthy one.
  */

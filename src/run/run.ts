@@ -1,7 +1,8 @@
 /**
  * Runs a scenario with a protocol, and explains its first violation. A *schedule* is a seed, or a list of *decisions*
  * (values of random choices) to replay; without a seed, its base is `defaults`. The *causes* of a violation are its
- * timeline (`path`), and the state of the disks when its message was lost (`moment`).
+ * timeline (`path`), and the state of the disks when its message was lost (`moment`). A *finding* is a violation, or
+ * the end of a stuck run.
  */
 
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
@@ -87,13 +88,14 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   });
   const limit = limitReached(end, scenario, simulator);
   const stuck = phases.stuck?.reason;
-  // The rule that a stuck run neither passes nor violates.
+  // A property is a checked guarantee, and a clause is one of its rules. A stuck run leaves one clause undecided.
   const undecidedClause = (limit === undefined ? phases.stuck?.undecidedClause : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedClause, unmet, expect: scenario.expect });
   const deadline = statedDeadlineOf(execution);
   return {
     scenario: scenario.name,
     protocol: options.protocol.name,
+    // The name of a deliberate bug in the protocol.
     mutant: mutant ?? null,
     seed: schedule.base === 'defaults' ? 'defaults' : schedule.base.seed,
     ...decided,
@@ -212,6 +214,7 @@ export function causesOf(
     nameOf: (id) => nodes[id]?.name ?? 'the environment',
     isClient: (id) => nodes[id]?.spec.role === 'client',
   });
+  // A disk reader is the protocol's code that tells the checker which messages a disk holds.
   const hasMoment = violation !== undefined && execution.diskReaders.some((reader) => reader !== undefined);
   return { path, moment: hasMoment ? decisiveMomentOf(options, violation, entries, nodes) : null };
 }

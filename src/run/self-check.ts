@@ -20,7 +20,10 @@ export interface SelfCheck {
 
 /** How two executions of one run differ. */
 export interface NonDeterminism {
-  /** `shared`: processes share state, or keep it over a restart. `unrepeatable`: even identical executions differ. */
+  /**
+   * `shared`: processes share state, or keep it over a restart, in a module or in the protocol's `layout()`, which
+   * defines the nodes. `unrepeatable`: even identical executions differ.
+   */
   readonly cause: 'shared' | 'unrepeatable';
   /** Undefined if the difference did not show again. */
   readonly firstDifference: FirstDifference | undefined;
@@ -102,7 +105,7 @@ function eventAt(index: number, events: readonly DescribedEvent[]): DescribedEve
 /** Executes a run with these options. */
 export type Execute = (executionOptions: ExecutionOptions) => Execution;
 
-/** A trace entry in words. */
+/** A trace entry in words. One event may have several entries. */
 export interface DescribedEvent {
   readonly atUs: number;
   readonly text: string;
@@ -129,12 +132,12 @@ const maxTracedEvents = 4096;
  * side.
  */
 export function firstDivergence(one: Execute, other: Execute, around = 0): DivergenceView | undefined {
-  const both = (traced: (executed: Execute) => WindowTrace) => [traced(one), traced(other)] as const;
+  const both = (trace: (run: Execute) => WindowTrace) => [trace(one), trace(other)] as const;
   let window: EventWindow | undefined = { after: 0, by: Number.POSITIVE_INFINITY };
   while (window !== undefined && window.by - window.after > maxTracedEvents) {
     const current: EventWindow = window;
     const part = divergingWindow(
-      both((executed) => traceWindow(executed, current)),
+      both((run) => traceWindow(run, current)),
       current,
     );
     // The checkpoints are as dense as they get.
@@ -143,7 +146,7 @@ export function firstDivergence(one: Execute, other: Execute, around = 0): Diver
   if (window === undefined) return undefined;
   const { after, by } = window;
   const described = { after: after - around, by: by + around };
-  const traces = both((executed) => traceWindow(executed, { after, by }, described));
+  const traces = both((run) => traceWindow(run, { after, by }, described));
   const event = divergingWindow(traces, window)?.by;
   if (event === undefined || event > by) return undefined;
   const [first, second] = traces.map(({ descriptions }) => descriptionsNear(descriptions, event, around)) as [
@@ -167,12 +170,12 @@ interface WindowTrace {
   readonly descriptions: EventDescriptions;
 }
 
-function traceWindow(executed: Execute, { after, by }: EventWindow, described?: EventWindow): WindowTrace {
+function traceWindow(run: Execute, { after, by }: EventWindow, described?: EventWindow): WindowTrace {
   const entries: TraceEntry[] = [];
   const record = (entry: TraceEntry) => {
     if (described !== undefined && entry.event > described.after && entry.event <= described.by) entries.push(entry);
   };
-  const { simulator } = executed({ checkpoints: { every: 1, after, until: by }, tracer: described && { record } });
+  const { simulator } = run({ checkpoints: { every: 1, after, until: by }, tracer: described && { record } });
   const descriptions = new Map<number, DescribedEvent[]>();
   for (const entry of entries) {
     const description = {

@@ -62,12 +62,13 @@ export class StuckDiagnosis {
 
   /**
    * A message is *stranded* if only a later one gets it moving. The message of the finding, or its confirmation, has
-   * not arrived for `waitedUs`, in which no fault happened and no new message was sent.
+   * not arrived for `waitedUs`, in which no fault happened and no new message was sent. The scenario's `heal.within`
+   * sets that time.
    */
   explainStranded({ messageId, clause, nodes }: MessageFinding, guarantees: Guarantees, waitedUs: number): StuckReason {
     const { events: event, nowUs: atUs } = this.#simulator;
     const { name } = this.#simulator.node(nodes[0]!);
-    // `unresolved`: the node is the sender.
+    // `unresolved`: the node sent the message, and still waits for its outcome.
     const missing =
       clause === 'unresolved'
         ? `${messageId} was not confirmed to ${name}`

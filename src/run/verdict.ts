@@ -12,7 +12,7 @@ interface VerdictInput {
   readonly violations: readonly Violation[];
   /** Which limit ended the run, if one did. */
   readonly limit?: string | undefined;
-  /** The reason why the run is stuck, if it is. */
+  /** The reason why the run is stuck (makes no progress), if it is. */
   readonly stuck: string | undefined;
   /** The condition of a guarantee that a stuck run could not check. */
   readonly undecidedClause?: RunResult['undecidedClause'];
@@ -54,6 +54,7 @@ const anySeedPpm = 0;
 /** The counts of a run that are compared with the scenario's expectations. */
 export interface RunCounts {
   readonly deliveries: number;
+  /** The messages that clients were asked to send, and how many of them the system refused. */
   readonly broadcasts: number;
   readonly refused: number;
   readonly isPersistenceUntestable?: boolean;

@@ -56,7 +56,8 @@ export function checkPrograms(
     addError(['topology', 'clients'], message, 'raise `count` of a program with role: client');
   }
   for (const [index, rule] of faults.entries()) {
-    // Bit rot by default leaves data intact (`spares` it) if its loss would exceed what the protocol survives.
+    // `spares` names the data that never rots. `budget`, the default: any whose loss the protocol would not survive.
+    // `last-batch`: only that of the last sync.
     if (rule?.verb === 'rot' && rule.spares === 'budget') {
       const message = 'programs do not say what damage they survive, so nothing would rot';
       addError(['faults', index, 'rot'], message, 'add spares: nothing, or spares: last-batch');

@@ -1,7 +1,8 @@
 /**
  * Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. A fault
  * has a *verb* (its kind, such as `crash`), and either a *target* (the nodes that it hits) or a *cut* (the shape of a
- * partition). The target `it` is the node of the event that triggers the fault.
+ * partition). The target `it` is the node of the event that triggers the fault. A scenario tests either
+ * `programs` or a *protocol*: code that is written against the simulator's API.
  */
 import { nameOfRoom } from '../contract/index.ts';
 import { nodeGroupWords, regionRemedy } from './environment.ts';
@@ -270,7 +271,10 @@ function directTargetsOf(action: FaultAction): readonly LocatedTarget[] {
   }
 }
 
-/** The events in `after`, `between` and `releaseOn`, each with its path in the entry. */
+/**
+ * The events that start a fault (`after`), limit when it repeats (`between`) or release the packets that it holds
+ * (`releaseOn`), each with its path in the entry.
+ */
 export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, Path])[] {
   const { timing } = rule;
   const events: (readonly [EventPattern, Path])[] = [];

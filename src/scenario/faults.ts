@@ -39,6 +39,7 @@ const timingFields = {
     })
     .optional()
     .describe('With every: only after the first event, until the second.'),
+  // A process reports events to tutti, such as `becameLeader`.
   after: eventSchema.optional().describe('After an event of the run: a report, a packet or a sync.'),
   nth: count(1, 1_000_000).optional().describe('With after: which of these events. Default: the first.'),
   times: count(1, 1_000_000).optional().describe('With after: after how many of these events. Default: 1.'),

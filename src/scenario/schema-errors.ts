@@ -48,7 +48,7 @@ function unknownKey(path: Path, allowed: readonly string[], source: SourceDocume
     const hint = suggestion === undefined ? '' : `; did you mean "${suggestion}"?`;
     return errorAt(location, `unknown path "${path.join('.')}"${hint}`, remedy);
   }
-  // A fault that ends a process has `restart` in place of `for`.
+  // A fault that ends a process gives its duration with the key `restart`; other faults use `for`.
   const meant = key === 'for' && allowed.includes('restart') ? 'restart' : key;
   return errorAt(location, `unknown key "${key}"${didYouMean(meant, allowed)}`, remedy);
 }

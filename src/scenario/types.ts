@@ -219,9 +219,10 @@ export interface Scenario {
   readonly order: 'entry' | 'drawn';
   /** Each seed generates the workload and faults that the file leaves open. Only the generated scenario can run. */
   readonly chaos?: 'everything' | readonly FaultClass[] | undefined;
-  /** For programs, `deliveryUs` is checked only if the file sets it. */
+  /** Time limits for responses and deliveries. For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly isDeliveryStated?: true };
   readonly heal: HealPlan;
+  /** Bounds on a run. `handlerMs` is the real CPU time that one event may take. */
   readonly limits: { readonly events: number; readonly virtualUs: number; readonly handlerMs: number };
   /** Coverage points (rare events that the code reports) that the run must reach, by name. */
   readonly sometimes: readonly string[];

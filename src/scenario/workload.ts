@@ -33,7 +33,7 @@ import { quoteValue } from './wording.ts';
 type Sender = number | string;
 type Senders = 'even' | 'skewed' | readonly Sender[];
 
-/** The workload as the file states it. `resolveSenders` makes it a plan. */
+/** The workload as the file states it. `resolveSenders` replaces names of programs by numbers of clients. */
 export interface StatedWorkload extends Omit<WorkloadPlan, 'senders'> {
   readonly senders: Senders;
 }
@@ -201,5 +201,5 @@ const verbs: VerbSchemas<PlannedOperation> = new Map([
   ['command', command],
 ]);
 
-/** One entry of `operations:`. */
+/** One entry of `operations:`. Its verb is the key that names the action, such as `join`. */
 export const operationSchema = verbSchema('an operation', verbs);

@@ -11,7 +11,7 @@ import { isLockFile, lockFolder } from './lock.ts';
 
 /** Increment this version when older files can no longer be read. */
 const formatVersion = 1;
-const identityFile = 'node.json';
+export const identityFile = 'node.json';
 /** Marks a folder whose `initFolder` was interrupted. A second attempt may overwrite its files. */
 const partialIdentityFile = 'node.json.partial';
 
@@ -87,6 +87,7 @@ async function readIdentity(file: string): Promise<Readonly<Record<string, unkno
   } catch (error) {
     if (error instanceof SyntaxError) return {};
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    // A spare is a standby replica that does not vote.
     const remedy =
       'before the first start, run this command with --init; if a replica has lost its data, let a spare replace it';
     throw InputError.of(dirname(file), `is no data folder of tutti: it has no ${identityFile}`, remedy);

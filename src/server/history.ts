@@ -33,7 +33,7 @@ export class HistoryFile {
     }
   }
 
-  /** The observer of one process. A `broadcast` has only the message's id; `sent` supplies the body for comparison. */
+  /** The observer of one process. A send (`broadcast`) has only the message's id; `sent` supplies the body. */
   observer(node: string, sent?: (messageId: string) => Message): Partial<Observer> {
     const joinedRooms = new Set<RoomId>();
     const delivered: Observer['delivered'] = (room, position, message) =>

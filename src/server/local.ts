@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { rooms } from '../protocols/rooms/index.ts';
 import { clusterOf, readConfig } from './config.ts';
-import { initFolder, withFolderErrors, writeSynced } from './data-folder.ts';
+import { identityFile, initFolder, withFolderErrors, writeSynced } from './data-folder.ts';
 import { privateFolderMode, sync } from './disk.ts';
 
 export const localFolder = 'tutti-data';
@@ -35,7 +35,7 @@ export function ensureLocalCluster(folder: string, options: LocalOptions): Promi
     if (!existsSync(partial)) await writeSynced(partial, configText(options));
     const cluster = clusterOf(readConfig(partial), rooms);
     for (const server of cluster.servers)
-      if (!existsSync(join(server.folder, 'node.json'))) await initFolder(cluster, server);
+      if (!existsSync(join(server.folder, identityFile))) await initFolder(cluster, server);
     await rename(partial, file);
     await sync(folder);
     return file;

@@ -32,6 +32,7 @@ export const briefPasses: readonly ((shrinker: Shrinker) => void)[] = [
   (shrinker) => shrinker.elements.some(isRandomDecision) || shrinker.reduce(() => true),
 ];
 
+/** Whether the element is a decision that is no fault, such as a latency. */
 function isRandomDecision({ kind }: Element): boolean {
   return kind === 'random';
 }

@@ -2,7 +2,8 @@
  * The elements of a schedule (all that happens to one run) that shrinking can remove: faults with their decisions,
  * operations of clients, and random decisions about packets, disks, clocks and random numbers. A *decision* is the
  * value of one random choice, with an id such as `send s1>s3 append #1 loss`: whether the first `append` packet from s1
- * to s3 is lost. The schedule's `overrides` list the decisions that differ from their fault-free defaults.
+ * to s3 is lost. The schedule's `overrides` list the decisions that differ from their fault-free defaults. There, a `*`
+ * in an id is a wildcard.
  */
 import type { Schedule } from '../random/index.ts';
 
@@ -34,6 +35,7 @@ export function elementOf(decisionId: string): Element | undefined {
   const [first = ''] = decisionId.split(' ', 1);
   switch (first) {
     case 'fault': {
+      // `crash-leader #3` is the third fault of the scenario's rule `crash-leader`.
       const [, name, rule] = /^fault ((\S+) #\d+) /.exec(decisionId) ?? [];
       return name === undefined ? undefined : { kind: 'fault', class: rule ?? '', link: undefined, name };
     }

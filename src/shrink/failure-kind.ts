@@ -1,13 +1,13 @@
 /**
  * Distinguishes failures of the same clause (one condition of a property), so that shrinking does not replace one bug
- * by another. Failures of one kind break the same clause on the same kind of node. Errors in the protocol's code also
- * have the same message and source location.
+ * by another. Failures of one kind break the same clause on nodes of the same role. Errors in the protocol's code
+ * also have the same message and source location.
  */
 import { isProbe } from '../contract/index.ts';
 import type { FailureViolation } from '../failures/failure.ts';
 import type { Execution, RunResult } from '../run/index.ts';
 
-/** Equal for failures of one kind. `signature` is the violated `property/clause`. */
+/** Equal for failures of one kind. `signature` is the violated `property/clause`, and `kind` its symptom. */
 export function kindOfFailure({ signature, kind, nodes, related, where, error = '' }: FailureViolation): string {
   const role = nodes[0]?.replace(/\d+/g, '');
   // A client that skips a message has another bug than a client that gets nothing more. `related` is the message
@@ -19,7 +19,7 @@ export function kindOfFailure({ signature, kind, nodes, related, where, error = 
 /**
  * Equal for runs that are stuck for the same reason: the same program has exited with the same error. It also keeps
  * shrinking from adding a reason: more damage than the protocol claims to survive (its `budget`), or a node that an
- * operator leaves out of service. Undefined if the run failed without waiting.
+ * operator leaves out of service. Undefined if the run is not stuck, and ended before the recovery deadline.
  */
 export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;
@@ -32,7 +32,7 @@ export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execu
   return [program?.name, error, budget.isExceeded, hasUnfollowedCommand(execution)].join(' ');
 }
 
-/** Whether an operator's command lacks the one that must follow it, such as a `drain` without its `serve`. */
+/** Whether an operator's command lacks the one that must follow it, such as `create` after `delete`. */
 function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): boolean {
   const awaited = new Set<string>();
   for (const { node, operation } of operations) {

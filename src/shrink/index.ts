@@ -60,7 +60,7 @@ interface ShrinkSettings extends ShrinkOptions {
 
 const defaultRuns = 6_000;
 
-/** The most runs for reducing one candidate. */
+/** The most runs for one attempt: the reduction of one candidate. */
 const runsPerAttempt = 400;
 
 /** The most runs for shrinking with new seeds. */
@@ -86,7 +86,7 @@ export function shrink(given: PreparedScenario, failure: Failure, options: Shrin
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
     const trials = new Trials(failure, { runs, isStopped, runsBefore, healWithinUs });
     const shrunk = shrinkWith(trials, attempt.prepared, failure, options);
-    // The last run of the attempt had the scenario's own limits. It must violate the same rule (`signature`).
+    // `shrunk` comes from a run with the scenario's own limits. It must violate the same rule (`signature`).
     if (shrunk?.violation.signature === failure.violation.signature) return shrunk;
     runsBefore = trials.runs;
   }
@@ -323,6 +323,7 @@ function toFailure(
       : undefined;
     return { kind, description: describe(element), ...(verdict !== undefined && { resultWithout: verdict }) };
   });
+  // `handlerMs` is the short time limit of `withShortTimeLimit`.
   const { handlerMs: _, ...withOwnTimeLimit } = prepared;
   const shrunk = failureOf(withOwnTimeLimit, schedule, failure.tool);
   if (shrunk === undefined) return undefined;

@@ -52,6 +52,7 @@ function dropUnusedRules(shrinker: Shrinker): void {
     {
       ...schedule,
       faults: faults.map(({ fault, when }) => ({ fault: fault.replace(/^\S+/, relabel), when })),
+      // An override fixes the value of a random choice. `decision` is the id of that choice, and may contain a label.
       overrides: overrides.map(({ decision, value }) => ({
         decision: decision.replace(/(?<=^fault )\S+/, relabel),
         value,

@@ -132,7 +132,7 @@ export function describeElements(candidate: Candidate): DescribeElement {
       ({ event, what, other }) => event > after && event <= until && what !== 'observe' && other === 0,
     );
     const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];
-    // A burst has no event of its own.
+    // The fault `burst` makes clients send many messages. It has no event of its own.
     const description = effects.join(', ') || fault.replace(/^burst-([^/ ]+).*/, 'a burst of messages from $1');
     descriptions.set(fault, `${description} (${formatDuration(atUs)})`);
   }
@@ -151,6 +151,7 @@ export function describeElements(candidate: Candidate): DescribeElement {
       `${describeEvent(entry, () => timed.node)} (${formatDuration(workloadStartUs + timed.atUs)})`,
     );
   }
+  // `overrides` are the decisions with fixed values. Several may belong to one element, such as a duplicated packet.
   for (const { decision, value } of schedule.overrides) {
     const element = elementOf(decision);
     if (element !== undefined && !descriptions.has(element.name))

@@ -21,9 +21,10 @@ import { causeOfWaiting, isAboutProbe, kindOfFailure } from './failure-kind.ts';
 
 /**
  * A run to try: a scenario, and a schedule of its faults, operations and *decisions* (the values of random choices).
- * Each of these is an *element*.
+ * Each of these is an *element*, but the decisions about one fault count as part of that fault.
  */
 export interface Candidate {
+  /** The loaded scenario. Its `data` is the content of the scenario file. */
   readonly prepared: PreparedScenario;
   readonly schedule: Schedule;
 }

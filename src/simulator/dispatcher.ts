@@ -67,6 +67,7 @@ export class EventDispatcher {
       return undefined;
     }
     const node = this.#nodes[nodeOf(kindAndNode)] as SimNode;
+    // To shuffle the events of one microsecond, a due timer may be queued again behind the others.
     if (
       queue.hasRandomOrder &&
       kind === QueuedEvent.timer &&
@@ -159,7 +160,7 @@ export class EventDispatcher {
     this.serviceQueues.enqueue(node, kindAndNode, this.#completions.add({ ...completion, complete: () => outcome }));
   }
 
-  /** Undefined when the disk stalls, or when the process that issued the operation is gone. */
+  /** Undefined when the disk stalls, or when the process that issued the operation (`incarnation`) is gone. */
   #completeDiskOperation(node: SimNode, slot: number): DiskOutcome | undefined {
     const { incarnation, complete } = this.#completions.take(slot);
     const outcome = complete();

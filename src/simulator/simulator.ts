@@ -184,7 +184,7 @@ export class Simulator {
   #runBatches(): EndReason {
     this.#endReason = undefined;
     const { limits, layout } = this.#options;
-    // The kernel of a program enforces the CPU time limit itself.
+    // A user's program runs on a simulated kernel, which enforces the CPU time limit itself.
     const enforcesOwnLimit = layout[0]?.program !== undefined;
     const { handlerMs } = limits;
     for (; this.#endReason === undefined; this.#options.betweenEventBatches?.()) {

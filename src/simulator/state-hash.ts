@@ -26,7 +26,7 @@ export class StateHasher {
     const state = new RunningHash();
     state.add(queue.nowUs | 0);
     state.add(extra);
-    // `a` and `b` are the two 32-bit halves of a hash.
+    // The hash of all that the checker of guarantees has seen. `a` and `b` are its two 32-bit halves.
     state.add(histories.checkerInput.a);
     state.add(histories.checkerInput.b);
     for (const node of nodes) {

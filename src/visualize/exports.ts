@@ -40,7 +40,7 @@ export function* perfettoChunks({ nodes, rows, omitted }: Timeline): Generator<s
   yield `\n],"otherData":${JSON.stringify({ omitted: omitted.join(' ') })}}\n`;
 }
 
-/** A log with vector clocks (Beschastnikh et al., TOSEM 2020). The first line is the pattern of its entries. */
+/** A log with vector clocks, for ShiViz (Beschastnikh et al., TOSEM 2020). The first line is the entries' pattern. */
 export function* shivizChunks({ nodes, rows }: Timeline): Generator<string> {
   yield '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n';
   type Clock = ReadonlyMap<string, number>;
@@ -65,7 +65,7 @@ function hasArrived(row: Row): row is Row & { readonly sentIn: number } {
   return row.sentIn !== undefined && row.kind !== 'lost';
 }
 
-/** A lost packet belongs to its sender, because it never reaches the receiver. */
+/** The index of the row's node, or -1 for the environment. A lost packet belongs to its sender. */
 function ownerOf({ kind, node, sentIn = -1 }: Row, rows: readonly Row[]): number {
   return kind === 'lost' ? (rows[sentIn]?.node ?? -1) : node;
 }

@@ -117,6 +117,7 @@ const help = [
   'h show more events',
 ];
 
+/** One run: `timeline` is the data of its diagram, and `result.path` lists the events that led to its failure. */
 function sectionOf({ result, timeline, counterexample, command }: PicturedRun, nth: number): Markup {
   const { scenario, seed, events, verdict } = result;
   const noColors = colorsAt(0);

@@ -104,12 +104,12 @@ class Recorder {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
     // A spare is a client that boots only to read the stored messages at the end of the run.
-    const ranked = simulator.nodes.flatMap((node) =>
+    const candidates = simulator.nodes.flatMap((node) =>
       node === undefined || (node.spec.isSpare && !this.#involved.includes(node.name))
         ? []
-        : { id: node.id, rank: this.#involved.includes(node.name) ? 0 : ++counts[node.spec.role] },
+        : { id: node.id, order: this.#involved.includes(node.name) ? 0 : ++counts[node.spec.role] },
     );
-    const shown = ranked.sort((a, b) => a.rank - b.rank).slice(0, this.#limits.nodes);
+    const shown = candidates.sort((a, b) => a.order - b.order).slice(0, this.#limits.nodes);
     for (const [column, { id }] of shown.sort((a, b) => a.id - b.id).entries()) this.columns.set(id, column);
   }
 
@@ -118,6 +118,7 @@ class Recorder {
     // `perform`: a process gets an operation of the workload.
     const operation = what === 'perform' ? (entry.detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.id);
+    // The id 0 stands for no single node.
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
     // Links drop all packets (`cut`), hold them back (`clog`), or become slow and lossy (`grey`).
     const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
@@ -158,7 +159,7 @@ class Recorder {
         end((key) => key === `process ${node} down`);
         break;
       case 'pause':
-      case 'degrade':
+      case 'degrade': // A slowdown, until `recover`.
         begin('slow', `process ${node} ${name}`);
         break;
       case 'resume':

@@ -22,8 +22,8 @@ type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };
 const maxContentLength = 1_500;
 
 /**
- * Words of a packet, report or timeline step that may be message ids: generated (`c1-7`), scripted (`c1-s7`), of a
- * burst (`c1-b7`), or of a probe, which tutti sends after the last fault. Only the ids that the run has sent count.
+ * Words of a row that may be message ids: generated (`c1-7`), scripted (`c1-s7`), of a burst of messages (`c1-b7`), or
+ * of a probe, which tutti sends after the last fault. Only the ids that the run has sent count.
  */
 const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
 
@@ -31,8 +31,8 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
   const { columns, nameOf, path } = context;
   const rows: DraftRow[] = [];
   const rowOfEvent = new Map<number, number>();
-  const causes = new Map(path.map(({ event, detail, text }) => [`${event} ${detail}`, text]));
-  /** Packets that the network has duplicated, and whether a copy has arrived. */
+  const pathTexts = new Map(path.map(({ event, detail, text }) => [`${event} ${detail}`, text]));
+  /** Packets that the network has duplicated, and whether they have arrived. Any further arrival is a `copy`. */
   const copied = new Map<string, boolean>();
   const offline = new Set<NodeId>();
   for (const entry of entries) {
@@ -53,7 +53,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const packet = `${cause} ${node} ${content}`;
     const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
     if (copied.has(packet)) copied.set(packet, true);
-    const step = causes.get(`${event} ${description}`);
+    const step = pathTexts.get(`${event} ${description}`);
     const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;
@@ -63,7 +63,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const isRequest =
       isRoutine &&
       isPacket &&
-      causes.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
+      pathTexts.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
     // The `name` of a power loss describes the disk's unsynced changes.
     const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
     const label = isPacket
@@ -82,6 +82,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
       rank: step !== undefined || isRequest ? 'cause' : isRoutine ? 'routine' : 'normal',
     });
+    // `observe`: a process reports to the checker, for example a delivery.
     if (what === 'observe' || what === 'disk') markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));
   }
   return rows;

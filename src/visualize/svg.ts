@@ -31,6 +31,7 @@ export function svgOf(timeline: Timeline): Markup {
         markup`<rect x="${x}" y="${y}" width="${boxWidth}" height="${boxHeight}" fill="${palette[color][0]}" opacity="${opacity}"/>\n`,
       ),
     dot: (x, y, color) => shapes.push(markup`<circle cx="${x}" cy="${y}" r="3" fill="${palette[color][0]}"/>\n`),
+    // An outline in the background colour (`paper`) keeps text readable over lines.
     text: (x, y, text, color) =>
       shapes.push(
         markup`<text x="${x}" y="${y + 4}" fill="${palette[color][0]}" stroke="${palette.paper[0]}">${text}</text>\n`,

@@ -18,7 +18,7 @@ export interface Row {
   readonly node: number;
   /**
    * `copy`: a packet that has arrived before. `observation`: a process reports to the checker, for example a delivery.
-   * `step`: a timer, a disk operation, a boot, or the end of a fault.
+   * `request`: a user or an operator asks a node to act. `step`: a timer, a disk operation, a boot, or a fault's end.
    */
   readonly kind: 'packet' | 'copy' | 'corrupt' | 'lost' | 'request' | 'observation' | 'fault' | 'step' | 'violation';
   /** A few words. */
@@ -35,6 +35,7 @@ export interface Row {
 
 /** A fault with a duration. */
 export interface Span {
+  /** `slow`: the node is paused, slowed down or offline, or its disk is stalled or full. */
   readonly kind: 'down' | 'slow' | 'link';
   /** For a fault of links between two groups of nodes: the smaller group. */
   readonly nodes: readonly number[];

@@ -1,8 +1,8 @@
 /**
  * Plans what users do, and when: broadcasts, reads, joins and leaves, typing notices, presence queries (who is in a
- * room), and the operations that the scenario lists. The plan is complete before the run starts and does not depend on
- * it, so the shrinker can remove single operations. Planned operations make sense if all earlier ones took effect:
- * members broadcast and read, non-members join, and the last member of a room stays.
+ * room), and the *scripted* operations that the scenario lists. The plan is complete before the run starts and does not
+ * depend on it, so the shrinker can remove single operations. Generated operations make sense if all earlier ones took
+ * effect: members broadcast and read, non-members join, and the last member of a room stays.
  */
 
 import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../contract/index.ts';
@@ -13,6 +13,7 @@ import { Membership, middle, WorkloadChoices, wholePpm, wrapOneBased } from './c
 
 export interface WorkloadOptions {
   readonly plan: WorkloadPlan;
+  /** The scripted operations. */
   readonly operations: readonly PlannedOperation[];
   readonly rooms: readonly RoomSpec[];
   /** `clients[0]` is client 1, named `c1`. */
@@ -53,8 +54,8 @@ export function planWorkload(options: WorkloadOptions): readonly TimedOperation[
     firstRead: plan.reads + 1,
     alphabet: plan.alphabet,
   });
-  const planned = rooms.length > 0 && clients.length > 0 ? plannedIntents(options, scripted.at(-1)?.atUs ?? 0) : [];
-  const intents = [...scripted.map(({ atUs, ...rest }): Intent => ({ atUs, resolve: () => rest })), ...planned];
+  const generated = rooms.length > 0 && clients.length > 0 ? generatedIntents(options, scripted.at(-1)?.atUs ?? 0) : [];
+  const intents = [...scripted.map(({ atUs, ...rest }): Intent => ({ atUs, resolve: () => rest })), ...generated];
   intents.sort((a, b) => a.atUs - b.atUs);
 
   const soFar: WorkloadSoFar = { membership: new Membership(rooms, clients), broadcasts: new Map() };
@@ -73,7 +74,7 @@ export function planWorkload(options: WorkloadOptions): readonly TimedOperation[
 }
 
 /** Broadcasts follow each other. The other operations are spread over the same time. */
-function plannedIntents(options: WorkloadOptions, lastScriptedUs: number): readonly Intent[] {
+function generatedIntents(options: WorkloadOptions, lastScriptedUs: number): readonly Intent[] {
   const { plan } = options;
   const choices = new WorkloadChoices({
     decisions: options.decisions,
@@ -198,7 +199,7 @@ function nodeOf({ clients }: WorkloadOptions, client: number): NodeId {
  * @throws Error if no node has the name.
  */
 function scriptedOperations(
-  planned: readonly PlannedOperation[],
+  scripted: readonly PlannedOperation[],
   options: Pick<WorkloadOptions, 'nodeId'> & Pick<WorkloadPlan, 'alphabet'> & { readonly firstRead: number },
 ): readonly TimedOperation[] {
   const counts = new Map<string, number>();
@@ -225,7 +226,7 @@ function scriptedOperations(
         return operation;
     }
   };
-  const byTime = planned.flatMap(repetitionsOf).sort((a, b) => a.atUs - b.atUs);
+  const byTime = scripted.flatMap(repetitionsOf).sort((a, b) => a.atUs - b.atUs);
   return byTime.map(({ atUs, node, operation }) => {
     const id = options.nodeId(node);
     if (id === undefined) throw new Error(`a scripted operation needs a node of the layout, none is named '${node}'`);
@@ -233,7 +234,7 @@ function scriptedOperations(
   });
 }
 
-function repetitionsOf(planned: PlannedOperation): readonly PlannedOperation[] {
-  const { count = 1, everyUs = 0 } = planned.operation.kind === 'broadcast' ? planned.operation : {};
-  return Array.from({ length: count }, (_, nth) => ({ ...planned, atUs: planned.atUs + nth * everyUs }));
+function repetitionsOf(scripted: PlannedOperation): readonly PlannedOperation[] {
+  const { count = 1, everyUs = 0 } = scripted.operation.kind === 'broadcast' ? scripted.operation : {};
+  return Array.from({ length: count }, (_, nth) => ({ ...scripted, atUs: scripted.atUs + nth * everyUs }));
 }

@@ -41,6 +41,7 @@ export interface PostHealOptions {
    * is gone.
    */
   readonly isNextMessageDue: (room: RoomId, client: NodeId) => boolean;
+  /** The run's random choices. Each has an id and a default, and is drawn from a random 32-bit `word`. */
   readonly decisions: Decisions;
 }
 

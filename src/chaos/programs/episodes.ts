@@ -117,7 +117,7 @@ export class Episodes {
     this.#addFault(durationUs, { at: '0s', disconnect: this.#mainTarget, for: formatLength(durationUs) });
   }
 
-  /** Whether the seed boosts the feature, and a draw with this chance succeeds. */
+  /** Whether the feature is in the seed's focus, and a draw with this chance succeeds. */
   #has(feature: Feature, percent = 100): boolean {
     return this.#options.focus.has(feature) && this.#draws.chance(percent);
   }

@@ -19,11 +19,11 @@ const extraPercent = {
   silences: 10,
   /** Faults, idle periods and latencies end close to a timer of the programs. */
   timers: 15,
-  /** Many messages in one tick, and from several clients at once. */
+  /** Many messages are sent at the same instant, also by several clients. */
   bursts: 15,
   /** Messages contain characters of several bytes. */
   unicode: 40,
-  /** Message sizes go up to the limit. */
+  /** Message sizes go up to the workload's maximum. */
   large: 5,
   /** Slow links and slow disks widen every race. */
   'slow-links': 25,

@@ -21,7 +21,7 @@ const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 /** Between `ssd` and `hdd`, with a long tail. */
 const networkDisk = { p50: '300us', p90: '2ms', p99: '20ms', max: '100ms' };
 
-/** Most syncs are fast, and some take a second. */
+/** The latency of a write. A sync takes ten times as long: most are fast, and some take a second. */
 const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 
 /** `stated` is the `network` section that the user wrote. `failoverUs` is the time to recover from a server's crash. */

@@ -33,7 +33,9 @@ const weights = {
   'lost-nodes': [2, 0, 1],
   /** Commands of operators, with faults that interrupt them. */
   commands: [8, 6, 1],
+  /** Clients read the history of rooms. */
   reads: [2, 2, 2],
+  /** Clients join and leave rooms. */
   membership: [1, 4, 4],
   /** Small values for the protocol's settings, and a short retention. */
   'small-limits': [4, 5, 5],

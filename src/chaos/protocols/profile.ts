@@ -1,7 +1,7 @@
 /**
  * Measures the timing of a protocol in a short profiling run: a few broadcasts, and one crash of a server. The
- * generator scales all times by the result, so it needs no knowledge of the protocol. In the run's trace, `observe` is
- * a report of a node to the checker.
+ * generator of faults and workloads scales all times by the result, so it needs no knowledge of the protocol. In the
+ * run's trace, `observe` is a report of a node to the checker.
  */
 import type { Message, Role } from '../../contract/index.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
@@ -107,13 +107,13 @@ function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
     atLeast: undefined,
   });
   const shards = Array.from({ length: topology.shards }, (_, nth) => nth + 1);
-  const others = { reads: 0, membership: 0, typing: 0, presence: 0 };
+  const noOtherOperations = { reads: 0, membership: 0, typing: 0, presence: 0 };
   return {
     ...scenario,
     chaos: undefined,
     workload: {
       ...workload,
-      ...others,
+      ...noOtherOperations,
       broadcasts: topology.clients > 0 ? 8 : 0,
       everyUs: { min: broadcastGapUs, max: broadcastGapUs },
     },
@@ -137,6 +137,7 @@ class ProfilingRun {
   readonly #sentAtUs = new Map<unknown, number>();
 
   record({ what, name, detail, atUs, node, other }: TraceEntry): void {
+    // A process that exits by itself is also traced as a `crash`.
     if (what === 'crash' && name !== 'exit') this.#crashedUs = Math.min(this.#crashedUs, atUs);
     if (what === 'disk') this.usesDisks = true;
     if (what === 'receive') {

@@ -16,7 +16,7 @@ import type { FocusedCommand } from './workload.ts';
 /** The shortest time that a link keeps its state, with room for rounding. */
 const minLinkUs = 1_100;
 
-/** By role, the reports that a node makes while the cluster recovers. */
+/** By role, what a node reports to the checker (`observed`) during a recovery. A gateway links clients to replicas. */
 const recoveryObservations = {
   replica: ['becameLeader', 'restored'],
   gateway: ['connected'],
@@ -141,6 +141,7 @@ export class RuleDraws {
       [Math.min(1, amongPeers.length) * 6, draws.oneOf(amongPeers)?.event],
       [Math.min(1, observed.length) * 2, { observed: draws.oneOf(observed) }],
       [Math.min(1, sometimes.length) * 2, { sometimes: draws.oneOf(sometimes) }],
+      // `outcome`: a client learns the result of sending a message.
       [1, usesDisks ? { synced: of } : { observed: 'outcome' }],
     ]);
     // Other nodes must often survive the same step, or the recovery never gets further.

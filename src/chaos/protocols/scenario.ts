@@ -84,7 +84,7 @@ function drawCluster(draws: Draws, input: ChaosInput, focus: Focus): Cluster {
     });
     const cluster = tryCluster(withDrawn(data, drawLatencies(draws.fork('latencies'))), input);
     if (cluster === undefined) continue;
-    // The timeouts of a protocol may be too short for slow links or disks. That is no bug.
+    // With slow links or disks, a protocol's timeouts may be too short to recover from the crash. That is no bug.
     return cluster.profile.hasRecovered ? cluster : (tryCluster(data, input) ?? cluster);
   }
   return { data: stated, profile: measureProfile(input) };

@@ -172,7 +172,7 @@ export function isAfter(a: Slot, b: Slot): boolean {
 
 /**
  * The voters of a room, read from disks if possible. Otherwise all replicas of the room's shard vote: the shard of the
- * replica that has applied most of the room. Before the first `applied` all replicas count, because any of them might
+ * replica that has applied most of the room. Until a message is applied, all replicas count, because any of them might
  * hold the room.
  */
 export class Voters {

@@ -5,7 +5,7 @@
  *
  * A replica *applies* a message at a position of the log, and a client *delivers* it to its user. Nodes *report* such
  * events to the checker. The *outcome* of a broadcast is accepted, refused or unknown. An *incarnation* is one process
- * of a node, from boot to crash.
+ * of a node, from boot to crash. A *property* checks one guarantee.
  */
 
 import { digest, messageIdOf } from '../../bytes/index.ts';
@@ -79,8 +79,8 @@ export class HistoryRecorder implements History, Property {
   /** The log entry at the position of the latest delivery; undefined if there was none before. */
   deliveredEntry: LogEntry | undefined;
   /**
-   * Whether the latest `applied` or `delivered` was the next one of its node, in time, and not the
-   * first for its message.
+   * Whether the latest `applied` or `delivered` was the next one of its node, not the first for its message, and (if a
+   * delivery) within the latency limit.
    */
   isFastPath = false;
   /** The time of the client's previous delivery in the room of the latest delivery. Not kept on the fast path. */
@@ -112,6 +112,7 @@ export class HistoryRecorder implements History, Property {
     this.durability = new QuorumDurability(context.nodes, this.broadcasts, context.nowUs);
     this.voters = new Voters(context.nodes, this.durability);
     this.health = new ClusterHealth(context);
+    // `observes`: the kinds of events that this protocol reports.
     this.#appliedIsReported = context.observes.has('applied');
     const clients = context.nodes.filter((node) => node?.role === 'client');
     for (const { name, members } of context.rooms) {
@@ -179,6 +180,7 @@ export class HistoryRecorder implements History, Property {
     this.report = { room, broadcast, digest: contents, match, isFirst, step, isRepeat: false, expected };
   }
 
+  /** The replica has loaded everything up to `position` from a snapshot or its disk. */
   restored(node: NodeId, name: RoomId, position: number): void {
     const room = this.room(name);
     if (this.#isReached(room, position)) room.restore(node, position);
@@ -192,6 +194,7 @@ export class HistoryRecorder implements History, Property {
     this.broadcasts.recordOutcome(messageId, this.room(name), outcome, this.context.nowUs());
   }
 
+  /** `cursor`: the client has delivered up to this position before its restart. */
   resumed(client: NodeId, name: RoomId, cursor: number): void {
     const room = this.room(name);
     this.resumedLate = room.members.hasDelivered(client);
@@ -236,6 +239,7 @@ export class HistoryRecorder implements History, Property {
     this.reads.start(read, client);
   }
 
+  /** `head`: the room's newest position, according to the answer. */
   readReturned(client: NodeId, read: number, from: number, items: readonly Message[], head: number): void {
     this.reads.finish(read, client, items.length === 0 ? head : Math.max(head, from + items.length - 1));
   }

@@ -18,9 +18,7 @@ export interface ReadRecord {
   readonly start: ReadStart;
 }
 
-/**
- * The state of the room when the read began. A read begins with its request, or with `readStarted` if that is reported.
- */
+/** The state of the room when the read began: when the client reported `readStarted`, or else at the request. */
 interface ReadStart {
   /** The length of the room's log. */
   readonly length: number;

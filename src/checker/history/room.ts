@@ -22,7 +22,7 @@ import type { DeliveryOrder, StoredDeliveries } from './membership.ts';
 class ReplicaProgress {
   /** The next position to apply in this incarnation. */
   next = 1;
-  /** The highest position that it ever applied or restored. */
+  /** The highest position that it ever applied, or restored from a snapshot or its disk. */
   highestPosition = 0;
 }
 
@@ -50,7 +50,7 @@ export class RoomRecord {
   length = 0;
   /** The highest position that was accepted or delivered. */
   highWaterMark = 0;
-  /** The highest position that a read returned or reported. */
+  /** The highest position that a client's read of the history returned, or said to exist. */
   highestRead = 0;
   /** The room is deleted after this position; undefined if it is not deleted. */
   end: number | undefined;

@@ -32,7 +32,8 @@ export type HistoryFact =
   /**
    * `joined`: a new membership begins now; earlier deliveries no longer count. `joining`: the same, but only requested;
    * it is in effect from `subscribed`, or once deliveries prove it. `leaving`: nothing more is owed. `left`: nothing
-   * more may be delivered either.
+   * more may be delivered either. `subscribed`, `unsubscribed`: a pub/sub subscription within a membership begins or
+   * ends, for example with its connection.
    */
   | {
       readonly type: 'joined' | 'joining' | 'leaving' | 'left' | 'subscribed' | 'unsubscribed';

@@ -50,6 +50,7 @@ export class LossCheck {
 
   /** If the history is not finished, only skipped messages count. */
   check(room: Room, isFinished: boolean, anomalies: Anomalies): void {
+    // `knowsFaults`: the history lists every fault that happened.
     const { guarantees, knowsFaults } = this.#options;
     if (guarantees.to !== 'one') this.#checkReceivers(room, isFinished, anomalies);
     else if (isFinished) this.#checkQueue(room, anomalies);
@@ -206,6 +207,7 @@ export class LossCheck {
 
   #describeLost(message: MessageRecord, receivers: readonly NodeId[]) {
     const subject = `${this.#options.nameOfMessage(message.id)} ${describeCommit(message, this.#options)}`;
+    // The sender's client may have shown the message locally, without getting it from the system.
     const isShownBySender = message.room.receivers.some(({ deliveries }) => deliveries.has(message));
     return {
       description: `${subject}, and no ${isShownBySender ? 'other ' : ''}client ever got it`,

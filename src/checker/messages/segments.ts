@@ -56,7 +56,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
     messageId: message.id,
     related: other.id,
     room: room.name,
-    at: undefined,
+    at: undefined, // No single event shows the gap.
     describe: () => ({
       description: `a client missed a message: every possible order of ${names} leaves a gap in the deliveries of some client`,
       nodes: [other.firstReceiver, message.firstReceiver],

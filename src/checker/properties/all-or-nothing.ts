@@ -91,7 +91,7 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     return undefined;
   }
 
-  /** The time to recover after the last fault is over. */
+  /** The system's time to recover from the last fault has run out. */
   onDeadline(): void {
     for (const room of this.context.history.rooms) {
       for (const { clause, ...finding } of this.#pendingIn(room, maxNamed)) {
@@ -163,6 +163,7 @@ export const allOrNothing: PropertyFactory = {
   clauses,
   livenessClauses: ['undelivered', 'unapplied'],
   create: (context: CheckerContext<keyof typeof clauses>) => new AllOrNothing(context),
+  // Each check with what it needs from the protocol: a parser for its files (disk reader), or a reported event.
   notChecked: (context) =>
     impossibleChecks(context, [
       ['whether applied and delivered messages are durable', 'disk reader'],

@@ -27,13 +27,13 @@ const maxNamed = 3;
 class BoundedLatency extends CommonProperty<Clause> {
   readonly #deadlineUs: number;
   /** Appended to the description of something late. */
-  readonly #limit: string;
+  readonly #limitText: string;
   readonly #quorums: Quorums;
 
   constructor(context: CheckerContext<Clause>) {
     super(context);
     this.#deadlineUs = context.deadlines.deliveryUs;
-    this.#limit = `the limit is ${formatMs(this.#deadlineUs)} (deadlines.delivery)`;
+    this.#limitText = `the limit is ${formatMs(this.#deadlineUs)} (deadlines.delivery)`;
     this.#quorums = new Quorums(context.nodes, context.history.health.connectivity, context.history.voters);
   }
 
@@ -70,6 +70,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     return undefined;
   }
 
+  /** The time to recover after heal is over. This is another deadline than `#deadlineUs`. */
   onDeadline(): void {
     const { rooms, health } = this.context.history;
     const { sessions } = health;
@@ -89,7 +90,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     if (!room.members.isDue(client, position)) return;
     const waitedUs = this.#waitedUs(client, room, position, this.context.history.previousDeliveryUs);
     if (waitedUs <= this.#deadlineUs) return;
-    const description = `${this.nameOf(client)} got ${describeMessageAt(room, position)} ${formatMs(waitedUs)} after it could have; ${this.#limit}`;
+    const description = `${this.nameOf(client)} got ${describeMessageAt(room, position)} ${formatMs(waitedUs)} after it could have; ${this.#limitText}`;
     this.context.reportViolation('late', { description, nodes: [client], ...messageFieldsAt(room, position) });
   }
 
@@ -105,7 +106,7 @@ class BoundedLatency extends CommonProperty<Clause> {
       );
       if (position === undefined || room.log[position] === undefined) continue;
       if (this.#waitedUs(client, room, position, room.lastDeliveryUs.get(client)) <= this.#deadlineUs) continue;
-      this.#reportStillMissing(client, room, position, `; ${this.#limit}`);
+      this.#reportStillMissing(client, room, position, `; ${this.#limitText}`);
     }
   }
 
@@ -115,7 +116,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     const sinceUs = Math.max(sessions.waitingSinceUs(client), connectivity.healthySinceUs(client));
     const waitedUs = this.context.nowUs() - sinceUs;
     if (waitedUs <= this.#deadlineUs) return;
-    const description = `${this.nameOf(client)} waited ${formatMs(waitedUs)} to be connected, although nothing failed; ${this.#limit}`;
+    const description = `${this.nameOf(client)} waited ${formatMs(waitedUs)} to be connected, although nothing failed; ${this.#limitText}`;
     this.context.reportViolation('connected-late', { description, nodes: [client] });
   }
 
@@ -147,8 +148,8 @@ class BoundedLatency extends CommonProperty<Clause> {
       .first;
   }
 
-  #reportStillMissing(client: NodeId, room: RoomRecord, position: number, limit = ''): void {
-    const description = `${this.#describeMissing(client, room, position)}${limit}`;
+  #reportStillMissing(client: NodeId, room: RoomRecord, position: number, limitText = ''): void {
+    const description = `${this.#describeMissing(client, room, position)}${limitText}`;
     this.context.reportViolation('uncovered', { description, nodes: [client], ...messageFieldsAt(room, position) });
   }
 

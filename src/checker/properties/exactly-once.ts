@@ -84,7 +84,7 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
 
   #checkMessage(node: NodeId, report: MessageReport, position: number, verb: 'applied' | 'got'): void {
     const { room, broadcast, digest, match, isFirst } = report;
-    const { messageId, request, location: firstLocation } = broadcast;
+    const { messageId, request: original, location: firstLocation } = broadcast;
     // `match` compares the message with the room's log. `same`: the log has it there. `assigned`: it gets the position
     // now. `isFirst`: no node has applied (or delivered) it before.
     const isUnknown = (isFirst || match !== 'same') && !broadcast.wasBroadcastIn(room);
@@ -95,7 +95,7 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
       const description = `${action} in ${room.name}, but nobody sent it there`;
       this.context.reportViolation('never-broadcast', { description, ...finding });
     }
-    if (match !== 'same' && request !== undefined && digest !== request.digest) {
+    if (match !== 'same' && original !== undefined && digest !== original.digest) {
       const description = `${action} with other content than was sent`;
       this.context.reportViolation('bytes-changed', { description, ...finding });
     }
@@ -120,6 +120,7 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
       const description = `${name}'s ${kind} ${messageId} took effect after ${formatPosition(room, position)}; it never requested that`;
       this.context.reportViolation(kind === 'join' ? 'joined-unasked' : 'left-unasked', { description, ...finding });
     } else if (request.position === undefined) {
+      // The history has not recorded the position, because the request cannot take effect there.
       const { members, length, end } = this.context.history.room(room);
       let why = `${room} ends at #${length}`;
       if (end !== undefined) why = `${room} was deleted after #${end}`;

@@ -61,7 +61,7 @@ class Liveness extends CommonProperty<Clause> {
   readonly #unreturned = new Map<number, { readonly client: NodeId; readonly room: RoomId }>();
   /** Answers that pending broadcasts may have waited for. Invariant: both times ascend. */
   readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
-  /** True once the run only has to read the history back. Later requests are not tracked. */
+  /** True once all expected answers and deliveries have arrived or timed out. Later requests are not tracked. */
   #isSettled = false;
 
   requested(client: NodeId, operation: Operation): void {
@@ -179,17 +179,17 @@ class Liveness extends CommonProperty<Clause> {
 
   *#obligations(): Iterable<Obligation> {
     // A probe must be accepted, not just answered, unless its room is deleted.
-    const isProbing = ({ request }: BroadcastRecord) => request?.room.end === undefined;
+    const isInLiveRoom = ({ request }: BroadcastRecord) => request?.room.end === undefined;
     for (const broadcast of this.#broadcasts) {
       const { request, messageId } = broadcast;
-      if (request === undefined || (this.#unacceptedProbes.has(broadcast) && isProbing(broadcast))) continue;
+      if (request === undefined || (this.#unacceptedProbes.has(broadcast) && isInLiveRoom(broadcast))) continue;
       const finding = { client: request.sender, room: request.room.name, messageId };
       yield { clause: 'unresolved', description: `${messageId} has no outcome`, ...finding };
     }
     for (const broadcast of [...this.#unacceptedProbes, ...this.#acceptedProbes]) {
       const { request, messageId } = broadcast;
       const isAccepted = this.#acceptedProbes.has(broadcast);
-      if (request === undefined || !isProbing(broadcast) || (isAccepted && !isDeliveryDue(broadcast, request)))
+      if (request === undefined || !isInLiveRoom(broadcast) || (isAccepted && !isDeliveryDue(broadcast, request)))
         continue;
       const clause = isAccepted ? 'probe-undelivered' : 'probe-unaccepted';
       const description = `${request.room.name} does not ${isAccepted ? 'deliver' : 'accept'} ${messageId}`;

@@ -1,8 +1,8 @@
 /**
  * **no-stale-reads**: a read returns messages of the room's log, and reaches at least to the last message that anyone
- * could know when the read began. *persisted* checks that the final reads of a run begin where requested and are
- * complete. The *head* of a read is the newest *position* (sequence number in the room) that it reports. A message is
- * *accepted* once it is confirmed to its sender.
+ * could know when the read began. A run ends by reading every room; *persisted* checks that these reads begin where
+ * requested and are complete. The *head* of a read is the newest *position* (sequence number in the room, 0 for none)
+ * that it reports. A message is *accepted* once it is confirmed to its sender.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';

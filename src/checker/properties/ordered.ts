@@ -32,7 +32,7 @@ interface LatestMessage {
 
 class Ordered extends CommonProperty<keyof typeof clauses> {
   readonly #latestBySender = new Map<RoomRecord, Map<string, LatestMessage>>();
-  /** By room, the message in the log whose broadcast began last. Time is measured in accepted messages. */
+  /** By room, the message in the log whose broadcast began last, judged by how many messages were accepted by then. */
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
 
   applied(node: NodeId, room: RoomId, position: number): void {
@@ -136,6 +136,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     const finding = { nodes: [node], room: room.name, position, messageId, ...(messageId !== related && { related }) };
     const name = this.nameOf(node);
     // `again`: the client has delivered this position before. `isRepeat`: it has delivered this message before.
+    // Position 0: the message is not in the log.
     if (step !== 'again' || isRepeat || messageId === related || broadcast.positionIn(room) !== 0) {
       return { ...finding, description: `${name} got ${describeMisplaced(related, room, position)}` };
     }

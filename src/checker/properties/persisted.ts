@@ -107,6 +107,7 @@ class Persisted extends DurableConfirmations {
     return undefined;
   }
 
+  /** The time to recover after the last fault is over. */
   onDeadline(): void {
     for (const room of this.context.history.rooms) {
       for (const { messageId, request } of this.#lostIn(room)) {
@@ -161,6 +162,7 @@ export const persisted: PropertyFactory = {
   summary: 'accepted, applied and delivered messages keep their positions through every crash',
   clauses,
   create: (context: CheckerContext<keyof typeof clauses>) => new Persisted(context),
+  // Each check with what it needs from the protocol: a parser for its files (disk reader), or a reported event.
   notChecked: (context) =>
     impossibleChecks(context, [
       ['whether accepted messages are durable', 'disk reader'],

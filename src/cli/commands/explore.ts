@@ -1,8 +1,8 @@
 /**
  * `tutti explore`: runs many seeds on all cores, and shrinks the failures. A *subject* is one scenario, or one
  * regression (the failure file of a fixed bug). A *shard* is the part of the seeds that one machine runs. A scenario
- * lists under `sometimes` the events that some run must reach; they are then *covered*. A *caught* failure is one that
- * was recorded for replay.
+ * lists under `sometimes` the events that some run must reach; they are then *covered*. `--until-covered` adds *rounds*
+ * of seeds until they are. A *caught* failure is one that was recorded for replay.
  */
 import { availableParallelism } from 'node:os';
 import type { RunRequest } from '../../batch/tasks.ts';

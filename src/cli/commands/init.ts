@@ -162,7 +162,7 @@ function serverExample(server: string): ServerExample {
   );
 }
 
-/** Removes `expect` from the example, so that its bug fails the run until the user fixes it. */
+/** Removes the example's expected verdict (`expect`), so that its bug fails the run until the user fixes it. */
 function serverTemplates({ scenario, files }: ServerExample): readonly Template[] {
   const path = join(linuxExamplesFolder, scenario);
   const text = readText(path).replace(/^(?:# yaml-language-server|name|expect):.*\n/gm, '');

@@ -28,9 +28,9 @@ export async function compareRuns(
   options: CompareRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { json = false, ...description } = options;
-  const a = await openSide(one, description);
-  const b = await openSide(other, description);
+  const { json = false, ...sideOptions } = options;
+  const a = await openSide(one, sideOptions);
+  const b = await openSide(other, sideOptions);
   if (options.set !== undefined && a.kind !== 'run' && b.kind !== 'run') {
     throw InputError.of('--set', 'changes scenarios, and neither run is given as a scenario');
   }

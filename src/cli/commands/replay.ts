@@ -180,7 +180,8 @@ function listEvents(
 
 /**
  * Like a test: 0 only if the run holds (has no violation). `isChanged`: the code differs from the recorded one.
- * `diverged`: the same violation in a different run.
+ * `diverged`: the same violation in a different run. `holds` and `fails` are the outcomes of a regression: a file
+ * that expects no violation.
  */
 function replayExitCode(result: Replay): ExitCode {
   const { outcome, isChanged } = result;

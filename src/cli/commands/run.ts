@@ -99,6 +99,7 @@ interface RunOutcome {
   readonly failures: SavedFailure[];
   readonly toDraw: RunToDraw[];
   readonly errors: ScenarioError[];
+  /** A bug in tutti itself. */
   bug: SeedLoop['bug'];
   /** The virtual time at which an interrupt ended a run. */
   reachedUs: number | undefined;
@@ -204,6 +205,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
     buildsTimelines: true,
     failuresOf(ran) {
       const signature = unexpectedSignature(ran, subject);
+      // Failures with the same `group` count as one.
       return signature === undefined ? [] : [{ ran, signature, group: planned.name }];
     },
     isInterrupted: () => interrupts.isInterrupted,

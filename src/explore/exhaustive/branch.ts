@@ -188,7 +188,7 @@ interface RunInspector {
   onStart?(simulator: Simulator): void;
   /** The nth entry of the trace. */
   onEntry?(entry: TraceEntry, nth: number): void;
-  /** Called after each event. `node` is 0 for events of the environment. Returns whether the run continues. */
+  /** Called after each event. `node` is 0 for events that belong to no node. Returns whether the run continues. */
   afterEvent(position: RunPosition, node: NodeId): boolean;
 }
 

@@ -86,6 +86,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   const isStopped = () => signal?.aborted === true;
   const isOver = () => isStopped() || (counts.failing.size > 0 && !keepsGoing);
   const branchOptions = () => ({ healAtUs, knownStates: prunes ? counts.knownStates() : undefined, keepsGoing });
+  // `mutant` names a deliberate bug in the protocol.
   const input = { file: searched.file, text: JSON.stringify(searched.data), mutant: searched.mutant };
   const pool = openPool([{ kind: 'scenario', input, protocolSpecifier: searched.protocolSpecifier }], options);
   try {
@@ -143,6 +144,7 @@ class SearchCounts {
     this.runs.push(0);
   }
 
+  /** An expansion is the result of all runs that extend one branch. */
   add({ runs, events, states, failing }: Expansion): void {
     this.runs.push((this.runs.pop() ?? 0) + runs);
     this.events += events;
@@ -261,7 +263,7 @@ const effects: ReadonlySet<string | undefined> = new Set([
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
-  // The schedule `defaults` has no seed: every random choice takes its default value.
+  // The schedule `defaults` has no seed: every random choice that no override sets takes its default value.
   const options = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
   const { operations, statistics } = execute({ ...options, keepGoing: false }, {});
   const lastUs = operations.at(-1)?.atUs ?? 0;

@@ -1,7 +1,7 @@
 /**
  * Faults of clients: they send a burst of messages, or disconnect and reconnect later, alone or many at once (a storm).
  * A client that has restarted in between has reconnected by itself, and is left alone. Each method lists the suffixes
- * of its random decisions' IDs, in which `lasts` is the duration.
+ * of its random decisions' IDs, in which `lasts` is the duration. Shrinking resets decisions to their default.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -22,7 +22,7 @@ export class ClientInjector {
   readonly #disconnected = new Map<NodeId, number>();
   readonly injectors: Injectors<ClientAction | StormAction | BurstAction> = {
     burst: (action, decisionId) => this.#burst(action, decisionId),
-    disconnect: (action, decisionId) => this.#inject(action, decisionId),
+    disconnect: (action, decisionId) => this.#disconnectTargets(action, decisionId),
     storm: (action, decisionId) => this.#storm(action, decisionId),
   };
 
@@ -36,7 +36,7 @@ export class ClientInjector {
   }
 
   /** Decision IDs: `target`, and `lasts`, or `lasts c1` for each node of a group. */
-  #inject(action: ClientAction, decisionId: string): boolean {
+  #disconnectTargets(action: ClientAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node));
     for (const id of targetIds) this.#disconnect(this.#context.node(id), action.isSilent);

@@ -21,7 +21,7 @@ export class ClockInjector {
   }
 
   /**
-   * The IDs of its random decisions end with `target`, `by` (the amount), `direction` (default 0: back, or slow) and
+   * The IDs of its random decisions end with `target`, `by` (the amount), `direction` (0 is back or slow) and
    * `lasts` (the duration). If the fault can hit several nodes, all but `target` end with the name of the node.
    */
   #inject(action: ClockAction, decisionId: string): boolean {

@@ -24,6 +24,7 @@ type ActionWithVerb<Name extends DiskAction['verb']> = Extract<DiskAction, { ver
 
 export class DiskInjector {
   readonly #context: FaultContext;
+  /** Limits how many copies of the replicated data may be corrupted. */
   readonly #badCopies: BadCopyBudget;
   readonly injectors: Injectors<DiskAction> = {
     'disk-stall': (action, decisionId) => this.#inject(action, decisionId),
@@ -38,8 +39,9 @@ export class DiskInjector {
   }
 
   /**
-   * The IDs of its random decisions end with `target`; for a single node `… lasts` (the duration) and so on, for a
-   * group `… <node> lasts`. Rot draws `file`, `place` (which byte) and `bits`. A rollback draws `file` and `age`.
+   * The ID of each decision is `decisionId` and a suffix: `target` (which nodes) or `lasts` (the duration); for rot
+   * `file`, `place` (which byte) and `bits`; for a rollback `file` and `age`. If the target is a group, the node's name
+   * precedes each suffix but `target`.
    */
   #inject(action: DiskAction, decisionId: string): boolean {
     const { targets } = this.#context;

@@ -1,7 +1,7 @@
 /**
  * Faults of links between nodes: partitions, clogs (packets are held), flapping, grey (slow and lossy) and half-open
  * links. Faults may overlap, and each ends on its own. Each random choice is a *decision* with an ID, by which a replay
- * can fix its value.
+ * can fix its value. It is drawn from a random 32-bit `word`, or has a default value in a run without a seed.
  */
 
 import type { NodeId } from '../../contract/index.ts';

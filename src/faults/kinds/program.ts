@@ -24,8 +24,8 @@ export class ProgramInjector {
   }
 
   /**
-   * The IDs of its random decisions end with `target`, and `lasts` (the time until the restart), or `lasts s1` for each
-   * node of a group.
+   * The IDs of its random decisions end with `target`, and `lasts` (the time until the restart), or `lasts <node>` for
+   * each node of a group.
    */
   #signal(action: SignalAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;

@@ -18,7 +18,7 @@ import { signalCalls } from './signals/calls.ts';
 import { Signals } from './signals/signals.ts';
 import { socketCalls } from './sockets/index.ts';
 import { TcpSockets } from './sockets/tcp.ts';
-import { systemCalls } from './system/calls.ts';
+import { miscCalls } from './system/calls.ts';
 import { clockCalls } from './time/clock-calls.ts';
 import { ClockJumps } from './time/clock-jumps.ts';
 import { SignalTimers, signalTimerCalls } from './time/signal-timers.ts';
@@ -39,7 +39,7 @@ export const callTables: readonly CallTable[] = [
   timerfdCalls,
   futexCalls,
   systemVCalls,
-  systemCalls,
+  miscCalls,
   fileCalls,
   descriptorCalls,
   socketCalls,

@@ -99,7 +99,7 @@ export const registers = {
   /** fs_base */
   threadPointer: 168,
   /** eax, edx and ecx, as `rdtscp` writes them. */
-  counter: { low: 80, high: 96, processor: 88 },
+  counter: { low: 80, high: 96, cpuNumber: 88 },
 } as const;
 
 export const callInstructionBytes = 2;
@@ -123,8 +123,8 @@ function immediate(value: number): string {
 
 /** The instructions that read the time stamp counter. */
 export const tscReads = [
-  { bytes: code('0f31'), readsProcessor: false }, // rdtsc
-  { bytes: code('0f01f9'), readsProcessor: true }, // rdtscp
+  { bytes: code('0f31'), readsCpuNumber: false }, // rdtsc
+  { bytes: code('0f01f9'), readsCpuNumber: true }, // rdtscp
 ] as const;
 
 /** Every process maps `sharedCode` here. The next page holds the monotonic time and the wall clock's offset. */

@@ -5,7 +5,8 @@
 
 /**
  * An action of the simulated user, which the client program must perform. `broadcast` sends a message to a room. `read`
- * asks for up to `limit` messages of its history, and has the request's id in the field `read`.
+ * asks for up to `limit` messages of its history, and has the request's id in the field `read`. `typing` shows others
+ * that the user types, and `presence` asks who is in the room. `command` is a custom action that the scenario names.
  */
 export type UserRequest =
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
@@ -23,7 +24,8 @@ export type UserRequest =
 
 /**
  * A call of `tutti/user`. `listens` subscribes to a kind of request. `accepted`, `refused` and `unknown` are the
- * outcomes of a `broadcast`. `returned` answers the request with the id `read`. `sometimes` marks a coverage point.
+ * outcomes of a `broadcast`. `returned` answers the request with the id `read`. `sometimes` marks rare code that some
+ * runs should reach.
  */
 export type UserReport =
   | { readonly type: 'listens'; readonly kind: string }

@@ -51,9 +51,11 @@ export function runSetup({ program, image, diskImage, createGuest }: Setup): Sav
     diskImage,
     diagnostics,
     hosts: new Hosts([image.hostName], []),
+    // Serves `tutti/user`, the API of client programs. Every machine needs one.
     user: new UserAdapter(diagnostics, true),
     restartUs: undefined,
-    // With this flag, an exit of the program does not fail the run. The exit code is checked below.
+    // Like a spare (the extra client that reads all messages at the end of a run), the command may exit without
+    // failing the run. The exit code is checked below.
     isSpare: true,
     createGuest(_, calls) {
       machineCalls = calls;

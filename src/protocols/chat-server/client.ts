@@ -162,6 +162,7 @@ export class Client implements Process<Packet> {
       }
     } else if (answer.kind === 'page') {
       const readId = this.#reads.shift()?.read ?? 0;
+      // The server keeps all messages, so the oldest position is 1.
       observe.readReturned(readId, answer.from, answer.items.map(messageOf), answer.head, 1);
     }
     this.#request = undefined;

@@ -37,6 +37,7 @@ export const chatServer: Protocol<Packet> = {
   summary: 'A small chat server: one process, one file, and clients that retry.',
   topologyOptions: [],
   codec,
+  // An operator can give its nodes no commands.
   commands: {},
   observes: ['connected', 'disconnected', 'applied', 'memberJoined', 'memberLeft', 'readStarted', 'readReturned'],
   layout: (topology) => layout(topology, 'sync'),

@@ -114,6 +114,7 @@ function isReadable(node: NodeSpec<Packet>): node is ReadableSpec {
 /** Coverage points: rare paths that an exploration should reach. The code reports them with `observe.sometimes`. */
 const sometimes = [
   'torn-tail-cut',
+  // A replica found corruption in its log.
   'damage-found',
   'snapshot-taken',
   'snapshot-received',
@@ -163,10 +164,12 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     topologyOptions: ['shards', 'replicas', 'gateways', 'retention'],
     settings: settingDefinitions,
     codec,
+    // Authorizes packets from clients.
     admits,
     diskReader: (node) => (isReadable(node) ? node.reader() : undefined),
     observes: [
       'resumed',
+      // A client skips messages that the room no longer keeps.
       'truncated',
       'connected',
       'disconnected',

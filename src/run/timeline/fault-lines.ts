@@ -71,7 +71,7 @@ export function faultLines(
   return waitsForWorker(failure) ? withoutEarlierReconnects(lines) : lines;
 }
 
-/** A worker has no cursor, so only its current connection matters. */
+/** A job queue's worker does not resume reading where it left off, so only its current connection matters. */
 function withoutEarlierReconnects(lines: readonly Line[]): readonly Line[] {
   const latest = new Map(lines.filter(({ entry }) => isTcpAccept(entry)).map((line) => [line.entry.node, line]));
   return lines.filter((line) => !isTcpAccept(line.entry) || latest.get(line.entry.node) === line);
@@ -85,6 +85,7 @@ function isLostToOutage({ what, name }: TraceEntry): boolean {
   return what === 'lost' && (name === 'cut' || name === 'grey-drop');
 }
 
+/** Whether the node learns that its peer has accepted its connection. */
 export function isTcpAccept({ what, detail }: TraceEntry): boolean {
   return what === 'receive' && (detail as { kind: string }).kind === 'syn-ack' && 'connection' in (detail as object);
 }
@@ -104,7 +105,7 @@ function describeFault(entry: TraceEntry, { nameOf, damage }: TracedFailure): st
   if (operation === 'connect') return `${node} is back online`;
   if (entry.what === 'boot') return `${node} restarts`;
   if (entry.what === 'receive') return `${node} has a new connection to ${nameOf(entry.other)}`;
-  const isPacket = entry.other !== 0;
+  const isPacket = entry.other !== 0; // The node at the packet's other end.
   const loss = isPacket ? undefined : damage.get(entry.event);
   return `${describeEvent(entry, nameOf)}${loss === undefined ? '' : `: ${loss}`}`;
 }

@@ -49,7 +49,8 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
 }
 
 /**
- * The clients whose packets are shown. A message that nobody got may have ended at any client.
+ * The clients whose packets are shown. For a lost message that nobody got, that is the last client to which it was
+ * sent, except in a job queue (`isQueue`).
  */
 function affectedClientsOf(about: readonly TraceEntry[], failure: TracedFailure): readonly NodeId[] {
   const { finding, isClient, isQueue } = failure;
@@ -221,14 +222,14 @@ export function readLines(messageId: MessageId, { entries, finding, nameOf }: Tr
   const healedIn = entries.find(({ what }) => what === 'heal')?.event ?? finding.event;
   const reports = (name: string) => entries.filter((entry) => entry.what === 'observe' && entry.name === name);
   const argumentsOf = ({ detail }: TraceEntry) => detail as readonly unknown[];
-  const reads = new Set(
+  const readIds = new Set(
     entries.flatMap(({ what, detail }) => {
       const { kind, room, read } = (what === 'perform' ? detail : {}) as Readonly<Record<string, unknown>>;
       return kind === 'read' && room === finding.room ? [read] : [];
     }),
   );
   const pages = reports('readReturned').filter(
-    (page) => reads.has(argumentsOf(page)[0]) && page.event >= (finding.kind === 'lost' ? healedIn : finding.event),
+    (page) => readIds.has(argumentsOf(page)[0]) && page.event >= (finding.kind === 'lost' ? healedIn : finding.event),
   );
   const entry = pages.at(-1);
   if (entry === undefined) return [];

@@ -21,7 +21,10 @@ export function latestOutput(failure: TracedFailure, involved: ReadonlySet<NodeI
     .slice(-maxPrinted);
 }
 
-/** The first line that a worker prints when the job last arrives. It often says why the worker drops the job. */
+/**
+ * For a job queue, whose messages are jobs: the first line that a worker prints when the missing job last arrives. It
+ * often says why the worker drops the job.
+ */
 export function outputAtReceipts(failure: TracedFailure): readonly TraceEntry[] {
   const { entries, finding } = failure;
   if (!waitsForWorker(failure) || finding.messageId === undefined) return [];
@@ -51,6 +54,7 @@ export function exitNotes(entries: readonly TraceEntry[]): ReadonlyMap<TraceEntr
  */
 function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntry[] {
   const kindOf = ({ detail }: TraceEntry) => (detail as { readonly kind?: string }).kind;
+  // `perform`: a client starts an operation of the workload.
   const firstSent = entries.find((entry) => entry.what === 'perform' && kindOf(entry) === 'broadcast')?.event ?? 0;
   const known = new Set<string>();
   const starting = new Set<NodeId>();

@@ -27,6 +27,7 @@ interface Precedence {
 /** The first and the last server that received the two messages in the wrong order, and the later one's delivery. */
 export function overtakingLines(failure: TracedFailure): readonly Line[] {
   const { entries, finding, isQueue, nameOf } = failure;
+  // In a job queue, the missing message may go to another client.
   if (finding.messageId === undefined || !isMessageMissing(failure) || isQueue) return [];
   const trailOf = (id: MessageId): Trail => ({ id, entries: entriesAbout(entries, id) });
   const missing = trailOf(finding.messageId);
@@ -63,6 +64,7 @@ function precedenceOf(missing: Trail, later: Trail, failure: TracedFailure): Pre
   if (delivery !== undefined) return { since, reason: `, which ${nameOf(delivery.node)} got first` };
   const sending = firstOfBoth(({ what, detail }) => what === 'perform' && (detail as Operation).kind === 'broadcast');
   if (sending !== undefined) return { since, reason: ', which was sent first' };
+  // `related` is the message that, according to the checker, overtook or replaced the missing one.
   return later.id === finding.related ? { since, reason: '' } : undefined;
 }
 
@@ -87,20 +89,21 @@ function overtakingLine(
   { reason }: Precedence,
   { entries, nameOf, isClient }: TracedFailure,
 ): Line | undefined {
-  const { node, other } = receipt;
+  const { node, other: sender } = receipt;
+  // The request that carries the message, such as ` (XADD)`; empty if unknown.
   const command = commandOf(receipt, later.id);
   const receipts = missing.entries.filter(({ what }) => what === 'receive');
   // A server may get a message several times: to store it, and to publish it.
   const alike = receipts
-    .filter((each) => each.node === node && isClient(each.other) === isClient(other))
+    .filter((each) => each.node === node && isClient(each.other) === isClient(sender))
     .filter((each) => command === '' || ['', command].includes(commandOf(each, missing.id)));
   if (alike.some((each) => isBefore([each, missing], [receipt, later], entries))) return undefined;
-  const text = `${nameOf(node)} receives ${later.id}${command} from ${nameOf(other)}`;
+  const text = `${nameOf(node)} receives ${later.id}${command} from ${nameOf(sender)}`;
   // TCP holds back a segment that arrives too early.
   const order = alike.some(({ event }) => event < receipt.event) ? ', and reads it before' : ' before';
   if (alike.length > 0) return { entry: receipt, text: `${text}${order} ${missing.id}${reason}` };
   // The trace ends at the violation, so the missing message may still be on its way.
-  const senderHasIt = !isClient(other) && receipts.some((each) => each.node === other && each.event <= receipt.cause);
+  const senderHasIt = !isClient(sender) && receipts.some((each) => each.node === sender && each.event <= receipt.cause);
   return senderHasIt ? { entry: receipt, text: `${text}, but not ${missing.id}${reason}` } : undefined;
 }
 

@@ -84,7 +84,7 @@ function firstConnectionLines(failure: TracedFailure, own: readonly Line[]): rea
 
 /**
  * A stuck run names no message. Its timeline follows the first one that was sent after the stuck client's last
- * delivery, while it was online. In a queue, the delivery of any worker counts.
+ * delivery, while it was online. In a job queue, the delivery of any worker counts.
  */
 function withMissedMessage(failure: TracedFailure): TracedFailure {
   const { entries, finding, isQueue } = failure;
@@ -112,6 +112,7 @@ function findingLines(failure: TracedFailure): readonly Line[] {
   // The `related` message overtook or replaced that of the finding.
   const followRelated = kind === 'out-of-order' ? messageLines : relatedMessageLines;
   return [
+    // A finding has no `kind` if it is not about delivery, such as an exception in protocol code.
     ...(kind === undefined ? causes : []),
     ...(related === undefined ? [] : followRelated(related, failure)),
     ...messageLines(messageId, failure),
@@ -129,7 +130,7 @@ function violatingEntry(failure: TracedFailure, lines: readonly Line[]): TraceEn
   return candidates.findLast(({ name }) => name === 'delivered') ?? candidates.findLast(({ what }) => what !== 'send');
 }
 
-/** A deadline passes after the last event, and not in it. */
+/** Whether the finding is that something did not happen in time. It then arises after the last event, not in it. */
 function isOverdue({ entries, finding }: TracedFailure): boolean {
   return finding.kind === 'stuck' || (entries.at(-1)?.atUs ?? 0) < finding.atUs;
 }
@@ -164,6 +165,7 @@ function causeChain({ entries, finding }: TracedFailure): readonly TraceEntry[] 
     what === 'fire' ||
     (what === 'disk' && ['list', 'size'].includes(name ?? '')) ||
     (what === 'receive' && (detail as { kind: string }).kind === 'ack' && 'connection' in (detail as object));
+  // Protocol code has broken a rule of the simulator, for example by calling `Date.now`.
   const contractViolations = entries.filter(({ what, event }) => what === 'violation' && event === finding.event);
   return [...chain.filter((entry, nth) => nth === 0 || !isNoise(entry)), ...contractViolations.slice(0, 1)];
 }

@@ -1,4 +1,4 @@
-/** Types that the files of the timeline share: the failure to explain, and one line of the result. */
+/** Types that the files of the timeline share. A timeline lists the events that led to a failure, one per line. */
 import type { NodeId, Violation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import type { NameOf } from '../describe.ts';

@@ -1,4 +1,7 @@
-/** A job of a queue is owed to no client in particular. This file chooses the workers that a timeline follows. */
+/**
+ * A job of a queue is owed to no client in particular. This file chooses the workers to show in a timeline: the events
+ * that led to a finding (a violation, or a stuck run).
+ */
 import { isProbe, type NodeId, type Operation } from '../../contract/index.ts';
 import { isDelivery } from './deliveries.ts';
 import { entriesAbout } from './mentions.ts';
@@ -15,15 +18,16 @@ export function withWorkers(failure: TracedFailure): TracedFailure {
   const isProducer = (client: NodeId) =>
     entries.some(({ what, node, detail }) => {
       const operation = what === 'perform' && node === client ? (detail as Operation) : undefined;
+      // A worker too may send probes: tutti's test messages after the faults end.
       return operation?.kind === 'broadcast' && !isProbe(operation.message.id);
     });
   const named = finding.nodes.filter((node) => isClient(node) && (consumers.has(node) || !isProducer(node)));
   if (named.length === 0) return failure;
   const workers = [...named, ...consumers];
   const about = finding.messageId === undefined ? [] : entriesAbout(entries, finding.messageId);
-  const claimers = about
+  const recipients = about
     .flatMap(({ what, other }) => (what === 'send' && workers.includes(other) ? other : []))
     .reverse();
-  const followed = [...new Set(claimers.length > 0 ? claimers : workers)].slice(0, maxWorkers);
+  const followed = [...new Set(recipients.length > 0 ? recipients : workers)].slice(0, maxWorkers);
   return { ...failure, finding: { ...finding, nodes: [...followed, ...finding.nodes.filter((id) => !isClient(id))] } };
 }

@@ -220,10 +220,11 @@ class Session implements ChatClient {
         const [sender = ''] = id.split(':', 1);
         later(() => onMessage?.({ room, position, id, sender, text: decoder.decode(bytes.subarray(id.length + 1)) }));
       },
-      readReturned: (readId, _from, _messages, head) =>
+      readReturned: (readId, _from, _messages, lastPosition) =>
         later(() => {
           const [room, position = 0] = [...known][readId] ?? [];
-          if (position > head) this.fail(`${room} ends at position ${head}, so ${position} is from another cluster`);
+          if (position > lastPosition)
+            this.fail(`${room} ends at position ${lastPosition}, so ${position} is from another cluster`);
         }),
       truncated: (room, from, to) => later(() => onGap?.(room, from, to)),
       connected: () => later(() => onStatus?.('online')),

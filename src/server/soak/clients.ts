@@ -40,7 +40,7 @@ export class SoakClients {
     return [...this.#delivered.values()].reduce((sum, { size }) => sum + this.#expected.size - size, 0);
   }
 
-  /** @throws Error if no gateway answers. */
+  /** @throws Error if no server at `url` answers. */
   async connect(user: string, url: readonly string[]): Promise<void> {
     const delivered = new Set<string>();
     this.#delivered.set(user, delivered);

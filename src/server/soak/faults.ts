@@ -34,7 +34,7 @@ export const faults = {
   },
   cut({ proxies }, name) {
     const ends = pick([['from'], ['to'], ['from', 'to']] as const);
-    // The proxies hold bytes back (`silent`), or close their connections (`reset`).
+    // Each link goes through a TCP proxy, which holds bytes back (`silent`) or closes its connections (`reset`).
     const state = pick(['silent', 'reset'] as const);
     const chosen = proxies.filter((proxy) => ends.some((end) => proxy[end] === name));
     if (!chosen.some(({ isInUse }) => isInUse)) return undefined;

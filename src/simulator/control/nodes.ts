@@ -232,8 +232,8 @@ export class NodeControl {
 
   /**
    * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and spares (clients that boot only
-   * for the final read). A process that got a disk error is restarted, as an operator would do, because it is allowed
-   * to stop serving.
+   * at the end of the run, to read what is stored). A process that got a disk error is restarted, as an operator would
+   * do, because it is allowed to stop serving.
    */
   heal(): void {
     this.#backoff.reset();

@@ -93,6 +93,6 @@ export interface PowerLoss {
   isKept(decisionId: string): boolean;
   /** Whether only the first half (1) or the second (2) of a sector is new, or all or nothing (0). */
   tornHalf(decisionId: string): 0 | 1 | 2;
-  /** `lost-name`: a change of a directory is lost. */
+  /** `torn-write`: only a part of a write survives. `lost-name`: a change of a directory is lost. */
   count(counter: 'lost-sector' | 'kept-sector' | 'torn-sector' | 'torn-write' | 'lost-name'): void;
 }

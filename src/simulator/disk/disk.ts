@@ -59,7 +59,7 @@ export interface PowerLossDecisions {
 /**
  * The disk of one node, over all its incarnations.
  *
- * The ids of its random decisions. Values are 1 or 0 unless stated otherwise:
+ * The ids of its random decisions, here for a node `s2`. Values are 1 or 0 unless stated otherwise:
  *
  * - `write s2 log-# #17 latency`: how long the 17th write to a `log-#` file takes, in microseconds
  * - `write s2 log-# #17 order`: how often its completion is deferred within its microsecond
@@ -94,7 +94,7 @@ export class SimDisk {
     this.#node = options.node;
     this.#model = options.model;
     this.#context = options.context;
-    for (const [name, bytes] of options.initial ?? []) this.#format(name, bytes);
+    for (const [name, bytes] of options.initial ?? []) this.#addInitialFile(name, bytes);
   }
 
   /** The disk API for one incarnation of the node's process. Each method first calls `check` with its name. */
@@ -291,8 +291,9 @@ export class SimDisk {
     return new Set(last !== undefined && last.file === directory.durable().get(name) ? last.sectors : []);
   }
 
-  #format(name: string, bytes: Uint8Array): void {
+  #addInitialFile(name: string, bytes: Uint8Array): void {
     const { names, directory, changeFeed, sectorBytes } = this.#parts();
+    // Throws if the name is invalid.
     names.classOf(name);
     const file = new DiskFile(sectorBytes, bytes);
     directory.format(name, file);

@@ -311,6 +311,7 @@ export class DiskFaultInjector {
     return this.#drawMode(decisionId, this.#faults.tearPpm);
   }
 
+  /** Counts a write that failed because the disk is full. */
   countRefusedWrite(): void {
     this.#context.counters.count('refused-write');
   }

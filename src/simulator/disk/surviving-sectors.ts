@@ -9,7 +9,10 @@ export interface CachedWrite {
   readonly targetSector: number;
 }
 
-/** The prefix of the ids of random decisions about a sector: `write s2 log-# #17 sector 2`. */
+/**
+ * The prefix of the ids of random decisions about a sector. `write s2 log-# #17 sector 2` is the second sector of node
+ * s2's 17th write to files named `log-<number>`.
+ */
 export function sectorIdOf(sector: number, write: CachedWrite): string {
   return `${write.operationId} sector ${sector - write.firstSector + 1}`;
 }

@@ -1,4 +1,4 @@
-/** The interface between a simulated disk and the file system of programs, which replaces the disk's flat directory. */
+/** The interface between a simulated disk and a file system on it. Without one, a disk has only a single directory. */
 import type { PowerLoss } from './context.ts';
 import type { DiskFaultInjector, DiskOperations } from './operations.ts';
 
@@ -25,7 +25,7 @@ export interface StoredFile {
 export interface StoredFiles {
   cached(): ReadonlyMap<string, StoredFile>;
   durable(): ReadonlyMap<string, StoredFile>;
-  /** The ids of the random decisions about unsynced names at a power loss. */
+  /** The ids of the random decisions about unsynced directory entries at a power loss. */
   readonly powerLossDecisions: readonly string[];
 }
 

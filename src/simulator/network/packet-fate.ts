@@ -288,9 +288,9 @@ export class Network {
     const latencyUs = decisions.resolve(aspect, link.latency.medianUs, link.latency.draw(decisions.word(aspect)));
     if (this.#hasNoRandomFaults) return latencyUs;
     const drawnUs = link.reorderPpm > 0 ? reorderDelayUs(link, decisions.word(reorder)) : 0;
-    const heldUs = decisions.resolve(reorder, 0, drawnUs);
-    if (heldUs > 0) this.#counters.count('reorder');
-    return latencyUs + heldUs;
+    const extraUs = decisions.resolve(reorder, 0, drawnUs);
+    if (extraUs > 0) this.#counters.count('reorder');
+    return latencyUs + extraUs;
   }
 }
 
@@ -337,7 +337,7 @@ export interface RegionModel {
 
 /**
  * Links by class: `client-gateway` when one end is a client, else `gateway-replica` when one end is a
- * gateway. The latency between two regions replaces that of the class.
+ * gateway (a node between clients and replicas). The latency between two regions replaces that of the class.
  */
 export interface NetworkModel {
   readonly 'client-gateway': LinkModel;

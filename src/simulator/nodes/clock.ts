@@ -109,7 +109,7 @@ class LinearClock {
   }
 }
 
-/** A random integer in [-bound, bound]; 0 in a run without a seed. */
+/** A random integer in [-bound, bound]; 0 in a run that uses defaults in place of random values. */
 function drawOffset(decisionId: string, bound: number, decisions: Decisions): number {
   return bound === 0 ? 0 : decisions.decide(decisionId, 0, (random) => uniformBelow(random, 2 * bound + 1) - bound);
 }

@@ -63,6 +63,7 @@ export class HandlerRunner {
     if (returned !== undefined || guard.contractViolations.length > 0) this.#checkReturned(node, returned);
   }
 
+  /** Hands the process a request of the application or an operator, such as sending a message. */
   perform(node: SimNode, operation: Operation): void {
     this.run(node, 'operation', operation.kind, () => node.process?.perform?.(operation));
   }

@@ -23,7 +23,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   readonly device: Pick<SimDisk, 'mount'>;
   /**
    * A random value that depends on the seed, the name, and how often the name was used since the process started.
-   * `draw` turns a random 32-bit word into the value. A run without a seed gets 0.
+   * `draw` turns a random 32-bit word into the value. A run with defaults in place of a seed gets 0.
    */
   decide(name: string, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
@@ -32,7 +32,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   nowUs(): number;
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;
-  /** Adds a supervisor message to the output, after the node's name. */
+  /** Adds a line about the process, such as why it ended, to the output, after the node's name. */
   note(text: string): void;
   /**
    * The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff.

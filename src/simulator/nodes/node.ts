@@ -73,7 +73,7 @@ export function nodeWithId(nodes: SimNodes, id: NodeId): SimNode {
 
 /**
  * The ways to slow down a running process. `slow`: each handler takes time, and other events queue behind it.
- * `stop-reading`: the process reads no packets, while timers and operations continue. `slow-reader`: it reads packets
+ * `stop-reading`: the process reads no packets, while its other events continue. `slow-reader`: it reads packets
  * one at a time, and each takes time.
  */
 export type Slowdown = 'slow' | 'stop-reading' | 'slow-reader';

@@ -59,7 +59,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   readonly #node: SimNode;
   readonly #timers: ProcessTimers;
   readonly #drawCounts = new Map<string, number>();
-  /** The incarnation that `#drawCounts` belongs to. The host of a program's kernel outlives its processes. */
+  /** The boot of the node that `#drawCounts` belongs to. The host of a program's kernel outlives its processes. */
   #drawIncarnation = 0;
   /** Created on first use: most clients never touch their disk. */
   #disk?: Disk;
@@ -151,6 +151,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.delivered(this.id, room, position, message);
   };
 
+  /** The client had delivered all positions up to `cursor` before its restart. */
   resumed(room: RoomId, cursor: number): void {
     if (!this.#accepts('resumed', room, cursor)) return;
     this.#addToDigest('resumed', cursor, hashString(room));
@@ -209,6 +210,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.applied(this.id, room, position, message);
   };
 
+  /** The replica has loaded all positions up to `position` from a snapshot or its disk. */
   restored(room: RoomId, position: number): void {
     if (!this.#accepts('restored', room, position)) return;
     this.#addToDigest('restored', position, hashString(room));

@@ -21,6 +21,7 @@ export class RunQueue {
   readonly #queue: EventQueue;
   readonly #log: EventLog;
   readonly #runEvent: (cause: number) => void;
+  /** `cause` is the number of the event that queued the task. */
   #waiting: { readonly task: ProcessTask; readonly cause: number }[] = [];
   #wakeUs = Number.POSITIVE_INFINITY;
 

@@ -9,6 +9,7 @@ import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
 import type { SimNode } from './node.ts';
 import { ServiceQueue } from './service-queue.ts';
 
+/** `kindAndNode` packs the event's kind and its node's id into one integer. */
 type HandleEvent = (node: SimNode, kindAndNode: number, slot: number) => void;
 
 export class ServiceQueues {

@@ -4,7 +4,7 @@
  * functions, and modules such as `node:fs`.
  */
 
-interface SharedFunction {
+interface Builtin {
   readonly name: string;
   readonly owner: object;
   readonly key: PropertyKey;
@@ -32,10 +32,10 @@ const { defineProperty, deleteProperty, get, getOwnPropertyDescriptor, ownKeys }
 const { keys: enumerableKeys } = Object;
 const { rawListeners: listenersOf, removeListener } = process;
 
-let builtins: readonly SharedFunction[] | undefined;
+let builtins: readonly Builtin[] | undefined;
 
-function listBuiltins(): readonly SharedFunction[] {
-  const found: SharedFunction[] = [];
+function listBuiltins(): readonly Builtin[] {
+  const found: Builtin[] = [];
   const add = (name: string, owner: object, key: PropertyKey) =>
     found.push({ name: `${name}.${String(key)}`, owner, key, descriptor: getOwnPropertyDescriptor(owner, key) });
   const addAll = (name: string, owner: object) => {
@@ -44,10 +44,10 @@ function listBuiltins(): readonly SharedFunction[] {
     }
   };
   for (const name of constructors) {
-    const shared = get(globalThis, name) as { readonly prototype: object };
+    const builtin = get(globalThis, name) as { readonly prototype: object };
     add('globalThis', globalThis, name);
-    addAll(name, shared);
-    addAll(`${name}.prototype`, shared.prototype);
+    addAll(name, builtin);
+    addAll(`${name}.prototype`, builtin.prototype);
   }
   for (const name of ['JSON', 'Math', 'Reflect']) addAll(name, get(globalThis, name) as object);
   addAll('TypedArray.prototype', Object.getPrototypeOf(Uint8Array.prototype) as object);
@@ -76,10 +76,10 @@ export function watchBuiltins(): () => readonly string[] {
     let count = 0;
     // Only indices, because iterators and `push` may be among what has changed.
     for (let nth = 0; nth < functions.length; nth++) {
-      const shared = functions[nth]!;
-      if (read(shared) === before[nth]) continue;
-      restore(shared, before[nth]);
-      changed[count++] = shared.name;
+      const builtin = functions[nth]!;
+      if (read(builtin) === before[nth]) continue;
+      restore(builtin, before[nth]);
+      changed[count++] = builtin.name;
     }
     // New enumerable properties of `Object.prototype` would show up in every `for … in` loop.
     for (const key of enumerableKeys(Object.prototype)) {
@@ -102,11 +102,11 @@ export function watchBuiltins(): () => readonly string[] {
   };
 }
 
-function read({ owner, key }: SharedFunction): unknown {
+function read({ owner, key }: Builtin): unknown {
   return (owner as Readonly<Record<PropertyKey, unknown>>)[key];
 }
 
-function restore({ owner, key, descriptor }: SharedFunction, value: unknown): void {
+function restore({ owner, key, descriptor }: Builtin, value: unknown): void {
   if (descriptor === undefined) deleteProperty(owner, key);
   else defineProperty(owner, key, { ...descriptor, value });
 }

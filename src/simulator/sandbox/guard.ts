@@ -10,7 +10,7 @@ import { callSite, describeThrown, isCalledByUser } from './stack-trace.ts';
 
 type Callable = (...args: readonly unknown[]) => unknown;
 
-/** A plain object, because the simulator writes to it twice per handler. */
+/** A plain object, because the simulator writes to it twice per handler (a callback of protocol code). */
 export interface Guard {
   /** True exactly while protocol code runs. */
   isGuarding: boolean;

@@ -1,7 +1,7 @@
 /**
  * The browser script of an HTML report. The browser scrolls an empty box as large as the diagram, and a canvas of the
  * window's size shows the visible part. Text from a run reaches the page only as `textContent` or as pixels. In the row
- * of a packet, `sentIn` is the index of the row that sent it.
+ * of a packet, `sentIn` is the index of the row that sent it. A row's `node` is -1 if it concerns no single node.
  */
 import { type Color, Diagram, font, formatTime, headerHeight, type Pen, rowHeight, selectRows } from '../diagram.ts';
 import type { Row, Timeline } from '../timeline.ts';
@@ -45,6 +45,7 @@ class Viewer {
 
   start(): void {
     const { message, node, level, end } = this.#controls;
+    // This CSS class replaces the static SVG with the canvas.
     this.#section.classList.add('live');
     for (const control of [message, node, level]) control.onchange = () => this.#layOut();
     end.onclick = () => this.#reveal(this.#timeline.rows.length - 1);

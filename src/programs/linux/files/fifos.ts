@@ -14,8 +14,8 @@ class Fifos {
 }
 
 /** Waits until the other end has been opened. Returns a descriptor. */
-export function* openFifo({ kernel, process }: Call, node: Inode, flags: number): Blocking<Result> {
-  const pipe = getOrCreate(kernel.get(Fifos).pipes, node, () => new Pipe(0));
+export function* openFifo({ kernel, process }: Call, inode: Inode, flags: number): Blocking<Result> {
+  const pipe = getOrCreate(kernel.get(Fifos).pipes, inode, () => new Pipe(0));
   if (flags & O_WRONLY && flags & O_NONBLOCK && !pipe.reader.isOpen) fail('ENXIO');
   const fifo = new OpenFifo(pipe, flags).retain();
   try {

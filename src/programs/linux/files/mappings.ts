@@ -47,6 +47,7 @@ export class PageCache implements Subsystem {
 
   onExec({ tracee }: Thread): void {
     if (this.#descriptor !== undefined) return;
+    // `inject` makes the traced thread run a system call in the real kernel.
     this.programDescriptor = tracee.inject('memfd_create', memoryName, 0);
     this.#descriptor = openSync(`/proc/${tracee.realTid}/fd/${this.programDescriptor}`, 'r+');
     ftruncateSync(this.#descriptor, memoryBytes);
@@ -79,8 +80,8 @@ export class PageCache implements Subsystem {
 }
 
 /**
- * The path at which the real kernel finds the same bytes within the sandbox. Undefined unless the inode is an unchanged
- * real file: it has a `source`, and no `content` on the simulated disk.
+ * The path at which the real kernel finds the same bytes within the program's mount namespace (sandbox). Undefined
+ * unless the inode is an unchanged real file: it has a `source`, and no `content` on the simulated disk.
  */
 export function sandboxPathOf({ image }: Kernel, { source, content }: Inode): string | undefined {
   if (source === undefined || content !== undefined) return undefined;

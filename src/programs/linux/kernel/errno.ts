@@ -1,4 +1,4 @@
-/** The error numbers of errno(3). A handler returns `-errno.EBADF`; code below a handler may call `fail('EBADF')`. */
+/** The numbers of errno(3). A system call's handler returns `-errno.EBADF`; its helpers may call `fail('EBADF')`. */
 import { type Failure, isFailure } from '../../machine/failure.ts';
 
 export const errno = {

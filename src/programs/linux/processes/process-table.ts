@@ -52,6 +52,7 @@ export class ProcessTable {
     }
     thread.tid = process.pid;
     thread.clearTidAddress = 0;
+    // Only the object's identity matters: processes that share their memory have the same one.
     process.addressSpace = {};
     startWatchdogTimer(thread.tracee);
     this.hooks.each((hook) => hook.onExec?.(thread));

@@ -152,7 +152,7 @@ export class Task {
     clock.spend(tscReadNs);
     tracee.set(registers.counter.low, clock.nowNs % 2 ** 32);
     tracee.set(registers.counter.high, Math.floor(clock.nowNs / 2 ** 32));
-    if (read.readsProcessor) tracee.set(registers.counter.processor, 0);
+    if (read.readsCpuNumber) tracee.set(registers.counter.cpuNumber, 0);
     tracee.set(registers.instruction, address + read.bytes.length);
     return true;
   }

@@ -26,7 +26,7 @@ const systemInfo = struct({
 });
 
 /** `passed`: the real kernel runs the call. With an errno name, the call fails. */
-export const systemCalls: CallTable = {
+export const miscCalls: CallTable = {
   uname,
   sysinfo,
   getrandom,

@@ -61,6 +61,7 @@ export function compileFilter(table: CallTable): Buffer {
     load(data.architecture),
     encode(sockFilter, { code: BPF_JEQ, operand: AUDIT_ARCH, skipIfTrue: 1 }),
     end(SECCOMP_RET_TRAP),
+    // `injection.duringCall` is the instruction pointer of an injected call.
     load(data.instructionLow),
     when(BPF_JEQ, injection.duringCall, load(data.instructionHigh), when(BPF_JEQ, 0, rulesOf(uncheckedCalls))),
     rulesOf(table),

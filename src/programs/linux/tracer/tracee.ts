@@ -72,7 +72,7 @@ export class Tracee {
     if (value !== this.get(register)) i64.encodeInto(this.registers, register, value);
   }
 
-  /** The real mask: signal n is bit n - 1. Each access is one request. */
+  /** The real mask: signal n is bit n - 1. Each access is one ptrace request. */
   get signalMask(): bigint {
     return u64.decode(this.#query(PTRACE.GETSIGMASK, u64.size));
   }

@@ -101,6 +101,7 @@ export class Watchdog {
 
   #charge(ms: number): void {
     this.#busyMs += ms;
+    // The scenario's limit for one event handler also bounds a program's time without a wait.
     if (this.#busyMs <= handlerLimitMs()) return;
     throw new ProgramViolation(
       'endless',

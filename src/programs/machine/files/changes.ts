@@ -83,6 +83,7 @@ export class ChangeNotifier {
   }
 
   #emit(watched: Inode, event: InodeEvent): void {
+    // The two event types of Node's `fs.watch`.
     const change = event.type === 'modify' || event.type === 'attrib' ? 'change' : 'rename';
     for (const [watch, { node, listener }] of this.#watches) {
       if (node !== watched) continue;

@@ -120,6 +120,7 @@ export class FileSystem {
     this.#changes.unwatchAll();
   }
 
+  /** For calls that take a path. The path is resolved again when the disk completes the call. */
   #byName<Value>(plan: () => Plan<Value>): Answer<Value> {
     return this.#changes.during(() => this.#dispatcher.answer(replanAtCompletion(plan)));
   }

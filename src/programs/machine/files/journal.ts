@@ -8,6 +8,7 @@ import { applyEdit, type EntryEdit, type Inode } from './inode.ts';
 
 interface Transaction {
   readonly sequence: number;
+  /** Names the disk operation that made the change. */
   readonly operationId: string;
   readonly edits: readonly EntryEdit[];
   /** The directories that are edited, created, moved or removed. */
@@ -25,7 +26,7 @@ export class Journal {
     return this.#lastSequence;
   }
 
-  /** The ids of the random decisions that a power loss would make now: whether each change is kept. */
+  /** The ids of the random decisions that a power loss would make now: whether each changed name is kept. */
   get powerLossDecisions(): readonly string[] {
     return this.#open.map(({ operationId }) => `${operationId} name kept`);
   }

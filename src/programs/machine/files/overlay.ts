@@ -121,7 +121,10 @@ export class Overlay implements Volume {
     return node;
   }
 
-  /** Changes directory entries in the cache, as one transaction. Each name must have been looked up. */
+  /**
+   * Changes directory entries in the cache, as one transaction. Each name must have been looked up. `operationId` names
+   * the transaction in `powerLossDecisions`.
+   */
   edit(operationId: string, edits: readonly EntryEdit[]): void {
     if (!edits[0]!.directory.isOnTmpfs) this.journal.add(operationId, edits);
     for (const edit of edits) {

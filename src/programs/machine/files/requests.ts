@@ -42,6 +42,7 @@ export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> 
 const noIncarnation = 0;
 
 export class DiskDispatcher {
+  /** The machine's file system, layered over the user's project as in OverlayFS. */
   readonly #overlay: Overlay;
   readonly #notify: (event: FileEvent) => void;
   readonly #cancelled = new Set<number>();
@@ -52,6 +53,7 @@ export class DiskDispatcher {
     this.#notify = notify;
   }
 
+  /** The result, or a `pending` id if the call must wait for the disk. An event with that id brings the result. */
   answer<Value>(plan: Plan<Value>): Answer<Value> {
     if (!(plan instanceof DiskWork)) return plan;
     if (plan.paths.every(isTmpfsPath)) return plan.effect('');
@@ -91,6 +93,7 @@ export class DiskDispatcher {
   #resultOf<Value>(value: Value | Failure): DiskResult<Value | Failure> {
     if (!isFailure(value)) return { error: undefined, value };
     if (value.errno === 'ENOSPC') this.#overlay.device.faultInjector.countRefusedWrite();
+    // The disk has no codes for the other errors, so they all count as `missing`, its ENOENT.
     const code = value.errno === 'ENOSPC' ? 'full' : value.errno === 'EIO' ? 'io' : 'missing';
     return { error: { code, message: value.errno }, value };
   }

@@ -82,7 +82,7 @@ export class Hosts {
     return (this.#openPorts.get(node)?.length ?? 0) > 0;
   }
 
-  /** Counts from 1 and continues after a power loss, as the clock behind initial sequence numbers does. */
+  /** Numbers a machine's connections or ephemeral ports, from 1. Each named counter survives a power loss. */
   nextSerial(counter: string): number {
     const serial = (this.#serials.get(counter) ?? 0) + 1;
     this.#serials.set(counter, serial);

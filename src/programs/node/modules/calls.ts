@@ -40,6 +40,7 @@ export interface ModuleCalls {
   applySourceMaps(stack: string): string;
   /** Cached module resolutions and sources of installed packages. All are dropped when one of their files changes. */
   loadLookups(): ReadonlyMap<string, unknown>;
+  /** `realPath` is the file on the real disk whose change drops the cache. */
   saveLookup(key: string, value: unknown, realPath: string | undefined): void;
   /** Keyed by the path or URL of the module. */
   loadCode(): ReadonlyMap<string, CachedCode>;

@@ -1,6 +1,7 @@
 /**
  * Makes `process` in a worker thread look as on Node's main thread: arguments, environment, standard streams, signals
- * and exit. `image` has the main file, arguments, environment and random seed of the simulated process.
+ * and exit. `image` has the main file, arguments, environment and random seed of the simulated process. `systemNoReply`
+ * makes one-way calls to the simulator.
  */
 import { activeHandles, queueTask, subscribe } from './event-loop.ts';
 import {

@@ -149,6 +149,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
       case 'sessionProgress':
         if (!this.#connection.isCurrentConnection(packet)) break;
         this.#connection.onGatewayHeard();
+        // `progress` says up to which number the client's requests to a room are committed.
         this.#outboxes?.get(packet.progress.room)?.onProgress(packet.progress);
         this.#stopRetrying();
         break;
@@ -318,6 +319,7 @@ class ClientReads {
     send({ kind: 'read', client: host.id, nonce, readId, room, from: Math.max(1, from), limit });
   }
 
+  /** `head` and `oldest` are the newest and the oldest position that the room keeps. */
   onResponse({ nonce, readId, from, items, head, oldest }: PacketOf<'readResponse'>): void {
     if (nonce !== this.#options.nonce || this.#pending[0]?.read !== readId) return;
     this.#pending.shift();

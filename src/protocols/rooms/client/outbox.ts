@@ -227,12 +227,12 @@ export class Outbox {
 
   /**
    * Settles a single pending join or leave by the client's current membership. A client that is no member need
-   * not leave.
+   * not leave. `joinId` is the id of the join request that made it a member.
    */
-  #settleMembership(joined: string | undefined): void {
+  #settleMembership(joinId: string | undefined): void {
     const [next] = this.#pending;
     if (this.#inFlight !== 1 || next === undefined || next.request.kind === 'message') return;
-    const isApplied = next.request.kind === 'join' ? joined === next.request.request : joined === undefined;
+    const isApplied = next.request.kind === 'join' ? joinId === next.request.request : joinId === undefined;
     if (isApplied) this.#settle(1, 'accepted');
   }
 

@@ -17,7 +17,7 @@ interface RoomCursor {
   received: number;
   /** Delivered up to here. Less than `received` while the store is writing. */
   delivered: number;
-  /** The cursor last reported to the gateway. */
+  /** The cursor last reported to the gateway (the server that the client is connected to). */
   reported: number;
   /** The newest position that the client knows of. */
   head: number;

@@ -260,6 +260,7 @@ export class Gateway implements Process<Packet> {
     if (this.#routes.to(name) !== shard) return;
     if (change.kind === 'joined' && connection !== undefined) {
       const room = this.#roomOf(name);
+      // `since` is the room's head when the client joined.
       room.advanceHead(change.member.since);
       room.addMember(connection, change.member);
     } else if (change.kind === 'left') this.#removeMember(name, client, change.joinNumber);

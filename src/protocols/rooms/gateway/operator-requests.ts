@@ -40,6 +40,7 @@ export class OperatorRequests {
   onMovePrepared({ room, requestId, epoch }: PacketOf<'prepareMoveResponse'>): void {
     const request = this.#queues.get(room)?.[0];
     if (request?.kind !== 'prepareMove' || request.requestId !== requestId) return;
+    // Without `epoch`, the room is already in the target shard, or does not exist.
     if (epoch === undefined) this.#replaceFirst(room);
     else this.#replaceFirst(room, { kind: 'moveRoom', room, targetShard: request.targetShard, epoch });
   }

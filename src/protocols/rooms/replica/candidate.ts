@@ -86,6 +86,7 @@ export class Candidate implements Role {
   #countVote(votes: Set<NodeId>, voter: NodeId, request: { term: number; isPreVote: boolean }): boolean {
     if (votes.has(voter)) return false;
     votes.add(voter);
+    // `voterSets` has one set of voters, or two during joint consensus (Raft, section 6).
     const { hardState, host, log, options, voterSets } = this.#replica;
     const { rules } = options;
     if (rules.isQuorum(voterSets, (node) => votes.has(node))) return true;

@@ -1,6 +1,7 @@
 /**
  * A follower (Raft, sections 5.2 and 5.3). It replaces conflicting entries by the leader's, and acknowledges entries
  * that match the leader's log and are on its own disk. `observe.sometimes` marks rare paths, to measure test coverage.
+ * `options.rules` is the safety logic, as functions that a test can replace with buggy ones.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import { isForLeader, type Packet, type PacketOf } from '../wire/packets.ts';

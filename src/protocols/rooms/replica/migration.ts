@@ -34,8 +34,8 @@ export class RoomMigrator {
   }
 
   /**
-   * Answers with the room's epoch, which the gateway needs to request a move. Runs after a linearizable read. A room
-   * that is moving gets no answer, and the gateway asks again.
+   * Answers with the room's epoch, which the gateway (a server that clients connect to) needs to request a move. Runs
+   * after a linearizable read. A room that is moving gets no answer, and the gateway asks again.
    */
   prepareMove(gateway: NodeId, { room, requestId, targetShard }: PacketOf<'prepareMove'>): void {
     const { queries, host, options, state } = this.#replica;
@@ -118,8 +118,8 @@ export class RoomMigrator {
     const { migrations } = this.#replica.state;
     for (const [room, { node, epoch, through }] of this.#sources) {
       const movingRoom = migrations.movingIn.get(room)?.room;
-      const hasArrived = movingRoom?.epoch === epoch && movingRoom.head >= through;
-      if (!hasArrived && migrations.epochOf(room) < epoch) continue;
+      const isPartApplied = movingRoom?.epoch === epoch && movingRoom.head >= through;
+      if (!isPartApplied && migrations.epochOf(room) < epoch) continue;
       this.#sources.delete(room);
       this.reportProgress(node, { room, epoch });
     }

@@ -36,7 +36,7 @@ export class RoomQueries {
     this.#replica = replica;
   }
 
-  /** Reads messages that a gateway does not have. */
+  /** Reads messages that a gateway (a server that holds the connections of clients) does not have. */
   fetch(gateway: NodeId, { room, from, limit }: PacketOf<'fetch'>): void {
     this.#readPage(room, from, limit, (page) =>
       this.#replica.host.send(gateway, { kind: 'fetchResponse', room, ...page }),

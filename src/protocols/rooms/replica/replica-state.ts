@@ -43,7 +43,7 @@ export interface Role {
   receive(from: NodeId, packet: Packet): void;
   /** This replica, or a leader heard within the shortest election timeout; otherwise 0. */
   readonly leader: NodeId;
-  /** Clears the timers. Later completions have no effect. */
+  /** Clears the timers. Disk writes that complete later no longer affect this role. */
   stop(): void;
 }
 

@@ -2,7 +2,8 @@
  * A replica of a shard: it recovers from its disk, then switches between follower, candidate and
  * leader. Terms and votes are handled here, in every role (Raft, section 5.1 and figure 2). After a
  * disk error the replica stops until it is restarted. `observe.sometimes` marks rare paths, to measure test coverage.
- * `rules` holds the decisions that safety depends on, so that a test can replace one with a deliberate bug.
+ * `rules` holds the decisions that safety depends on, so that a test can replace one with a deliberate bug. As a
+ * vote or a leader, node 0 means nobody.
  */
 import type { Host, NodeId, Operation, Process } from '../../../contract/index.ts';
 import { replicasNumbered } from '../state/configuration.ts';
@@ -33,6 +34,7 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
   });
   return {
     receive: (from, packet) => replica?.receive(from, packet),
+    // A spare is a standby replica that does not vote.
     failure: () =>
       isStopped ? 'its vote or log is damaged beyond repair; let a spare replace this replica' : undefined,
     perform: (operation) => {
@@ -100,7 +102,7 @@ class Replica {
     if (packet.term > hardState.term && !isPreVote(packet)) {
       // Writes the new term and the vote in it together.
       const grantsVote = packet.kind === 'requestVote' && this.#isUpToDate(packet);
-      // A response to a vote request suggests that nobody leads, so the next campaign should start soon.
+      // A response to a vote request suggests that nobody leads, so use the short timeout of a first election.
       const delayUs =
         packet.kind === 'requestVoteResponse'
           ? this.#replica.firstElectionTimeoutUs()
@@ -110,6 +112,7 @@ class Replica {
     if (packet.kind === 'requestVote') this.#answerVoteRequest(from, packet);
     else if (packet.kind === 'appendEntries' && packet.term < hardState.term) {
       // Tells a deposed leader about the newer term. A response echoes `round`, the number of the leader's broadcast.
+      // In a rejection, `index` is the entry after which the leader should retry.
       const { round, prevLogIndex: comparedIndex } = packet;
       this.#replica.sendWhenDurable(from, {
         kind: 'appendEntriesResponse',

@@ -54,7 +54,10 @@ export const senderFormat: Format<Sender> = {
   }),
 };
 
-/** `sets`: the voters, two sets during joint consensus. `changeCount` counts the changes that operators requested. */
+/**
+ * `sets`: the voters, two sets during joint consensus. `targetVoters`: the voters after the change in progress, if any.
+ * `changeCount` counts the changes that operators requested.
+ */
 export const configurationFields = { sets: list(list(u32)), targetVoters: list(u32), changeCount: u53 };
 
 /**

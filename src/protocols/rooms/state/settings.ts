@@ -1,4 +1,4 @@
-/** The settings of the protocol, and the placement of rooms on shards. */
+/** The settings of the protocol, and the placement of rooms on shards. Clients connect to servers called gateways. */
 
 import { ByteWriter, digest } from '../../../bytes/index.ts';
 import { LayoutError, type RoomId, type Setting, type Topology } from '../../../contract/index.ts';

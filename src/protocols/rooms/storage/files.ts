@@ -69,7 +69,7 @@ export function readWholeFile(options: DiskOptions, file: string, then: (bytes: 
   disk.size(file, onSize);
 }
 
-/** The location of an entry's frame on disk. */
+/** The location on disk of a frame: one log entry, with its length and checksum. */
 export interface FileRange {
   readonly file: string;
   readonly from: number;

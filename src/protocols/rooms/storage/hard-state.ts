@@ -10,29 +10,29 @@ import { type DiskOptions, unlessFailed } from './files.ts';
 
 export const hardStateFiles = ['hard-state-1', 'hard-state-2'] as const;
 
-const voteBytes = frameOverheadBytes + 12;
+const slotBytes = frameOverheadBytes + 12;
 
 /** The newest valid value on disk, and its slot. */
 export interface FoundHardState {
-  readonly vote: TermAndVote;
+  readonly state: TermAndVote;
   readonly slot: 0 | 1;
 }
 
-function writeVote({ term, vote }: TermAndVote): Uint8Array {
+function encodeState({ term, vote }: TermAndVote): Uint8Array {
   return writeFrame(new ByteWriter().u53(term).u32(vote).finish());
 }
 
-function readVote(file: Uint8Array, slot: 0 | 1): TermAndVote | undefined {
-  const frame = readFrame(file, slot * voteBytes);
+function readSlot(file: Uint8Array, slot: 0 | 1): TermAndVote | undefined {
+  const frame = readFrame(file, slot * slotBytes);
   if (frame === undefined) return undefined;
   const reader = new ByteReader(frame.payload);
-  const vote = { term: reader.u53(), vote: reader.u32() };
-  return reader.atEnd ? vote : undefined;
+  const state = { term: reader.u53(), vote: reader.u32() };
+  return reader.atEnd ? state : undefined;
 }
 
 /** A file with this value in both slots. */
-export function hardStateFile(vote: TermAndVote): Uint8Array {
-  const bytes = writeVote(vote);
+export function hardStateFile(state: TermAndVote): Uint8Array {
+  const bytes = encodeState(state);
   return new Uint8Array([...bytes, ...bytes]);
 }
 
@@ -41,8 +41,8 @@ export function newestHardState(files: readonly Uint8Array[]): FoundHardState | 
   let newest: FoundHardState | undefined;
   for (const file of files) {
     for (const slot of [0, 1] as const) {
-      const vote = readVote(file, slot);
-      if (vote !== undefined && (newest === undefined || isNewer(vote, newest.vote))) newest = { vote, slot };
+      const state = readSlot(file, slot);
+      if (state !== undefined && (newest === undefined || isNewer(state, newest.state))) newest = { state, slot };
     }
   }
   return newest;
@@ -67,7 +67,7 @@ export class HardState {
    */
   constructor(options: DiskOptions, found: FoundHardState) {
     this.#options = options;
-    this.#current = found.vote;
+    this.#current = found.state;
     this.#slot = found.slot === 0 ? 1 : 0;
     this.#write();
   }
@@ -80,12 +80,12 @@ export class HardState {
     return this.#current.term;
   }
 
-  set(vote: TermAndVote): void {
+  set(state: TermAndVote): void {
     const { rules } = this.#options;
     const before = this.#current;
-    rules.assert(vote.term >= before.term, 'the term never decreases');
-    rules.assert(vote.term > before.term || before.vote === 0 || before.vote === vote.vote, 'one vote per term');
-    this.#current = vote;
+    rules.assert(state.term >= before.term, 'the term never decreases');
+    rules.assert(state.term > before.term || before.vote === 0 || before.vote === state.vote, 'one vote per term');
+    this.#current = state;
     this.#write();
   }
 
@@ -101,19 +101,19 @@ export class HardState {
     this.#isWriting = true;
     this.#slot = this.#slot === 0 ? 1 : 0;
     const { disk, rules } = this.#options;
-    const vote = rules.hardStateToWrite(this.#current, this.#durable);
+    const state = rules.hardStateToWrite(this.#current, this.#durable);
     let left = hardStateFiles.length;
     const synced = unlessFailed(this.#options, () => {
       if (--left > 0) return;
       this.#isWriting = false;
-      this.#durable = vote;
-      const callbacks = rules.mayAnswer(vote, this.#current) ? this.#callbacks.splice(0) : [];
+      this.#durable = state;
+      const callbacks = rules.mayAnswer(state, this.#current) ? this.#callbacks.splice(0) : [];
       this.#write();
       for (const then of callbacks) then();
     });
     for (const file of hardStateFiles) {
       const written = unlessFailed(this.#options, () => disk.sync(file, synced));
-      disk.write(file, this.#slot * voteBytes, writeVote(vote), written);
+      disk.write(file, this.#slot * slotBytes, encodeState(state), written);
     }
   }
 }

@@ -101,6 +101,7 @@ export class LogReader<Item extends { readonly term: number }> {
     this.#end = batch.to;
     this.#expectedChecksum = batch.checksum;
     this.#isEndUnknown = false;
+    // Each batch records the damage that was known, and not yet repaired, when it was written.
     const { entries, damagedThrough } = batch;
     this.maxIndexBySegment.set(
       batch.segment,

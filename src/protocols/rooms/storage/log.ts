@@ -27,7 +27,10 @@ export interface LogOptions extends SegmentsOptions {
   readonly snapshot: StoredSnapshot;
   /** The entries after the snapshot, all durable. */
   readonly entries: readonly StoredEntry[];
-  /** The position up to which disk corruption (damage) has destroyed entries. The leader sends them again. */
+  /**
+   * The position up to which disk corruption (damage) has destroyed entries; `logStart` if there is no damage. The
+   * leader sends them again.
+   */
   readonly damagedThrough: LogPosition;
   /** The initial voters. */
   readonly voters: readonly NodeId[];
@@ -38,7 +41,7 @@ export class Log {
   /** Called when more entries are durable. */
   onSynced: () => void = () => {};
   /**
-   * Returns the highest index at which a commit may rely on this replica's copy. Damage after it needs no repair. Only
+   * Returns the highest index at which a commit may rely on this replica's log. Damage after it needs no repair. Only
    * a leader can give a limit: nobody else counts its copy of the entries that it has appended itself.
    */
   lastIndexReliedOn: () => number = () => Number.POSITIVE_INFINITY;

@@ -41,10 +41,10 @@ import {
 /** The files of a new replica. */
 export function initialFiles(): ReadonlyMap<string, Uint8Array> {
   const [first, second] = hardStateFiles;
-  const vote = { term: 0, vote: 0 };
+  const termAndVote = { term: 0, vote: 0 };
   return new Map([
-    [first, hardStateFile(vote)],
-    [second, hardStateFile(vote)],
+    [first, hardStateFile(termAndVote)],
+    [second, hardStateFile(termAndVote)],
     [segmentFile(1), new Uint8Array(0)],
   ]);
 }
@@ -89,21 +89,21 @@ class Recovery {
 
   #readHardState(): void {
     this.#readAll(hardStateFiles, (files) => {
-      const vote = newestHardState(files);
-      if (vote === undefined) this.#options.onFailure();
-      else this.#readSnapshot(vote);
+      const termAndVote = newestHardState(files);
+      if (termAndVote === undefined) this.#options.onFailure();
+      else this.#readSnapshot(termAndVote);
     });
   }
 
   /** Reads the newest valid snapshot. Removes the others, and unfinished ones. */
-  #readSnapshot(vote: FoundHardState): void {
+  #readSnapshot(termAndVote: FoundHardState): void {
     const snapshots = fileNumbers(this.#files, snapshotIndex).reverse().map(snapshotFile);
     const obsolete = this.#files.filter((file) => file.endsWith('.partial'));
     const readNext = (): void => {
       const file = snapshots.shift();
       if (file === undefined || this.#snapshot !== undefined) {
         if (file !== undefined) obsolete.push(file, ...snapshots);
-        removeFiles(this.#options, obsolete, () => this.#readSegments(vote));
+        removeFiles(this.#options, obsolete, () => this.#readSegments(termAndVote));
         return;
       }
       readWholeFile(this.#options, file, (bytes) => {
@@ -115,7 +115,7 @@ class Recovery {
     readNext();
   }
 
-  #readSegments(vote: FoundHardState): void {
+  #readSegments(termAndVote: FoundHardState): void {
     const numbers = fileNumbers(this.#files, segmentNumber);
     const segments = new Map(numbers.map((number) => [number, segmentFile(number)]));
     const snapshot = this.#snapshot === undefined ? noSnapshot : storedSnapshotOf(this.#snapshot);
@@ -132,7 +132,7 @@ class Recovery {
       for (const [nth, bytes] of files.entries()) logReader.read(numbers[nth]!, bytes);
       const last = files.at(-1);
       if (last === undefined || logReader.isEndUnknown) this.#options.onFailure();
-      else this.#truncateTornTail(logReader, last, () => this.#finish(logReader, snapshot, vote, last.length));
+      else this.#truncateTornTail(logReader, last, () => this.#finish(logReader, snapshot, termAndVote, last.length));
     });
   }
 
@@ -150,12 +150,17 @@ class Recovery {
     else truncated(undefined, undefined);
   }
 
-  #finish(logReader: LogReader<StoredEntry>, snapshot: StoredSnapshot, vote: FoundHardState, sizeBytes: number): void {
+  #finish(
+    logReader: LogReader<StoredEntry>,
+    snapshot: StoredSnapshot,
+    termAndVote: FoundHardState,
+    sizeBytes: number,
+  ): void {
     const { items: entries, segment, last, damagedThrough, maxIndexBySegment, isTorn: wasTorn } = logReader;
     const end = this.#options.rules.nextBatchOffset(logReader.end, sizeBytes);
     const tail = { segment, end, checksum: last?.checksum ?? initialChecksum };
     const log = new Log({ snapshot, entries, damagedThrough, tail, maxIndexBySegment, ...this.#options });
-    const hardState = new HardState(this.#options, vote);
+    const hardState = new HardState(this.#options, termAndVote);
     hardState.whenDurable(() => this.#onRecovered({ hardState, log, stateBytes: this.#snapshot?.stateBytes, wasTorn }));
   }
 

@@ -3,7 +3,8 @@
  * minutes or reordered. These fields recur: `nonce` names a client's process (random, below 2^31, because JavaScript
  * engines box larger numbers); `connectionNumber` counts its connections, so that packets of earlier ones are
  * recognised; `session` is the process's session in a room, which numbers its requests so that each is applied once. A
- * `position` numbers the messages of a room, from 1. "Thesis" is Ongaro's dissertation on Raft (2014).
+ * `position` numbers the messages of a room, from 1. A *gateway* is a server between clients and the replicas of a
+ * shard. "Thesis" is Ongaro's dissertation on Raft (2014).
  */
 import {
   byteString,

@@ -1,4 +1,4 @@
-/** Decoders see bytes as Latin-1 text, one character for each byte. */
+/** A decoder describes one protocol's messages in TCP segments. It sees bytes as Latin-1 text, one character each. */
 
 export interface Decoded {
   /** Empty for a message that traces leave out. */

@@ -41,7 +41,7 @@ export const decodeMqtt: Decoder = (bytes) => {
   return details === undefined ? undefined : { text: details === '' ? `${name}` : `${name} ${details}`, length };
 };
 
-/** Seven bits in each byte, the lowest first. */
+/** Seven bits in each byte, the lowest first. Returns the start of the body, and the length of the whole packet. */
 function readRemainingLength(bytes: string): { readonly start: number; readonly length: number } {
   let size = 0;
   for (let at = 1; ; at++) {

@@ -38,7 +38,7 @@ const messages: Readonly<Record<string, (body: string) => string>> = {
   X: () => 'Terminate',
   Z: () => 'ReadyForQuery',
 };
-/** Acknowledgements and column descriptions, which the summary leaves out. */
+/** Acknowledgements and column descriptions, which traces leave out. */
 const omittedTypes = /^[123GHIKTWcnst]/;
 
 export const decodePostgres: Decoder = (bytes) => {

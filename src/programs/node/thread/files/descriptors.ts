@@ -14,7 +14,7 @@ const firstDescriptor = 17;
 const maxDescriptors = 65_536;
 
 /** A file of the user's project (the source tree) that the run has not changed. It is read without a system call. */
-interface LocalFile {
+interface SourceFile {
   readonly node: SourceNode;
   position: number;
   bytes?: Uint8Array | undefined;
@@ -22,15 +22,15 @@ interface LocalFile {
 
 /** By descriptor: the id of the open file in the simulated machine's kernel. */
 const machineFiles = new Map<number, number>();
-const sourceFiles = new Map<number, LocalFile>();
+const sourceFiles = new Map<number, SourceFile>();
 /** The devices that belong to the process, by their names in /dev. */
 const devices = new Map(['stdin', 'stdout', 'stderr'].entries());
 
 const tables = [machineFiles, sourceFiles, devices];
 
 /**
- * Makes a system call that may change paths. First reopens each `LocalFile` on the machine, so that its descriptor sees
- * the change.
+ * Makes a system call that may change paths. First reopens each `SourceFile` on the machine, so that its descriptor
+ * sees the change.
  */
 export function* mutatingCall<Value>(call: () => Answer<Value>): FsCoroutine<Value | Failure> {
   for (const fd of sourceFiles.keys()) machineFile(fd);

@@ -6,7 +6,7 @@ import { system } from '../system.ts';
 import { mutatingCall } from './descriptors.ts';
 import { direntTypes, type Encoding, encodePath } from './formats.ts';
 import { absolute, applyUmask, entriesOf, kindOf, statusOf } from './paths.ts';
-import { asBindingFunction, decodePath, type FsCoroutine, orThrow, type Path, withoutDisk } from './work.ts';
+import { asBindingFunction, decodePath, type FsCoroutine, orThrow, type Path, withoutDiskWait } from './work.ts';
 
 const suffixCharacters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
 
@@ -95,22 +95,22 @@ export const directoryOperations = {
   symlink: (from: Path, to: Path) => addName('symlink', from, to),
   rename: (from: Path, to: Path) => addName('rename', from, to),
   readdir: (path: Path, encoding: Encoding, hasTypes: boolean) =>
-    withoutDisk(() => listing(scandir(path), encoding, hasTypes)),
+    withoutDiskWait(() => listing(scandir(path), encoding, hasTypes)),
   readdirRecursive: (path: Path, encoding: Encoding, hasTypes: boolean) =>
-    withoutDisk(() => recursiveListing(decodePath(path), encoding, hasTypes)),
+    withoutDiskWait(() => recursiveListing(decodePath(path), encoding, hasTypes)),
 };
 
 /** The handle lists the directory as it was when it was opened, which readdir(3) allows. */
 export function opendir(path: Path): FsCoroutine<object> {
-  return withoutDisk(() => {
+  return withoutDiskWait(() => {
     const left = [...orThrow(entriesOf(path), 'opendir', path)];
     const take = (encoding: Encoding, count: number) =>
       left.splice(0, count).flatMap(({ name, kind }) => [encodePath(name, encoding), direntTypes[kind]]);
     return {
       read: asBindingFunction('readdir', (encoding, count) =>
-        withoutDisk(() => (left.length > 0 ? take(encoding, count) : null)),
+        withoutDiskWait(() => (left.length > 0 ? take(encoding, count) : null)),
       ),
-      close: asBindingFunction('closedir', () => withoutDisk(() => undefined)),
+      close: asBindingFunction('closedir', () => withoutDiskWait(() => undefined)),
     };
   });
 }

@@ -1,7 +1,7 @@
 /** The native handle of a `FileHandle`. Garbage collection is nondeterministic, so it never closes the file. */
 import { binding, type Internal } from '../system.ts';
 import { close, read } from './descriptors.ts';
-import { runAsPromise, runInPool, withoutDisk } from './work.ts';
+import { runAsPromise, runInPool, withoutDiskWait } from './work.ts';
 
 const chunkBytes = 65_536;
 
@@ -37,7 +37,7 @@ export class FileHandle {
   close(): Promise<unknown> {
     return runAsPromise(
       'close',
-      withoutDisk(() => this.closeSync()),
+      withoutDiskWait(() => this.closeSync()),
     );
   }
 
@@ -58,7 +58,7 @@ export class FileHandle {
     this.readStop();
     runInPool(
       'close',
-      withoutDisk(() => undefined),
+      withoutDiskWait(() => undefined),
       () => request.oncomplete(0),
     );
     return 0;

@@ -11,7 +11,7 @@ import { installNativeReaders } from './native-readers.ts';
 import { installWorkingDirectory } from './paths.ts';
 import { copyFile, readFile, readWriteOperations, writeFile } from './transfers.ts';
 import { installWatchers } from './watchers.ts';
-import { asBindingFunction, installDiskCompletions, type Operation, withoutDisk } from './work.ts';
+import { asBindingFunction, installDiskCompletions, type Operation, withoutDiskWait } from './work.ts';
 
 type Operations = Readonly<Record<string, Operation>>;
 
@@ -35,7 +35,7 @@ const byPath: Operations = {
 const byDescriptor: Operations = {
   ...metadataByDescriptor,
   ...readWriteOperations,
-  close: (fd) => withoutDisk(() => close(fd)),
+  close: (fd) => withoutDiskWait(() => close(fd)),
 };
 
 const { FSReqCallback, StatWatcher } = binding('fs');

@@ -9,13 +9,13 @@ import { system } from '../system.ts';
 import { fstat, machineFile, mutatingCall } from './descriptors.ts';
 import { type Encoding, encodePath, statFields, statfsFields, toStatArray, validMode } from './formats.ts';
 import { absolute, kindOf, realpathOf, statusOf } from './paths.ts';
-import { errorNumberOf, type FsCoroutine, orThrow, type Path, withoutDisk } from './work.ts';
+import { errorNumberOf, type FsCoroutine, orThrow, type Path, withoutDiskWait } from './work.ts';
 
 const X_OK = 1;
 
 function stat(syscall: 'stat' | 'lstat') {
   return (path: Path, isBigint: boolean, _request: unknown, throwsIfMissing?: boolean) =>
-    withoutDisk(() => {
+    withoutDiskWait(() => {
       const status = statusOf(path, syscall === 'stat');
       const isMissing =
         isFailure(status) && (status.errno === 'ENOENT' || (status.errno === 'ENOTDIR' && syscall === 'stat'));
@@ -26,7 +26,7 @@ function stat(syscall: 'stat' | 'lstat') {
 
 /** 1 for a directory, 0 for another file, or an error number. Some versions of Node pass a receiver first. */
 function internalModuleStat(...args: Path[]): FsCoroutine<number> {
-  return withoutDisk(() => {
+  return withoutDiskWait(() => {
     const status = statusOf(args.at(-1)!, true);
     return isFailure(status) ? errorNumberOf(status) : Number(status.kind === 'directory');
   });
@@ -35,7 +35,7 @@ function internalModuleStat(...args: Path[]): FsCoroutine<number> {
 /** Root has all permissions, except that executing needs at least one execute bit. */
 function access(path: Path, wanted: unknown): FsCoroutine {
   const executes = validMode(wanted) & X_OK;
-  return withoutDisk(() => {
+  return withoutDiskWait(() => {
     const { kind, mode } = orThrow(statusOf(path, true), 'access', path);
     if (executes && kind !== 'directory' && !(mode & 0o111)) orThrow({ errno: 'EACCES' }, 'access', path);
   });
@@ -65,17 +65,17 @@ export function readlink(path: Path): string {
 
 export const metadataByPath = {
   access,
-  existsSync: (path: Path) => withoutDisk(() => kindOf(path, true) !== undefined),
+  existsSync: (path: Path) => withoutDiskWait(() => kindOf(path, true) !== undefined),
   internalModuleStat,
   stat: stat('stat'),
   lstat: stat('lstat'),
   statfs: (path: Path, isBigint: boolean) =>
-    withoutDisk(() =>
+    withoutDiskWait(() =>
       toStatArray(statfsFields(orThrow(system.files.statfs(absolute(path)), 'statfs', path)), isBigint),
     ),
-  readlink: (path: Path, encoding: Encoding) => withoutDisk(() => encodePath(readlink(path), encoding)),
+  readlink: (path: Path, encoding: Encoding) => withoutDiskWait(() => encodePath(readlink(path), encoding)),
   realpath: (path: Path, encoding: Encoding) =>
-    withoutDisk(() => encodePath(orThrow(realpathOf(path), 'realpath', path), encoding)),
+    withoutDiskWait(() => encodePath(orThrow(realpathOf(path), 'realpath', path), encoding)),
   chmod: chmod('chmod'),
   chown: chown('chown'),
   lchown: chown('lchown'),
@@ -84,7 +84,7 @@ export const metadataByPath = {
 };
 
 export const metadataByDescriptor = {
-  fstat: (fd: number, isBigint: boolean) => withoutDisk(() => toStatArray(statFields(fstat(fd)), isBigint)),
+  fstat: (fd: number, isBigint: boolean) => withoutDiskWait(() => toStatArray(statFields(fstat(fd)), isBigint)),
   fchmod: chmod('fchmod'),
   fchown: chown('fchown'),
   futimes: utimes('futime'),

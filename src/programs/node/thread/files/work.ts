@@ -66,7 +66,7 @@ export function* awaitDisk<Value>(answer: Answer<Value>): FsCoroutine<Value | Fa
 
 /** A coroutine that never waits for the disk. */
 // biome-ignore lint/correctness/useYield: The generator only defers the computation.
-export function* withoutDisk<Value>(compute: () => Value): FsCoroutine<Value> {
+export function* withoutDiskWait<Value>(compute: () => Value): FsCoroutine<Value> {
   return compute();
 }
 

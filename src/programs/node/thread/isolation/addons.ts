@@ -30,6 +30,7 @@ export function installAddons(): void {
 function checkAddon(name: string): void {
   // Binaries often come in a package for each platform, such as `@scope/name-linux-x64`.
   const base = name.replace(/-(?:linux|darwin|win32).*/, '');
+  // `image` describes this process. Its `addons` are those that the scenario allows.
   const isListed = [...pureAddons, ...image.addons].some((each) => [name, base, base.split('/')[1]].includes(each));
   const doesIo = ioAddons.test(name);
   if (isListed && !doesIo) return;

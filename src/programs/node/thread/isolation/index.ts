@@ -1,4 +1,7 @@
-/** Each remaining source of nondeterminism is made constant, seeded, refused, or reported in a warning. */
+/**
+ * Each source of nondeterminism outside the simulated files, network and clocks is made constant, seeded, refused, or
+ * reported in a warning.
+ */
 
 import { primordials, resetBuiltin } from '../builtins.ts';
 import { replaceDate } from '../clocks.ts';

@@ -1,6 +1,6 @@
 /**
  * Fixes the time zone to UTC and the locale to `en-US`. ICU shares both among all threads, including tutti's own, so
- * the defaults are replaced in JavaScript.
+ * the defaults are replaced in JavaScript. `Internal` is an alias of `any`.
  */
 import { type Internal, replace } from '../system.ts';
 

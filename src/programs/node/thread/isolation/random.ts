@@ -17,8 +17,8 @@ import { warnOnUse } from './warnings.ts';
 
 /** PractRand's sfc32. With its 128 bits of state, the sequences of two processes do not overlap. */
 function generator(stream: number): () => number {
-  const { seed: processSeed } = image;
-  let [a, b, c, counter] = [stream, processSeed | 0, (processSeed / 2 ** 32) | 0, 1];
+  // `image` holds the settings that the process was started with.
+  let [a, b, c, counter] = [stream, image.seed | 0, (image.seed / 2 ** 32) | 0, 1];
   const next = () => {
     const result = (a + b + counter) | 0;
     counter = (counter + 1) | 0;

@@ -17,7 +17,10 @@ function isInstalled(path: string): boolean {
   return listChangedPaths().every((changed) => !changed.includes('/node_modules') && !path.startsWith(`${changed}/`));
 }
 
-/** `compute` must depend only on installed packages. The result holds while the real file at `path` is unchanged. */
+/**
+ * `lookup` names what is computed for `path`, such as its text or the resolution of an import. `compute` must depend
+ * only on installed packages. The result holds while the real file at `path` is unchanged.
+ */
 export function memoize<Value>(path: string, lookup: string, compute: () => Value): Value {
   if (!isInstalled(path)) return compute();
   cache ??= system.modules.loadLookups();

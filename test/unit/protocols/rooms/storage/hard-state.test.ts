@@ -32,17 +32,17 @@ it('a durable vote survives a crash, and a power loss during the next write', ()
   ballot.set({ term: 8, vote: 0 });
   writeButNotSync();
   world.crash();
-  expect(found().vote.term).toBe(8);
+  expect(found().state.term).toBe(8);
   recovered();
   writeButNotSync();
   world.losePower();
-  expect(found().vote).toEqual({ term: 7, vote: 2 });
+  expect(found().state).toEqual({ term: 7, vote: 2 });
 });
 
 it('asserts that the term never decreases, and one vote per term', () => {
   const { port: disk } = new FakeDiskContext(new Map(), sectorBytes, {});
   const options = { disk, rules: correctRules, onFailure() {}, isStopped: () => false };
-  const hardState = new HardState(options, { vote: { term: 2, vote: 1 }, slot: 0 });
+  const hardState = new HardState(options, { state: { term: 2, vote: 1 }, slot: 0 });
   expect(() => hardState.set({ term: 1, vote: 1 })).toThrow('the term never decreases');
   expect(() => hardState.set({ term: 2, vote: 3 })).toThrow('one vote per term');
 });
