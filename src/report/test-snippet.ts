@@ -25,8 +25,8 @@ export function testSnippet(failure: Failure, { protocolFile }: SnippetOptions):
   const options = [protocol, mutant && `mutant: ${toSource(mutant, 0)}`, 'schedule'].filter(Boolean).join(', ');
   const lines = [
     comment(`${violation.signature}: ${violation.description}`),
-    ...(counterexample?.elements ?? []).map((element) =>
-      comment(`  ${element.description} (without this: ${element.resultWithout})`),
+    ...(counterexample?.elements ?? []).map(({ description, resultWithout }) =>
+      comment(resultWithout === undefined ? `  ${description}` : `  ${description} (without this: ${resultWithout})`),
     ),
     `import { ${hasMessages ? 'makeMessage, ' : ''}type Schedule, simulate } from 'tutti';`,
     `import 'tutti/vitest';`,
