@@ -151,7 +151,8 @@ async function openSide(given: string, options: SideOptions): Promise<Side> {
   if (kind === 'special') throw InputError.of(given, 'this pipe contains no trace', 'only traces can be piped');
   const opened = openFailure(given, options.protocol);
   const { prepared, failure } = opened;
-  // The schedule holds the random choices of the run. With the base `defaults`, it has no seed.
+  // The schedule lists some random choices of the run. Its `base` decides the others: a seed, or `defaults` (no fault,
+  // median latency), as in a shrunk failure.
   const { base } = failure.schedule;
   const description = runTitle({ ...labelsOf(prepared), seed: base === 'defaults' ? undefined : base.seed });
   const run = replayOptionsOf(failure, prepared);

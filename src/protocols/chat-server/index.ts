@@ -39,6 +39,7 @@ export const chatServer: Protocol<Packet> = {
   codec,
   // An operator can give its nodes no commands.
   commands: {},
+  // The optional events that its nodes report to the checker.
   observes: ['connected', 'disconnected', 'applied', 'memberJoined', 'memberLeft', 'readStarted', 'readReturned'],
   layout: (topology) => layout(topology, 'sync'),
   // Lets the checker see which messages are durable.

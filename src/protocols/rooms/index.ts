@@ -167,6 +167,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     // Authorizes packets from clients.
     admits,
     diskReader: (node) => (isReadable(node) ? node.reader() : undefined),
+    // The optional events that its nodes report to the checker.
     observes: [
       'resumed',
       // A client skips messages that the room no longer keeps.
