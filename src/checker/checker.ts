@@ -303,8 +303,8 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
    * Whether the room's next message must be delivered to the client. Also true if the protocol does not report who
    * joins.
    */
-  isNextMessageDue(room: RoomId, client: NodeId): boolean {
-    return this.#history.isNextMessageDue(room, client);
+  mustGetNextMessage(room: RoomId, client: NodeId): boolean {
+    return this.#history.mustGetNextMessage(room, client);
   }
 
   /** Called after a sync or power loss, once the parser of the node's disk (its disk reader) has got the changes. */

@@ -54,12 +54,12 @@ export class FinalRead implements Property {
 
   /** Empty if no read is needed or possible. */
   chooseReaders(stuckNodes: readonly NodeId[]): FinalReadPlan['readers'] {
-    const { simulator, checker, membership, guarantees, requests } = this.#context;
+    const { simulator, checker, roomMembers, guarantees, requests } = this.#context;
     const canRead = (node: NodeId) =>
       !stuckNodes.includes(node) && (simulator.node(node).spec.program?.handledRequests.has('read') ?? true);
     const members = finalReads({
-      ...membership,
-      isNextMessageDue: (room, node) => canRead(node) && membership.isNextMessageDue(room, node),
+      ...roomMembers,
+      mustGetNextMessage: (room, node) => canRead(node) && roomMembers.mustGetNextMessage(room, node),
       firstRead: firstReadNumber,
       limit: pageSize,
     });
@@ -71,7 +71,7 @@ export class FinalRead implements Property {
     if (guarantees.to === 'one' || persistence === 'not-claimed' || persistence === 'not-exercised') {
       return requests.performed.some(({ operation }) => operation.kind === 'read') ? members : [];
     }
-    return members.length > 0 ? members : membership.rooms.map(({ name }) => ({ node: spare, room: name }));
+    return members.length > 0 ? members : roomMembers.rooms.map(({ name }) => ({ node: spare, room: name }));
   }
 
   start(readers: FinalReadPlan['readers'], isStuck: boolean): void {

@@ -26,7 +26,7 @@ export interface PostHealContext {
   readonly heal: Scenario['heal'];
   readonly guarantees: Guarantees;
   readonly requests: Requests;
-  readonly membership: PostHealOptions;
+  readonly roomMembers: PostHealOptions;
 }
 
 /** As a `Property`, it is called with the events of the run, such as the outcome of each message. */
@@ -56,9 +56,9 @@ export class SingleProbes implements Probes {
   }
 
   start(): void {
-    const { simulator, membership, requests } = this.#context;
+    const { simulator, roomMembers, requests } = this.#context;
     const probeCounts = new Map<RoomId, number>();
-    for (const { room, node, operation } of probes(membership)) {
+    for (const { room, node, operation } of probes(roomMembers)) {
       const nth = (probeCounts.get(room) ?? 0) + 1;
       probeCounts.set(room, nth);
       this.#pending.set(operation.message.id, room);

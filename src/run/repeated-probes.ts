@@ -61,9 +61,9 @@ export class RepeatedProbes implements Probes {
   }
 
   start(): void {
-    const { simulator, membership, checker, heal } = this.#context;
+    const { simulator, roomMembers, checker, heal } = this.#context;
     const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handledRequests.has('broadcast') ?? true;
-    for (const [room, nodes] of currentMembers(membership)) {
+    for (const [room, nodes] of currentMembers(roomMembers)) {
       // If the run's history (`checker.messages`) contains a fault, a request to join may be lost.
       const members = nodes
         .map((node) => this.#member(node, room))
@@ -159,7 +159,7 @@ export class RepeatedProbes implements Probes {
     return [...this.#rooms].flatMap(([room, all]) => {
       // The fault `budget` excuses a client if more damage than the system claims to survive affects it.
       const members = all.filter(
-        ({ node }) => checker.isNextMessageDue(room, node) && !budget.excuses({ nodes: [node], room }),
+        ({ node }) => checker.mustGetNextMessage(room, node) && !budget.excuses({ nodes: [node], room }),
       );
       const senders = members.filter(({ isSender }) => isSender).slice(0, maxProbersPerRoom);
       const cannotSend = senders.filter(({ isProbeAccepted }) => !isProbeAccepted);

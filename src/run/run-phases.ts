@@ -33,11 +33,11 @@ const diagnosisWaitUs = 30_000_000;
  */
 const minQuietPeriods = 4;
 
-export interface RunPhasesOptions extends Omit<PostHealContext, 'membership' | 'heal' | 'guarantees'> {
+export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers' | 'heal' | 'guarantees'> {
   /** Injects the faults. */
   readonly nemesis: Nemesis;
   readonly operations: readonly TimedOperation[];
-  readonly probing: Omit<PostHealOptions, 'performed' | 'isNextMessageDue'>;
+  readonly probing: Omit<PostHealOptions, 'performed' | 'mustGetNextMessage'>;
   readonly chaosEndUs: number;
   readonly scenario: Pick<Scenario, 'heal' | 'guarantees' | 'limits'>;
   /** For a second run without faults, for comparison: repeats the final read of the first run, and sends no probes. */
@@ -80,12 +80,12 @@ export class RunPhases {
     const options = { ...given, heal, guarantees, limits };
     this.#options = options;
     const { simulator, checker, status, probing, requests } = options;
-    const membership: PostHealOptions = {
+    const roomMembers: PostHealOptions = {
       ...probing,
       performed: requests.performed,
-      isNextMessageDue: (room, client) => checker.isNextMessageDue(room, client),
+      mustGetNextMessage: (room, client) => checker.mustGetNextMessage(room, client),
     };
-    const context = { ...options, membership };
+    const context = { ...options, roomMembers };
     // `checksByPosition`: the checker follows the sequence numbers of each room's messages, and not only their ids.
     const probes = checker.checksByPosition ? new SingleProbes(context) : new RepeatedProbes(context);
     // While probes repeat, they must not extend their own time limit.
@@ -253,7 +253,7 @@ export class RunPhases {
     const { simulator, heal } = this.#options;
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
       if (heal.mode === 'core') this.#crashPartlyCutOff();
-      // The replay: a spare client has booted, and receives the history of its rooms.
+      // For the final read, a spare client may have booted, and receives the history of its rooms.
       if (this.#finalRead.pollCatchUp()) this.#markProgress(simulator.nowUs);
       if (!this.#isPending()) {
         this.#nextPhase();

@@ -157,7 +157,7 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
       return 'nothing was delivered';
     case 'persistence':
       if (name === 'queue')
-        return 'a server restarted, and no job is known to have waited in the queue meanwhile (stop the workers before the restart, and send from another program; `chaos` does that unless the workers are `reliable`)';
+        return 'a server restarted, and no job is known to have waited in the queue meanwhile (stop the workers before the restart, and send from another program; `chaos` does that, unless `reliable: true` exempts the workers from faults)';
       return 'a server restarted, and nothing shows whether messages survived (let clients handle `read`, or write `guarantees: { persisted: false }`)';
     case 'refused':
       return `refused messages: ${found}, at most ${wanted} allowed (workload.refused)`;

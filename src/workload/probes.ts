@@ -40,7 +40,7 @@ export interface PostHealOptions {
    * Whether the client must receive the room's next message. False if its join was lost, or if the client or the room
    * is gone.
    */
-  readonly isNextMessageDue: (room: RoomId, client: NodeId) => boolean;
+  readonly mustGetNextMessage: (room: RoomId, client: NodeId) => boolean;
   /** The run's random choices. Each has an id and a default, and is drawn from a random 32-bit `word`. */
   readonly decisions: Decisions;
 }
@@ -104,13 +104,13 @@ export function currentMembers(options: PostHealOptions): ReadonlyMap<RoomId, re
   return new Map(membership.rooms.map((room) => [room, nodesOf(room)]));
 }
 
-function currentMembership({ rooms, clients, performed, isNextMessageDue }: PostHealOptions): Membership {
+function currentMembership({ rooms, clients, performed, mustGetNextMessage }: PostHealOptions): Membership {
   const requested = new Membership(rooms, clients);
   for (const { node, operation } of performed) requested.apply(node, operation);
   const joined = requested.rooms.map((name): RoomSpec => {
     return {
       name,
-      members: requested.members(name).filter((number) => isNextMessageDue(name, clients[number - 1] as NodeId)),
+      members: requested.members(name).filter((number) => mustGetNextMessage(name, clients[number - 1] as NodeId)),
     };
   });
   return new Membership(joined, clients);

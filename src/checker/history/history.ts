@@ -319,7 +319,7 @@ export class HistoryRecorder implements History, Property {
     return this.#rooms.get(room)?.members.isMember(client, position) ?? false;
   }
 
-  isNextMessageDue(name: RoomId, client: NodeId): boolean {
+  mustGetNextMessage(name: RoomId, client: NodeId): boolean {
     const { members, length, end } = this.room(name);
     if (this.isRetired(client) || end !== undefined) return false;
     return !this.context.observes.has('memberJoined') || members.isDue(client, length + 1);

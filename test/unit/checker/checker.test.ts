@@ -300,7 +300,7 @@ describe('PropertyChecker', () => {
     const history = 'c4 wants join j\n s1 adds c4 by j behind 0\n c3 wants leave l\n c5 wants join k';
     const may = (observes: readonly ObservationName[]) => {
       const checker = checkScript(history, { properties: [], observes });
-      return [1, 3, 4, 5].filter((client) => checker.isNextMessageDue('general', client));
+      return [1, 3, 4, 5].filter((client) => checker.mustGetNextMessage('general', client));
     };
     expect(may(['applied', 'memberJoined', 'memberLeft'])).toEqual([1, 4]);
     expect(may(['applied'])).toEqual([1, 3, 4, 5]);
@@ -313,7 +313,7 @@ describe('PropertyChecker', () => {
       s1 adds c1 by j behind 0 in general~2`;
     const checker = checkScript(history, { properties: [] });
     const silent = checkScript('s1 wants delete\n s1 deletes behind 0', { properties: [], observes: ['roomDeleted'] });
-    expect([checker, silent].map((each) => each.isNextMessageDue('general', 1))).toEqual([false, false]);
-    expect([1, 2].map((client) => checker.isNextMessageDue('general~2', client))).toEqual([true, false]);
+    expect([checker, silent].map((each) => each.mustGetNextMessage('general', 1))).toEqual([false, false]);
+    expect([1, 2].map((client) => checker.mustGetNextMessage('general~2', client))).toEqual([true, false]);
   });
 });

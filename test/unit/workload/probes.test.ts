@@ -13,7 +13,7 @@ function options(rooms: readonly RoomSpec[], performed: readonly TimedOperation[
     rooms,
     clients,
     performed,
-    isNextMessageDue: () => true,
+    mustGetNextMessage: () => true,
     decisions: new Decisions(scheduleOfSeed(seed), { nameOf: String }),
   };
 }
@@ -47,15 +47,15 @@ describe('probes', () => {
       { atUs: 2, node: 101, operation: { kind: 'join', room: 'general~3', request: 'c2-join-2' } },
       { atUs: 3, node: 101, operation: { kind: 'leave', room: 'general~3', request: 'c2-leave-3' } },
     ];
-    const isNextMessageDue = (room: string) => room !== 'general';
-    const later = { ...options([general, crowd], asked), isNextMessageDue };
+    const mustGetNextMessage = (room: string) => room !== 'general';
+    const later = { ...options([general, crowd], asked), mustGetNextMessage };
     expect(probes(later).map(({ operation }) => operation.message.id)[1]).toBe('probe-general~2-c2');
     expect(finalReads({ ...later, firstRead: 1, limit: 1 }).map(({ room }) => room)).toEqual(['crowd', 'general~2']);
   });
 
   it('do not come from clients whose join has not taken effect', () => {
-    const isNextMessageDue = (room: string, client: number) => room === 'crowd' && client === 107;
-    const all = probes({ ...options([crowd, general]), isNextMessageDue });
+    const mustGetNextMessage = (room: string, client: number) => room === 'crowd' && client === 107;
+    const all = probes({ ...options([crowd, general]), mustGetNextMessage });
     expect(all.map(({ room, node }) => [room, node])).toEqual([['crowd', 107]]);
   });
 
@@ -74,8 +74,8 @@ describe('read-backs', () => {
   });
 
   it('come from a client to which the next message is due', () => {
-    const isNextMessageDue = (_room: string, client: number) => client === 102;
-    const all = finalReads({ ...options([crowd, general]), isNextMessageDue, firstRead: 7, limit: 100 });
+    const mustGetNextMessage = (_room: string, client: number) => client === 102;
+    const all = finalReads({ ...options([crowd, general]), mustGetNextMessage, firstRead: 7, limit: 100 });
     expect(all.map(({ node }) => node)).toEqual([102, 102]);
   });
 
