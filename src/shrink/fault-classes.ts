@@ -1,6 +1,7 @@
 /**
- * The first pass for programs finds out which classes of faults (such as `power-loss`) a failure needs. An *element* is
- * one fault, operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them.
+ * In an exploration of programs, the first pass finds out which classes of faults (such as `power-loss`) a failure needs.
+ * An *element* is one fault, operation or *decision* (the value of a random choice) of the failing run, and the
+ * *schedule* lists them.
  */
 import { classOfFault } from '../chaos/index.ts';
 import { ruleLabels } from '../faults/index.ts';

@@ -126,8 +126,10 @@ function shrinkWith(
   const onImprovement = (smaller: FailingCandidate) =>
     progress?.({ elements: listedElements(smaller).length, events: smaller.result.events, runs: trials.runs });
   const coarse = new Shrinker(healedAtViolation(original, trials), trials, onImprovement);
-  if (prepared.scenario.programs) dropFaultClasses(coarse);
-  if (isBrief) return toFailure(reduceBriefly(coarse.failing, trials, onImprovement), trials, failure, original);
+  if (isBrief) {
+    dropFaultClasses(coarse);
+    return toFailure(reduceBriefly(coarse.failing, trials, onImprovement), trials, failure, original);
+  }
   reduceCoarsely(coarse);
   const start = coarse.failing;
   const reduceFully = (failing: FailingCandidate, maxRuns: number, shareOfEvents: number): Reduction => {
