@@ -8,7 +8,7 @@ import {
   withPowerLossAt,
 } from '../failures/sync-points.ts';
 import { type PreparedScenario, scenarioForSchedule } from '../loader/prepare.ts';
-import { scheduleOfSeed } from '../random/index.ts';
+import { scheduleOfSeed, seedLabelOf } from '../random/index.ts';
 import type { BatchUnit } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
@@ -41,10 +41,9 @@ export interface PlannedRun {
 export function planRuns({ regressions, scenarios }: Plan, options: RunSelection): readonly ScenarioRuns[] {
   return [
     ...regressions.map((regression) => {
-      const { base } = regression.failureFile.failure.schedule;
+      const seed = seedLabelOf(regression.failureFile.failure.schedule);
       const { name, prepared } = regression;
-      // A failure that lists its random choices (the schedule) may have no seed. Its run is labelled `defaults`.
-      return { name, prepared, runs: [{ seed: base === 'defaults' ? base : base.seed }], regression };
+      return { name, prepared, runs: [{ seed }], regression };
     }),
     ...scenarios.map(({ prepared }) => {
       const { scenario } = prepared;

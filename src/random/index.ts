@@ -10,5 +10,7 @@ export {
   type ScheduledFault,
   type ScheduledOperation,
   scheduleOfSeed,
+  seedLabelOf,
+  seedOf,
   type TimedOperation,
 } from './schedule.ts';

@@ -57,3 +57,13 @@ export interface Schedule {
 export function scheduleOfSeed(seed: string): Schedule {
   return { base: { seed }, overrides: [] };
 }
+
+/** Undefined if the random choices that the schedule does not list take their defaults, as in a shrunk failure. */
+export function seedOf({ base }: Pick<Schedule, 'base'>): string | undefined {
+  return base === 'defaults' ? undefined : base.seed;
+}
+
+/** The seed as reports and traces name it. */
+export function seedLabelOf(schedule: Pick<Schedule, 'base'>): string {
+  return seedOf(schedule) ?? 'defaults';
+}

@@ -8,7 +8,7 @@
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Violation } from '../contract/index.ts';
-import type { RecordedDecision } from '../random/index.ts';
+import { type RecordedDecision, seedLabelOf, seedOf } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
 import { decisiveMomentOf } from './decisive-moment.ts';
@@ -97,7 +97,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     protocol: options.protocol.name,
     // The name of a deliberate bug in the protocol.
     mutant: mutant ?? null,
-    seed: schedule.base === 'defaults' ? 'defaults' : schedule.base.seed,
+    seed: seedLabelOf(schedule),
     ...decided,
     guarantees: scenario.guarantees,
     deliveryDeadlineUs: deadline.checkedUs,
@@ -209,7 +209,7 @@ export function causesOf(
     entries,
     damage,
     // A replayed list of faults is shown in full.
-    showsAllFaults: options.schedule.base === 'defaults' || options.schedule.faults !== undefined,
+    showsAllFaults: seedOf(options.schedule) === undefined || options.schedule.faults !== undefined,
     isQueue: options.scenario.guarantees.to === 'one',
     nameOf: (id) => nodes[id]?.name ?? 'the environment',
     isClient: (id) => nodes[id]?.spec.role === 'client',

@@ -89,6 +89,7 @@ export async function exploreScenarios(
 ): Promise<ExitCode> {
   const given = orDefaultScenarios(files);
   if (request.exhaustive === true) return exploreExhaustively(given, request, terminal);
+  // `--deviations` bounds the faults and reorderings in one run of an exhaustive search.
   requireMode(request, 'exhaustive', ['deviations', 'keepGoing']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);

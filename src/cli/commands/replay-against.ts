@@ -7,7 +7,7 @@ import { type Difference, differenceOf, LineComparison } from '../../failures/di
 import { replayOptionsOf } from '../../failures/replay.ts';
 import { kindOf } from '../../files/read.ts';
 import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
-import { scheduleOfSeed } from '../../random/index.ts';
+import { scheduleOfSeed, seedOf } from '../../random/index.ts';
 import { differenceText, runTitle, traceLine } from '../../report/index.ts';
 import { execute } from '../../run/execution.ts';
 import { describeEvent, nodeNamesOf, type RunOptions } from '../../run/index.ts';
@@ -151,10 +151,7 @@ async function openSide(given: string, options: SideOptions): Promise<Side> {
   if (kind === 'special') throw InputError.of(given, 'this pipe contains no trace', 'only traces can be piped');
   const opened = openFailure(given, options.protocol);
   const { prepared, failure } = opened;
-  // The schedule lists some random choices of the run. Its `base` decides the others: a seed, or `defaults` (no fault,
-  // median latency), as in a shrunk failure.
-  const { base } = failure.schedule;
-  const description = runTitle({ ...labelsOf(prepared), seed: base === 'defaults' ? undefined : base.seed });
+  const description = runTitle({ ...labelsOf(prepared), seed: seedOf(failure.schedule) });
   const run = replayOptionsOf(failure, prepared);
   return {
     kind: 'failure',

@@ -1,5 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
+import { seedLabelOf, seedOf } from '../../random/index.ts';
 import { commandLine, isFixed, listingLines, replayText, testSnippet } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
@@ -132,7 +133,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
 function replayWithTrace({ failure, prepared }: PreparedFailure, path: string | undefined): Replay {
   if (path === undefined) return replay(failure, prepared);
   const { scenario, protocol, mutant, schedule } = replayOptionsOf(failure, prepared);
-  const seed = schedule.base === 'defaults' ? 'defaults' : schedule.base.seed;
+  const seed = seedLabelOf(schedule);
   const trace = openTrace(path);
   try {
     const replayed = replay(failure, prepared, trace.begin({ scenario, protocol, schedule, mutant, seed }));
@@ -210,7 +211,7 @@ function replayJson(
     scenario,
     protocol,
     mutant,
-    seed: schedule.base === 'defaults' ? null : schedule.base.seed,
+    seed: seedOf(schedule) ?? null,
     recorded: { ...violation, digest: failure.digest ?? null, tool: failure.tool },
     replayed: { verdict, violation: found ?? null, digest, events },
     divergence: divergence ?? null,
