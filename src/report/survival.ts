@@ -94,6 +94,7 @@ export function passingAdvice({ subject, rows, passing }: Survival): { sentence:
   };
 }
 
+/** In the syntax of a scenario file. `to` says who must get a message: all members, the connected ones, or any one. */
 function guaranteesLine({ delivery, order, to, persisted }: Guarantees): string {
   return `guarantees: { delivery: ${delivery}, order: ${order}, to: ${to}, persisted: ${persisted} }`;
 }

@@ -179,7 +179,7 @@ function topologyPlanOf(shrinker: Shrinker): TopologyPlan {
   return shrinker.failing.prepared.scenario.topology;
 }
 
-/** Clients and rooms that occur in operations or the violation. A recreated room (`general~2`) counts by its name. */
+/** The clients and rooms of the operations, and the violation's room. A recreated `general~2` counts as `general`. */
 function usedBy({ failing: { schedule, result } }: Shrinker) {
   const clients = new Set<number>();
   const rooms = new Set<string>();

@@ -131,7 +131,8 @@ export class Trials implements TrialRunner {
     if (this.#verdicts.has(name) || this.#verdicts.has(`${name} ${maxEvents}`)) return undefined;
     const { prepared } = candidate;
     // Recording decisions doubles the time of a protocol's run, and most candidates do not fail. So only failing ones
-    // run again. Programs, and runs with a shortened time limit for handlers (`handlerMs`), record at once.
+    // run again. Slow runs record at once: those of programs, and those of a protocol with an endless loop, which wait
+    // for a limit of real time (`handlerMs`).
     const recordDecisions = prepared.handlerMs !== undefined || prepared.scenario.programs !== undefined;
     const options = { maxEvents: Math.min(maxEvents, this.#eventLimit), healWithinUs: this.#healWithinUs };
     const tried = this.#run(candidate, { ...options, recordDecisions });
