@@ -50,16 +50,16 @@ export {
 } from './random/index.ts';
 export type { Colors } from './report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from './report/index.ts';
-export type { Batch, BatchProblem, BatchUnit } from './run/batch.ts';
+export type { Batch, BatchProblem, SeedOrSync } from './run/batch.ts';
 export type {
-  DecisiveMoment,
-  PathStep,
+  CopiesBeforeLoss,
   Percentiles,
   ReplicaCopy,
   RunResult,
   RunViolation,
   Stuck,
   StuckCause,
+  TimelineStep,
   UnmetExpectation,
   Verdict,
 } from './run/result.ts';

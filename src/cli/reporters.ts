@@ -150,7 +150,7 @@ function explorationPage(
   ];
   // Failures that only repeat an earlier one are drawn last.
   const runs = [...failures]
-    .sort((a, b) => Number(a.isRepeat) - Number(b.isRepeat))
+    .sort((a, b) => Number(a.isSameAsEarlier) - Number(b.isSameAsEarlier))
     .flatMap(({ file: saved, description }) => {
       if (saved === undefined) {
         notes.push(`Not drawn, because it has no failure file: ${description}`);

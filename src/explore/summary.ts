@@ -34,7 +34,7 @@ export interface FoundFailure {
   /** Its cell in the survival table (class of faults, kind of finding). Undefined if the subject has no table. */
   readonly cell: Cell | undefined;
   /** An earlier failure has the same signature, and needs the same kinds of faults, or none. */
-  readonly isRepeat: boolean;
+  readonly isSameAsEarlier: boolean;
   readonly description: string;
   /** Has a timeline if the failure was recorded. */
   readonly report: FailureReport;
@@ -87,7 +87,7 @@ export function caughtFileName(
   return failureFileName(failure, protocol, { inputHash, seed });
 }
 
-type UnmarkedFailure = Omit<FoundFailure, 'isRepeat'>;
+type UnmarkedFailure = Omit<FoundFailure, 'isSameAsEarlier'>;
 
 /** A failure that needs no fault, or only a mild one, shows up in many rows of a table. */
 function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailure[] {
@@ -100,7 +100,7 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
     const isShrunk = keys[index] !== undefined;
     return {
       ...failure,
-      isRepeat: isShrunk ? keys.indexOf(keys[index]) < index : alsoFailsWithoutFaults(failure.cell, cells),
+      isSameAsEarlier: isShrunk ? keys.indexOf(keys[index]) < index : alsoFailsWithoutFaults(failure.cell, cells),
     };
   });
 }

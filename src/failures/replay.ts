@@ -11,7 +11,7 @@ import { type PreparedScenario, runOptionsOf, withKindReportedFirst } from '../l
 import { type Decisions, patternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
-import { causesOf, type PathStep, type RunResult, runWithDetails, signatureOf } from '../run/index.ts';
+import { causesOf, type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import {
   compressCheckpoints,
@@ -54,7 +54,7 @@ export interface ReplayDivergence {
   /** Whether the recorded run ended before `by`. */
   readonly hadEnded: boolean;
   /** The steps of the new run in event `by`, if `by` is `after + 1`. Empty if the run has ended. */
-  readonly steps: readonly PathStep[];
+  readonly steps: readonly TimelineStep[];
 }
 
 /** If the run has several kinds of findings, the recorded kind comes first. */
@@ -173,7 +173,7 @@ function stepsAt(
   options: RunOptions,
   { after, by }: DivergenceRange,
   violatingEvent: number | undefined,
-): readonly PathStep[] {
+): readonly TimelineStep[] {
   if (by - after > 1) return [];
   const entries: TraceEntry[] = [];
   const record = (entry: TraceEntry) => {

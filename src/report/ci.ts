@@ -218,7 +218,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
     const { file, name } = subject;
     const of = { file, scenario: name, protocol: protocolLabel(subject) };
     // A repeat violates the same rule as an earlier failure, and needs no other kinds of faults.
-    const own = failures.filter((failure) => failure.subject === subject && !failure.isRepeat);
+    const own = failures.filter((failure) => failure.subject === subject && !failure.isSameAsEarlier);
     for (const { report, description, seeds, file: failureFile } of own) {
       const replayLines = failureFile === undefined ? [] : [replayLine(pathInFolder(out, failureFile.name))];
       const [_headline, ...timeline] = violationLines(report, noColors);

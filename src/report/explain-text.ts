@@ -1,11 +1,11 @@
 /**
  * Explanations of failures, and differences between runs, as text. An *element* is one fault, client operation or
  * random value that a failure needs. The *contrast* compares the failing run with one that passes (holds) without one
- * element. The `counterexample` of a shrunk failure lists its elements. A `PathStep` is one event, in words.
+ * element. The `counterexample` of a shrunk failure lists its elements. A `TimelineStep` is one event, in words.
  */
 import type { Contrast, Explanation } from '../explore/explain/index.ts';
 import type { Difference, EventText } from '../failures/difference.ts';
-import type { PathStep } from '../run/index.ts';
+import type { TimelineStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
@@ -93,7 +93,7 @@ function contrastLines(contrast: Contrast | undefined, { failure }: Explanation,
 }
 
 /** One cell of the comparison. A long text is shortened so that its difference from the other column stays visible. */
-function sideCell(step: PathStep | undefined, others: readonly string[], colors: Colors): string {
+function sideCell(step: TimelineStep | undefined, others: readonly string[], colors: Colors): string {
   if (step === undefined) return ' '.repeat(sideWidth);
   const width = sideWidth - 2;
   const text = excerpt(step.text, others, width).padEnd(width);

@@ -37,7 +37,7 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
     const detail = subject.isRegression ? 'line' : 'headline';
     return batchText(batch, { colors: options.colors, widths, detail, rerun });
   });
-  const shown = failures.filter(({ isRepeat }) => !isRepeat);
+  const shown = failures.filter(({ isSameAsEarlier }) => !isSameAsEarlier);
   for (const [nth, failure] of shown.entries()) {
     const isVariant = shown[nth - 1]?.seeds === failure.seeds;
     lines.push('', ...failureLines(failure, isVariant, options));

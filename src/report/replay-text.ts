@@ -5,7 +5,7 @@
  * violation. A `counterexample` is the remainder of a failure after shrinking.
  */
 import type { Replay } from '../failures/replay.ts';
-import type { PathStep } from '../run/index.ts';
+import type { TimelineStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
@@ -23,7 +23,7 @@ export interface ReplayTextOptions {
   /** Name and version of this tutti. */
   readonly tool: string;
   /** Events that are printed instead of those that led to the violation. */
-  readonly listing?: readonly PathStep[] | undefined;
+  readonly listing?: readonly TimelineStep[] | undefined;
 }
 
 /** Without a final line end. */
@@ -52,7 +52,7 @@ export function replayText(
 }
 
 /** Steps with times and events in columns. */
-export function listingLines(listed: readonly PathStep[], colors: Colors): string[] {
+export function listingLines(listed: readonly TimelineStep[], colors: Colors): string[] {
   const rows = listed.map(({ atUs, event }) => [formatTimestamp(atUs), formatCount(event)]);
   const widths = columnWidths(rows);
   return listed.map(({ text, mark }, index) => {

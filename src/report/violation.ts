@@ -5,7 +5,7 @@
  */
 
 import type { Failure, NodeCounts } from '../failures/failure.ts';
-import type { DecisiveMoment, FailureReport } from '../run/index.ts';
+import type { CopiesBeforeLoss, FailureReport } from '../run/index.ts';
 import { countsLine, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
 import { section } from './sections.ts';
@@ -149,13 +149,13 @@ function otherViolationLines(others: FailureReport['violations'], colors: Colors
   return ['', ...section('also', lines, colors.strong)];
 }
 
-type ReplicaState = DecisiveMoment['replicas'][number];
+type ReplicaState = CopiesBeforeLoss['replicas'][number];
 
 /** Longer lists are shortened. */
 const maxNames = 5;
 
 /** Lists the nodes that had a copy of the message when it was lost: one to three lines. */
-export function describeMoment({ atUs, messageId, faults, affectedNodes, replicas }: DecisiveMoment): string[] {
+export function describeMoment({ atUs, messageId, faults, affectedNodes, replicas }: CopiesBeforeLoss): string[] {
   const when = faults.length === 0 ? 'at the violation' : `when ${joinWords(faults)}`;
   const onDisk = replicas.filter((replica) => replica.onDisk);
   const others = replicas.filter((replica) => !replica.onDisk);

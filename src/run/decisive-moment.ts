@@ -7,7 +7,7 @@ import type { DiskReader, Message, MessageId, NodeId, RoomId, Violation } from '
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent, type NameOf } from './describe.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
-import type { DecisiveMoment, ReplicaCopy } from './result.ts';
+import type { CopiesBeforeLoss, ReplicaCopy } from './result.ts';
 import { mentions } from './timeline/mentions.ts';
 
 /** The message that a violation is about. */
@@ -42,7 +42,7 @@ export function decisiveMomentOf(
   violation: Violation,
   entries: readonly TraceEntry[],
   nodes: Simulator['nodes'],
-): DecisiveMoment | null {
+): CopiesBeforeLoss | null {
   const message = messageOfViolation(violation, entries);
   if (message === undefined) return null;
   const replicas = nodes.flatMap((node) => (node?.spec.role === 'replica' ? [node] : []));

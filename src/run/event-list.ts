@@ -3,7 +3,7 @@ import type { NodeId } from '../contract/index.ts';
 import { eventKinds, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent, type NameOf } from './describe.ts';
 import { execute, type RunOptions } from './execution.ts';
-import type { PathStep } from './result.ts';
+import type { TimelineStep } from './result.ts';
 import { isFault, sidesOf } from './timeline/fault-lines.ts';
 import { mentions } from './timeline/mentions.ts';
 
@@ -11,7 +11,7 @@ import { mentions } from './timeline/mentions.ts';
 const maxEntries = 2_000_000;
 
 /** One line of the list. `violating` is the number of the violating event. */
-export function stepOf(entry: TraceEntry, nameOf: NameOf, violating: number | undefined): PathStep {
+export function stepOf(entry: TraceEntry, nameOf: NameOf, violating: number | undefined): TimelineStep {
   const { atUs, event } = entry;
   // A fault can itself be the violating event.
   const isViolation = event === violating && (isEvent(entry) || !isFault(entry));
@@ -36,7 +36,7 @@ export interface EventFilter {
 }
 
 export interface EventList {
-  readonly steps: readonly PathStep[];
+  readonly steps: readonly TimelineStep[];
   /** In order of their ids. */
   readonly nodes: readonly string[];
   /** Whether the run was so long that its beginning is missing. */

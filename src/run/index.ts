@@ -5,9 +5,9 @@
 export {
   type Batch,
   type BatchProblem,
-  type BatchUnit,
   evaluateBatch,
   isFailure,
+  type SeedOrSync,
   violatedPropertiesOf,
 } from './batch.ts';
 export { topologyOf } from './config.ts';
@@ -17,13 +17,13 @@ export { layOut, ScheduleError, SetupError } from './layout.ts';
 export { materialize, materializeExecution } from './materialize.ts';
 export { knownNamesOf, nodeNamesOf } from './names.ts';
 export {
-  type DecisiveMoment,
+  type CopiesBeforeLoss,
   type FailureReport,
   failureReportOf,
-  type PathStep,
   type Percentiles,
   type RunResult,
   signatureOf,
+  type TimelineStep,
   type UnmetExpectation,
   type Verdict,
   withViolationKindFirst,

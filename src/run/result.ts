@@ -40,7 +40,7 @@ export interface UnmetExpectation {
 }
 
 /** One event that led to a violation: a line of its timeline (`path`). */
-export interface PathStep {
+export interface TimelineStep {
   readonly atUs: number;
   readonly event: number;
   readonly text: string;
@@ -64,7 +64,7 @@ export interface ReplicaCopy {
 }
 
 /** The last fault that could have lost the message, and where the copies of the message were just before. */
-export interface DecisiveMoment {
+export interface CopiesBeforeLoss {
   readonly atUs: number;
   readonly event: number;
   readonly messageId: string;
@@ -198,9 +198,9 @@ export interface RunResult {
   /** Remarks for the report that do not affect the verdict. */
   readonly notes: readonly string[];
   /** The timeline of the first violation, or of a stuck run. */
-  readonly path: readonly PathStep[];
+  readonly path: readonly TimelineStep[];
   /** Only for a violation about a message, in a protocol that can parse its disks for the checker. */
-  readonly moment: DecisiveMoment | null;
+  readonly moment: CopiesBeforeLoss | null;
 }
 
 /** Zeros if nothing was measured. */

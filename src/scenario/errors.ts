@@ -38,10 +38,7 @@ export function errorAt(location: SourceLocation, description: string, remedy?: 
 /** In the order of the file, without repetitions, at most {@link maxErrors}. */
 export function sortErrors(errors: readonly ScenarioError[]): readonly ScenarioError[] {
   const sorted = [...errors].sort((one, other) => one.line - other.line || one.column - other.column);
-  const distinct = sorted.filter((error, index) => {
-    const before = sorted[index - 1];
-    return before === undefined || formatError(before) !== formatError(error);
-  });
+  const distinct = [...new Map(sorted.map((error) => [formatError(error), error])).values()];
   if (distinct.length <= maxErrors) return distinct;
   const last = distinct[maxErrors - 1]!;
   return [...distinct.slice(0, maxErrors), errorAt(last, `and ${distinct.length - maxErrors} more`)];

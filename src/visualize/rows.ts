@@ -3,7 +3,7 @@
  * Timers and packets without any effect are marked `routine`, so that a viewer can hide them.
  */
 import type { NodeId } from '../contract/index.ts';
-import { describeEvent, type NameOf, type PathStep } from '../run/index.ts';
+import { describeEvent, type NameOf, type TimelineStep } from '../run/index.ts';
 import { eventKinds, type TraceEntry } from '../simulator/engine/events.ts';
 import { shorten } from './diagram.ts';
 import type { Row } from './timeline.ts';
@@ -14,7 +14,7 @@ interface RowContext {
   /** The ids of all messages of the run. */
   readonly messageIds: ReadonlySet<string>;
   /** The events that led to the violation. */
-  readonly path: readonly PathStep[];
+  readonly path: readonly TimelineStep[];
 }
 
 type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };

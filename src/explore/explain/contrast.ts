@@ -9,16 +9,16 @@ import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
 import type { Schedule } from '../../random/index.ts';
 import { eventListOf } from '../../run/event-list.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
-import { type PathStep, runWithDetails, signatureOf, type Verdict } from '../../run/index.ts';
+import { runWithDetails, signatureOf, type TimelineStep, type Verdict } from '../../run/index.ts';
 import { type Execute, firstDivergence } from '../../run/self-check.ts';
 import { type Element, elementsOf, withoutElements } from '../../shrink/elements.ts';
 import { describeElements } from '../../shrink/shrinker.ts';
 
-/** Events of the two runs at the same time. A `PathStep` is one line of a timeline. */
+/** Events of the two runs at the same time. A `TimelineStep` is one line of a timeline. */
 export interface ContrastRow {
   readonly atUs: number;
-  readonly failing: PathStep | undefined;
-  readonly holding: PathStep | undefined;
+  readonly failing: TimelineStep | undefined;
+  readonly holding: TimelineStep | undefined;
 }
 
 export interface Contrast {
@@ -104,7 +104,7 @@ function messageAndPosition({ messageId, room, position }: Partial<FailureViolat
 
 /** Keeps faults, violations and the rows whose keys are in `about`, and as many others as fit. */
 function rowsAbout(rows: readonly ContrastRow[], about: ReadonlySet<string>): readonly ContrastRow[] {
-  const isRelated = (step: PathStep | undefined) =>
+  const isRelated = (step: TimelineStep | undefined) =>
     step !== undefined && (step.mark === 'fault' || step.mark === 'violation' || about.has(keyOf(step)));
   const isAbout = ({ failing, holding }: ContrastRow) => isRelated(failing) || isRelated(holding);
   let freeRows = maxRows.first + maxRows.last - rows.filter(isAbout).length;
@@ -117,8 +117,8 @@ function executionOf(options: RunOptions): Execute {
 
 /** Merges two event lists by time. Leaves out events that both have at the same time, except violations. */
 export function sideBySide(
-  failing: readonly PathStep[],
-  holding: readonly PathStep[],
+  failing: readonly TimelineStep[],
+  holding: readonly TimelineStep[],
 ): { readonly rows: readonly ContrastRow[]; readonly alike: number } {
   const violating = new Set(failing.filter(({ mark }) => mark === 'violation').map(keyOf));
   const [left, right] = [stepsMissingIn(holding, failing, violating), stepsMissingIn(failing, holding, violating)];
@@ -141,10 +141,10 @@ export function sideBySide(
 
 /** The steps that the other run does not have at the same time, and those in `always`. */
 function stepsMissingIn(
-  other: readonly PathStep[],
-  steps: readonly PathStep[],
+  other: readonly TimelineStep[],
+  steps: readonly TimelineStep[],
   always: ReadonlySet<string>,
-): readonly PathStep[] {
+): readonly TimelineStep[] {
   const counts = new Map<string, number>();
   for (const step of other) counts.set(keyOf(step), (counts.get(keyOf(step)) ?? 0) + 1);
   return steps.filter((step) => {
@@ -154,6 +154,6 @@ function stepsMissingIn(
   });
 }
 
-function keyOf({ atUs, text }: PathStep): string {
+function keyOf({ atUs, text }: TimelineStep): string {
   return `${atUs} ${text}`;
 }

@@ -8,7 +8,7 @@ import type { Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
 import { isEvent } from '../event-list.ts';
-import type { PathStep } from '../result.ts';
+import type { TimelineStep } from '../result.ts';
 import { Connections, connectionOf, opensStream } from './connections.ts';
 import { faultLines, foldFaults, isTcpAccept } from './fault-lines.ts';
 import { mentions } from './mentions.ts';
@@ -23,7 +23,7 @@ import { withWorkers } from './workers.ts';
 /** How many causes are followed back from the violating event. */
 const maxCauses = 8;
 
-export function timelineOf(given: TracedFailure): readonly PathStep[] {
+export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
   const failure = withWorkers(withMissedMessage(given));
   const { entries, finding, nameOf } = failure;
   const own = findingLines(failure);
@@ -53,7 +53,7 @@ export function timelineOf(given: TracedFailure): readonly PathStep[] {
   const ordered = entries.flatMap((entry) => byEntry.get(entry) ?? []);
   const lines = failure.showsAllFaults ? ordered : foldFaults(ordered);
   const suffixes = lineSuffixesOf(lines, finding.nodes[0], connections);
-  const steps = lines.map(({ entry, text, role }, nth): PathStep => {
+  const steps = lines.map(({ entry, text, role }, nth): TimelineStep => {
     const { atUs, event, name } = entry;
     const mark = entry === last ? 'violation' : role === 'fault' ? role : undefined;
     const skips = entry === last && isMessageMissing(failure) && name === 'delivered' && finding.related !== undefined;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeMoment } from '../../../src/report/violation.ts';
-import type { DecisiveMoment, ReplicaCopy } from '../../../src/run/result.ts';
+import type { CopiesBeforeLoss, ReplicaCopy } from '../../../src/run/result.ts';
 
 const replica = (node: string, given: Partial<ReplicaCopy> = {}): ReplicaCopy => ({
   node,
@@ -11,7 +11,7 @@ const replica = (node: string, given: Partial<ReplicaCopy> = {}): ReplicaCopy =>
   ...given,
 });
 
-function told(replicas: readonly ReplicaCopy[], given: Partial<DecisiveMoment> = {}): readonly string[] {
+function told(replicas: readonly ReplicaCopy[], given: Partial<CopiesBeforeLoss> = {}): readonly string[] {
   const faults = ['r1 loses power'];
   return describeMoment({
     atUs: 604_505,

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { contrastOf, sideBySide } from '../../../../src/explore/explain/contrast.ts';
 import { scheduleOfSeed } from '../../../../src/index.ts';
 import { prepareWith } from '../../../../src/loader/prepare.ts';
-import type { PathStep } from '../../../../src/run/result.ts';
+import type { TimelineStep } from '../../../../src/run/result.ts';
 import { elementsOf } from '../../../../src/shrink/elements.ts';
 import { shrink } from '../../../../src/shrink/index.ts';
 import { failing, forgets, preparedOf, resends } from '../../../support/failures.ts';
 
 /** `12 text`: a step at 12us; with `!` or `x` before it, a fault or what objects. */
-function steps(...told: readonly string[]): readonly PathStep[] {
+function steps(...told: readonly string[]): readonly TimelineStep[] {
   return told.map((line, nth) => {
     const [, sign, atUs, text = ''] = /^([!x]?)(\d+) (.*)$/.exec(line) ?? [];
     const mark = sign === '!' ? 'fault' : sign === 'x' ? 'violation' : undefined;
@@ -16,7 +16,7 @@ function steps(...told: readonly string[]): readonly PathStep[] {
   });
 }
 
-function told(failing: readonly PathStep[], holding: readonly PathStep[]) {
+function told(failing: readonly TimelineStep[], holding: readonly TimelineStep[]) {
   const { rows, alike } = sideBySide(failing, holding);
   return [...rows.map((row) => `${row.atUs} ${row.failing?.text ?? '-'} | ${row.holding?.text ?? '-'}`), alike];
 }
