@@ -47,6 +47,8 @@ function isExpected(verdict: Verdict, run: VerdictInput): boolean {
 }
 
 /** `ofPpm` is the share of seeds that must meet an expectation, in parts per million. */
+const restartingFaults = ['crash', 'power-loss', 'wipe', 'deploy', 'signal'];
+
 const allSeedsPpm = 1_000_000;
 /** One seed is enough. */
 const anySeedPpm = 0;
@@ -82,8 +84,10 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     if (found < wanted) unmet.push({ kind, name, found, wanted, ofPpm });
   };
   require('deliveries', 'deliveries', runCounts.deliveries);
-  if (runCounts.isPersistenceUntestable)
-    require('persistence', scenario.guarantees.to === 'one' ? 'queue' : 'history', 0);
+  const isQueue = scenario.guarantees.to === 'one';
+  // Nobody can leave jobs in a queue for the moment at which a server exits by itself, as after a disk error.
+  const isTestable = !isQueue || restartingFaults.some((name) => runCounts.faults.has(name));
+  if (runCounts.isPersistenceUntestable && isTestable) require('persistence', isQueue ? 'queue' : 'history', 0);
   const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / allSeedsPpm);
   if (runCounts.refused > refusedAtMost) {
     const counts = { found: runCounts.refused, wanted: refusedAtMost };

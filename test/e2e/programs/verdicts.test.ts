@@ -139,6 +139,13 @@ describe('a work queue', () => {
     expect([run.verdict, run.reason]).toEqual(['vacuous', expect.stringContaining('stop the workers')]);
   });
 
+  it('holds if a server only restarts by itself, and says that persistence is untested', () => {
+    const faults = [{ at: '2s', 'disk-full': 'server', for: '150ms' }];
+    const operations = [{ at: '2010ms', client: 'c1', broadcast: 'general' }];
+    const run = runChat('queue roles', { ...queue, faults, operations });
+    expect([run.verdict, run.persistence, run.faults.get('restart')]).toEqual(['held', 'untestable', 1]);
+  });
+
   it('shows no persistence by a job that was on its way to a worker during a restart', () => {
     const faults = [
       { at: '50ms', 'stop-reading': 'c2', for: '1s' },
