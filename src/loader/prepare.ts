@@ -8,7 +8,7 @@ import { basename, dirname, extname } from 'node:path';
 import { drawScenario } from '../chaos/index.ts';
 import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
 import { programSystem, SetupFailure } from '../programs/index.ts';
-import type { Schedule } from '../random/index.ts';
+import { type Schedule, seedOf } from '../random/index.ts';
 import { knownNamesOf, type RunOptions, type RunResult, run, type SetupError } from '../run/index.ts';
 import { errorAt, errorAt as errorAtLocation, InputError } from '../scenario/errors.ts';
 import {
@@ -190,12 +190,12 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
  */
 export function scenarioForSchedule(
   prepared: PreparedScenario,
-  { base }: Schedule,
+  schedule: Schedule,
   onProgress?: RunOptions['onProgress'],
 ): PreparedScenario {
   const { scenario, protocol, reload, contractViolations, data, file } = prepared;
   if (scenario.chaos === undefined) return prepared;
-  const seed = base === 'defaults' ? scenario.seed : base.seed;
+  const seed = seedOf(schedule) ?? scenario.seed;
   const namesAllowedInScenario = knownNamesOf([...registry.values(), protocol]);
   const options = { protocol: prepared.chosen?.protocol.name };
   const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, namesAllowedInScenario, options);

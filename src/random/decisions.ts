@@ -3,7 +3,7 @@ import type { NodeNameLookup } from './decision-id.ts';
 import { deriveKey, hashText, mix32, type RandomKey } from './hash.ts';
 import { type DecisionRecorder, type NodeIdLookup, Overrides, type RecordedDecision } from './overrides.ts';
 import { PacketDecisions } from './packet-decisions.ts';
-import type { Schedule } from './schedule.ts';
+import { type Schedule, seedOf } from './schedule.ts';
 
 /**
  * The only source of randomness in a run. A decision is an integer, looked up by its id. Its value depends only on the
@@ -36,7 +36,7 @@ export class Decisions {
       readonly nowUs?: () => number;
     },
   ) {
-    const seed = schedule.base === 'defaults' ? undefined : schedule.base.seed;
+    const seed = seedOf(schedule);
     this.#key = seed === undefined ? undefined : deriveKey(seed, 'decisions');
     this.#nameOf = options.nameOf;
     this.#overrides = new Overrides(schedule.overrides, options.idOf);

@@ -153,7 +153,7 @@ const violationSchema = z.strictObject({
 });
 
 /** The last fault that could have lost the message, and where its copies were just before. */
-const decisiveMomentSchema = z.strictObject({
+const copiesBeforeLossSchema = z.strictObject({
   atUs: countSchema,
   event: countSchema,
   messageId: z.string(),
@@ -210,7 +210,7 @@ const runSchema = z.strictObject({
       }),
     )
     .describe('the timeline of the failure'),
-  moment: decisiveMomentSchema.nullable().describe('where copies of the message were when it was lost'),
+  moment: copiesBeforeLossSchema.nullable().describe('where copies of the message were when it was lost'),
   digest: z.string().describe('identifies the run: 16 hex digits'),
   events: countSchema,
   virtualUs: countSchema,

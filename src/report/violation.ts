@@ -20,7 +20,7 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
     `  ${headline.replaceAll('\n', '\n    ')}`,
     ...pathLines(run, colors),
     ...lastOutputLines(run, colors),
-    ...decisiveMomentLines(run, colors),
+    ...copiesBeforeLossLines(run, colors),
     ...otherViolationLines(others, colors),
     '',
     ...clientLegend(run, colors),
@@ -128,7 +128,7 @@ export function pathLines({ path: steps }: FailureReport, colors: Colors): strin
 }
 
 /** Where the copies of a message were at the moment that lost it. */
-function decisiveMomentLines({ moment }: FailureReport, colors: Colors): string[] {
+function copiesBeforeLossLines({ moment }: FailureReport, colors: Colors): string[] {
   return moment === null ? [] : ['', ...section('on disk', describeMoment(moment), colors.warn)];
 }
 

@@ -180,10 +180,7 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
 
 /** `repeatsRead` makes this a baseline: a run without faults that repeats another run's final read of the history. */
 function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, repeatsRead?: FinalReadPlan): Execution {
-  const { scenario: given, schedule } = options;
-  // A run that should fail, as with a deliberate bug (`mutant`), goes on to find all violations, unless it is large.
-  const expectsViolation = options.mutant !== undefined || given.expect.kind === 'violated';
-  const keepGoing = options.keepGoing ?? (expectsViolation && given.large !== true);
+  const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const clock = new RunClock();
   const plan = planRun(options, clock, executionOptions.recordDecisions ?? false);
   const { protocol, scenario, layout, operations, chaosEndUs } = plan;
@@ -224,7 +221,9 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     protocol,
     requests,
     probing: plan.probing,
-    scenario,
+    heal: scenario.heal,
+    guarantees: scenario.guarantees,
+    maxVirtualUs: scenario.limits.virtualUs,
     repeatsRead,
     reportsReads: observationsOf(protocol).has('readReturned'),
   });
@@ -257,6 +256,11 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     operations,
     chaosEndUs,
   };
+}
+
+/** A run that should fail, as with a deliberate bug (`mutant`), goes on to find all violations, unless it is large. */
+function keepsGoingByDefault({ scenario, mutant }: RunOptions): boolean {
+  return (mutant !== undefined || scenario.expect.kind === 'violated') && scenario.large !== true;
 }
 
 function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): CheckerWithReaders {

@@ -7,7 +7,7 @@ import type { ClusterStatus, MessageFinding } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Nemesis } from '../faults/index.ts';
 import { type TimedOperation, uniformBelow } from '../random/index.ts';
-import { formatDuration, type Scenario } from '../scenario/index.ts';
+import { formatDuration } from '../scenario/index.ts';
 import type { Simulator, SystemUnderTest } from '../simulator/index.ts';
 import type { PostHealOptions } from '../workload/index.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
@@ -33,13 +33,14 @@ const diagnosisWaitUs = 30_000_000;
  */
 const minQuietPeriods = 4;
 
-export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers' | 'heal' | 'guarantees'> {
+export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
   /** Injects the faults. */
   readonly nemesis: Nemesis;
   readonly operations: readonly TimedOperation[];
   readonly probing: Omit<PostHealOptions, 'performed' | 'mustGetNextMessage'>;
   readonly chaosEndUs: number;
-  readonly scenario: Pick<Scenario, 'heal' | 'guarantees' | 'limits'>;
+  /** The run ends at this virtual time at the latest. */
+  readonly maxVirtualUs: number;
   /** For a second run without faults, for comparison: repeats the final read of the first run, and sends no probes. */
   readonly repeatsRead?: FinalReadPlan | undefined;
   /** Whether the protocol reports reads. */
@@ -62,7 +63,7 @@ export class RunPhases {
   workloadStartUs: number | undefined;
   /** Whether the run has *settled*: all pending deliveries and answers have arrived or timed out. */
   isFinished = false;
-  readonly #options: RunPhasesOptions & RunPhasesOptions['scenario'];
+  readonly #options: RunPhasesOptions;
   readonly #progress: ProgressWatch;
   readonly #requests: Requests;
   readonly #probes: Probes;
@@ -75,9 +76,7 @@ export class RunPhases {
   /** The start of the phase, or the latest progress in it. */
   #progressUs = 0;
 
-  constructor(given: RunPhasesOptions) {
-    const { heal, guarantees, limits } = given.scenario;
-    const options = { ...given, heal, guarantees, limits };
+  constructor(options: RunPhasesOptions) {
     this.#options = options;
     const { simulator, checker, status, probing, requests } = options;
     const roomMembers: PostHealOptions = {
@@ -235,12 +234,12 @@ export class RunPhases {
 
   /**
    * A pending message that the next probes must wait for. None if the run has already failed, or if the checker follows
-   * sequence numbers: it then applies a latency limit at all times.
+   * sequence numbers: `bounded-latency` then checks the deliveries to connected clients.
    */
   #awaitedMessage(): MessageFinding | undefined {
-    const { simulator, checker, budget, limits } = this.#options;
+    const { simulator, checker, budget, maxVirtualUs } = this.#options;
     // The last tenth of the run's time is kept for the probes.
-    if (simulator.nowUs * 10 > limits.virtualUs * 9) return undefined;
+    if (simulator.nowUs * 10 > maxVirtualUs * 9) return undefined;
     if (checker.checksByPosition || budget.isExceeded || this.#stranded !== undefined) return undefined;
     // `messages` is the history by message id, which has a checker of its own.
     const owed = checker.messages?.owed();

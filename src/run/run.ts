@@ -11,7 +11,7 @@ import type { Violation } from '../contract/index.ts';
 import { type RecordedDecision, seedLabelOf, seedOf } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
-import { decisiveMomentOf } from './decisive-moment.ts';
+import { copiesBeforeLossOf } from './copies-before-loss.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import { rejectProgramMisuse } from './program-misuse.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
@@ -216,7 +216,7 @@ export function causesOf(
   });
   // A disk reader is the protocol's code that tells the checker which messages a disk holds.
   const hasMoment = violation !== undefined && execution.diskReaders.some((reader) => reader !== undefined);
-  return { path, moment: hasMoment ? decisiveMomentOf(options, violation, entries, nodes) : null };
+  return { path, moment: hasMoment ? copiesBeforeLossOf(options, violation, entries, nodes) : null };
 }
 
 /** The handler is known not to end, so a short limit is enough, unless that limit ends an earlier handler. */

@@ -24,7 +24,7 @@ function told(replicas: readonly ReplicaCopy[], given: Partial<CopiesBeforeLoss>
   });
 }
 
-describe('the decisive moment', () => {
+describe('the copies before a loss', () => {
   it('says which replicas have the message on disk or in memory, and what was not synced', () => {
     const unsynced = [{ file: 'log', sectors: 3 }];
     expect(told([replica('r1', { inMemory: true, unsynced, pendingOperations: 2 })])).toEqual([

@@ -1,5 +1,5 @@
 /**
- * Finds out which replicas had a message on disk when it was lost: its decisive moment. Needs the disk readers of the
+ * Finds out which replicas had a message on disk when it was lost. Needs the disk readers of the
  * protocol, which parse the synced files of a node. In a trace, `perform` is a request of the workload to a node, and
  * `observe` is a *report* of a node to the checker. A *position* is the sequence number of a message in its room.
  */
@@ -27,9 +27,9 @@ interface DecisiveEvent {
 }
 
 /**
- * The decisive moment of a violation about a message. That is the last crash, power loss or disk wipe, before the
- * violation, of a replica that held the message or should have held it; if there is none, the violating event. Shows
- * where the message was just before, on disk and in memory.
+ * Where the message of a violation was, on disk and in memory, just before the decisive event. That is the last crash,
+ * power loss or disk wipe of a replica that held the message or should have held it. Without one, it is the violating
+ * event.
  *
  * Memory is inferred from packets and reports since the last boot. Data that a process reads from its disk without a
  * report is not seen.
@@ -37,7 +37,7 @@ interface DecisiveEvent {
  * Executes the run once more. `entries` are its trace up to the violation. Null if the violation is about no message,
  * or no disk matters.
  */
-export function decisiveMomentOf(
+export function copiesBeforeLossOf(
   options: RunOptions,
   violation: Violation,
   entries: readonly TraceEntry[],

@@ -13,7 +13,7 @@ function replayed(keys: string, seed = '1') {
 
 const few = 'topology: { clients: 3 }, workload: { broadcasts: 20 }';
 
-describe('the decisive moment of a violation', () => {
+describe('the copies before a loss', () => {
   it('is null without a disk reader', () => {
     expect(replayed(forgetfulServer).result.moment).toBeNull();
   });
