@@ -30,7 +30,7 @@ function topicOfEntry({ what, name }: TraceEntry): string | undefined {
 
 function topicOfPattern(pattern: EventPattern): string {
   if (pattern.kind === 'observed') return pattern.name;
-  return { sometimes: 'sometimes', synced: 'sync', sent: 'send', received: 'receive' }[pattern.kind];
+  return { sometimes: 'sometimes', wrote: 'write', synced: 'sync', sent: 'send', received: 'receive' }[pattern.kind];
 }
 
 export class Triggers {
@@ -97,6 +97,9 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
       if (what !== 'observe' || name !== 'sometimes') return false;
       return (detail as readonly unknown[])[0] === pattern.name && isAt(pattern.of, node);
     }
+    // `detail` is the error of a failed write.
+    case 'wrote':
+      return what === 'disk' && name === 'write' && detail === undefined && isAt(pattern.of, node);
     case 'synced':
       return isCompletedSync(entry) && isAt(pattern.of, node);
     default: {

@@ -298,7 +298,7 @@ function eventTargetsOf(event: EventPattern, path: Path): readonly LocatedTarget
           [event.from, 'from'],
           [event.to, 'to'],
         ]
-      : [[event.of, event.kind === 'synced' ? 'synced' : 'of']];
+      : [[event.of, 'name' in event ? 'of' : event.kind]];
   return ends.flatMap(([target, key]) => (target === undefined ? [] : withClient([target, [...path, key]])));
 }
 

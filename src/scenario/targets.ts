@@ -197,6 +197,12 @@ const received: z.ZodType<EventPattern> = mapping({
   to: targetSchema.optional().describe('Its receivers. Default: any.'),
 }).transform((input): EventPattern => ({ kind: 'received', packet: input.received, from: input.from, to: input.to }));
 
+const wrote: z.ZodType<EventPattern> = mapping({
+  wrote: targetSchema.describe(
+    'A write of one of these nodes has reached the page cache. The fault comes before the process can sync it.',
+  ),
+}).transform((input): EventPattern => ({ kind: 'wrote', of: input.wrote }));
+
 const synced: z.ZodType<EventPattern> = mapping({
   synced: targetSchema.describe(
     'A sync of one of these nodes has succeeded. The fault comes before the process gets the result.',
@@ -208,13 +214,14 @@ const eventSchemas = new Map<string, z.ZodType<EventPattern>>([
   ['sometimes', sometimes],
   ['sent', sent],
   ['received', received],
+  ['wrote', wrote],
   ['synced', synced],
 ]);
 
 /** `{ observed: becameLeader }`, `{ sent: append, from: leader }`, `{ synced: leader }`. */
 export const eventSchema = oneOf<EventPattern>([...eventSchemas.values()], (value) => {
   const remedy =
-    'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND } or { synced: leader }';
+    'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND }, { wrote: leader } or { synced: leader }';
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return { problem: `expected an event, found ${quoteValue(value)}`, remedy };
   }

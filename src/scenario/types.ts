@@ -294,7 +294,7 @@ export type EventPattern =
       readonly from: Target | undefined;
       readonly to: Target | undefined;
     }
-  | { readonly kind: 'synced'; readonly of: Target };
+  | { readonly kind: 'wrote' | 'synced'; readonly of: Target };
 
 /** One entry of `faults:`, with exactly one verb, such as `crash`. `durationUs` is the time until the fault ends. */
 export type FaultRule = {

@@ -139,9 +139,13 @@ export class Episodes {
     const { profile, roundTripUs, kinds } = this.#options;
     const client = draws.chance(80) ? this.#mainTarget : draws.oneOf(this.#clients);
     const durationUs = this.#drawLength(kind);
-    if (this.#has('in-flight', 85)) this.#addMessagesInFlight(client);
-    const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), durationUs);
-    this.#addFault(this.nowUs + durationUs, { at: formatDuration(this.nowUs), ...rule });
+    const canHitWrite = kind.losesUnsyncedData && nodesHitBy({ hits: 'disk' }, profile).length > 0;
+    if (canHitWrite && draws.chance(50)) this.#addFaultAfterWrite(kind, client, durationUs);
+    else {
+      if (this.#has('in-flight', 85)) this.#addMessagesInFlight(client);
+      const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), durationUs);
+      this.#addFault(this.nowUs + durationUs, { at: formatDuration(this.nowUs), ...rule });
+    }
     if (kind.needsBacklog && !this.#hasBacklog) this.#addBacklog(client, durationUs);
     else if (this.#has('during', 90)) this.#addMessagesDuring(client, durationUs);
     if (kinds.length > 1 && draws.chance(60)) this.#addOverlap(kind, client, durationUs);
@@ -161,6 +165,19 @@ export class Episodes {
       this.nowUs += draws.chance(second.restarts ? 50 : 15) ? draws.logUniform(1_000, recoveryUs) : recoveryUs;
       this.#addOutage(second, false);
     } else this.nowUs += recoveryUs;
+  }
+
+  /**
+   * Sends a few messages, and injects the fault right after one of the writes that follow. A service that syncs each
+   * write has unsynced data for about a millisecond, which a fault at a random time misses.
+   */
+  #addFaultAfterWrite(kind: OutageKind, client: string | undefined, durationUs: number): void {
+    const count = this.#draws.integer(1, 4);
+    const target = this.#drawTarget({ hits: 'disk' }, client);
+    const timing = { from: formatDuration(this.nowUs), after: { wrote: target }, nth: this.#draws.integer(1, count) };
+    this.#send(this.#drawSender(client), this.nowUs, count, this.#messageLatencyUs);
+    this.nowUs += count * this.#messageLatencyUs;
+    this.#addFault(this.nowUs + durationUs, { ...timing, ...this.#ruleOf(kind, target, durationUs) });
   }
 
   /** A short fault of another class begins during the outage, and after the client has sent a message. */
@@ -249,7 +266,7 @@ export class Episodes {
   }
 
   /** One server, all copies of its program, or all servers. */
-  #drawTarget(kind: OutageKind, client: string | undefined): readonly string[] {
+  #drawTarget(kind: Pick<OutageKind, 'hits'>, client: string | undefined): readonly string[] {
     if (kind.hits === 'client') return [client!];
     const nodes = nodesHitBy(kind, this.#options.profile);
     const one = this.#draws.oneOf(nodes);

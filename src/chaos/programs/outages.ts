@@ -28,6 +28,8 @@ export interface OutageKind {
   readonly restarts?: true;
   /** The fault matters only once buffers are full. */
   readonly needsBacklog?: true;
+  /** The fault can damage a file only between a write and its sync. */
+  readonly losesUnsyncedData?: true;
   /** The entry of `faults:`. */
   rule(outage: Outage): Section;
 }
@@ -96,6 +98,7 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 1,
       hits: 'server',
       restarts: true,
+      losesUnsyncedData: true,
       rule: ({ target, length }) => ({ 'power-loss': target, restart: length }),
     },
   ],

@@ -80,6 +80,18 @@ describe('drawn scenarios', () => {
     expect(lengthsUs.filter((us) => Math.abs(us - 100_000) <= 10_000).length).toBeGreaterThan(lengthsUs.length / 3);
   });
 
+  it('cut the power between a write and its sync, although the server syncs each write', () => {
+    const file = join(chaosChat('plain'), 'chat.yaml');
+    const seed =
+      1 +
+      scenarios.findIndex(({ faults }) =>
+        faults.some(({ timing }) => 'event' in timing && timing.event.kind === 'wrote'),
+      );
+    expect(seed).toBeLessThanOrEqual(seedsPerRound);
+    const { faults } = simulate(file, { seed });
+    expect(faults.has('lost-sector') || faults.has('kept-sector')).toBe(true);
+  });
+
   it('restart all servers after the last message', () => {
     const isFinal = ({ faults, operations }: Scenario) =>
       faults.some(

@@ -42,6 +42,16 @@ describe('a fault that waits for an event', () => {
     expect(world.runUntil(100)).toEqual(['10 crash s1', '60 restart s1']);
   });
 
+  it('happens after a successful write, before its sync', () => {
+    const { world, happens } = watching(crashing(awaiting({ kind: 'wrote', of: leader })));
+    happens('disk', 2, { name: 'write' });
+    happens('disk', 1, { name: 'sync' });
+    happens('disk', 1, { name: 'write', detail: 'full' });
+    expect(world.log).toEqual([]);
+    happens('disk', 1, { name: 'write' });
+    expect(world.log).toEqual(['0 crash s1']);
+  });
+
   it('happens after the handler if the event comes during one', () => {
     const { world, happens } = watching(crashing(awaiting({ kind: 'observed', name: 'applied', of: replica })));
     world.runningHost = 'a handler';
