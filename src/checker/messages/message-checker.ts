@@ -214,7 +214,12 @@ export class MessageChecker {
     // `receiver.incarnation` is undefined until the client's first restart.
     const isRepeat = (receiver.incarnation ?? receiver).deliveries.has(message);
     const isConsumed = this.#options.guarantees.to === 'one' && firstReceiver !== undefined;
-    if (isRepeat || isConsumed) this.#reportDuplicate(message, event, isRepeat ? node : firstReceiver);
+    if (isRepeat || (isConsumed && firstReceiver === node))
+      this.#reportDuplicate(message, event, (name, who) => `${who} got ${name} twice`);
+    else if (isConsumed) {
+      const first = this.#options.nameOfNode(firstReceiver);
+      this.#reportDuplicate(message, event, (name, who) => `both ${first} and ${who} got ${name}`);
+    }
     if (isRepeat || !this.#isLocalEcho(message, event)) this.#arrived(message, receiver, event);
     else receiver.mayEcho = true;
     if (isRepeat) return;
@@ -321,12 +326,14 @@ export class MessageChecker {
     const isFinal = read.extent === 'final';
     // A read of only a part of the history may return the retry of a message without its first copy.
     const mayHaveRetries = guarantees.delivery === 'at-least-once' && (!isFinal || read.baseline !== undefined);
+    const repeatsInRead = (name: string, who: string) =>
+      `${isFinal ? 'the final' : 'a'} read of ${who} returns ${name} twice`;
     for (const item of read.items) {
       const message = this.#checkIntegrity(item, read);
       if (message === undefined) continue;
       if (message.outcome === 'refused') this.#reportRefused(message.id, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
-      if (sequence.deliveries.has(message)) this.#reportDuplicate(message, read, read.node);
+      if (sequence.deliveries.has(message)) this.#reportDuplicate(message, read, repeatsInRead);
       else if (mayHaveRetries) sequence.deliveries.set(message, read.at);
       else this.#order.append(sequence, message, read.at);
     }
@@ -401,13 +408,9 @@ export class MessageChecker {
     room.receiverOf.set(node, receiver);
   }
 
-  #reportDuplicate({ id }: MessageRecord, receipt: Receipt, first = receipt.node): void {
-    const { guarantees, nameOfNode } = this.#options;
-    if (guarantees.delivery === 'at-least-once') this.#anomalies.tolerate('duplicated', id);
-    else if (first === receipt.node)
-      this.#report('delivered-twice', id, receipt, (name, who) => `${who} got ${name} twice`);
-    else
-      this.#report('delivered-twice', id, receipt, (name, who) => `both ${nameOfNode(first)} and ${who} got ${name}`);
+  #reportDuplicate({ id }: MessageRecord, receipt: Receipt, text: (message: string, node: string) => string): void {
+    if (this.#options.guarantees.delivery === 'at-least-once') this.#anomalies.tolerate('duplicated', id);
+    else this.#report('delivered-twice', id, receipt, text);
   }
 
   #reportRefused(id: MessageId, receipt: Receipt): void {

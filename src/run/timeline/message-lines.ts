@@ -228,9 +228,10 @@ export function readLines(messageId: MessageId, { entries, finding, nameOf }: Tr
       return kind === 'read' && room === finding.room ? [read] : [];
     }),
   );
-  const pages = reports('readReturned').filter(
-    (page) => readIds.has(argumentsOf(page)[0]) && page.event >= (finding.kind === 'lost' ? healedIn : finding.event),
-  );
+  // The final read is checked after its last page, which may belong to another room.
+  const endsWithPage = reports('readReturned').some(({ event }) => event === finding.event);
+  const sinceEvent = finding.kind === 'lost' || endsWithPage ? Math.min(healedIn, finding.event) : finding.event;
+  const pages = reports('readReturned').filter((page) => readIds.has(argumentsOf(page)[0]) && page.event >= sinceEvent);
   const entry = pages.at(-1);
   if (entry === undefined) return [];
   const messageIds = pages
@@ -239,10 +240,8 @@ export function readLines(messageId: MessageId, { entries, finding, nameOf }: Tr
     .filter((each) => isProbe(messageId) || !isProbe(each));
   const read = entry.event > healedIn ? 'the final read' : `a read of ${nameOf(entry.node)}`;
   const count = messageIds.length === 1 ? '1 message' : `${messageIds.length} messages`;
-  return [
-    {
-      entry,
-      text: `${read} returns ${count}, ${messageIds.includes(messageId) ? 'including' : 'and not'} ${messageId}`,
-    },
-  ];
+  const copies = messageIds.filter((each) => each === messageId).length;
+  const content =
+    [`and not ${messageId}`, `including ${messageId}`][copies] ?? `including ${copies} copies of ${messageId}`;
+  return [{ entry, text: `${read} returns ${count}, ${content}` }];
 }

@@ -97,6 +97,11 @@ describe('persistence', () => {
     expect(outcomeOf(runChat(`live store-retries late-confirm ${traits}`, keys))).toBe(outcome);
   });
 
+  it('says that the final read returns a stored retry twice', () => {
+    const { violations } = runChat('live read store-retries late-confirm', { ...settledCrash, ...oneSender });
+    expect(violations[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice$/);
+  });
+
   it('owes no longer history for messages that never arrived', () => {
     const faults = [...offline.faults, ...settledCrash.faults];
     const workload = { broadcasts: 19, every: '80ms', senders: ['c2'] };

@@ -54,6 +54,20 @@ describe('the timeline', () => {
     ]);
   });
 
+  it('ends with the final read of a duplicate, also if another room is read last', () => {
+    const trace: Entry[] = [
+      sent,
+      { what: 'heal', node: 0 },
+      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: 1 } },
+      report(3, 'readReturned', 1, 1, [message, message]),
+      { what: 'perform', node: 3, detail: { kind: 'read', room: 'random', read: 2 } },
+      report(3, 'readReturned', 2, 1, []),
+    ];
+    expect(linesOf(trace, { ...lost, kind: 'duplicated' }).at(-1)).toBe(
+      '✗ the final read returns 2 messages, including 2 copies of c1-1',
+    );
+  });
+
   it('does not say that a server receives a message on a connection that it no longer has', () => {
     const segment: Entry = {
       what: 'receive',
