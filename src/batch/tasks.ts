@@ -164,7 +164,7 @@ function run(
 
 function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keepGoing }: TaskHooks): SeedReply {
   const { found, signature, tool } = task;
-  const recorded = recordFailure(prepared, found, tool, onProgress);
+  const recorded = recordFailure(prepared, scheduleOfSeed(found.seed), found, tool, onProgress);
   if (recorded?.failure.violation.signature === signature) return { kind: 'recorded', ...recorded };
   // A handler that never returns is ended by a limit in real time, so the repeated run may end at another event.
   if (signature === 'contract/endless') return { kind: 'recorded', failure: undefined };

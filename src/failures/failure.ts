@@ -101,14 +101,19 @@ export function failureOf(
   return failureOfRun(prepared, schedule, tool, runWithDetails(options, { checkpoints: { every: 1 } }));
 }
 
-/** Repeats a seed that has failed, once for both its file and its report. Undefined if it passes now. */
+export interface ExplainedFailure {
+  readonly failure: Failure;
+  readonly report: FailureReport;
+}
+
+/** Repeats a run that has failed, once for both its file and its report. Undefined if it passes now. */
 export function recordFailure(
   given: PreparedScenario,
-  { seed, violations: [first] }: Pick<RunResult, 'seed' | 'violations'>,
+  schedule: Schedule,
+  { violations: [first] }: Pick<RunResult, 'violations'>,
   tool: string,
   onProgress?: RunOptions['onProgress'],
-): { readonly failure: Failure; readonly report: FailureReport } | undefined {
-  const schedule = scheduleOfSeed(seed);
+): ExplainedFailure | undefined {
   const prepared = withKindReportedFirst(scenarioForSchedule(given, schedule), first);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
   const ran = runWithCauses(options, first ?? {}, { checkpoints: { every: 1 } });

@@ -10,7 +10,7 @@ import type { Subject } from '../explore/findings.ts';
 import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
-import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
+import { type Colors, colorsAt, formatCount, pluralize, shortDuration } from './format.ts';
 import { explorationTiming } from './json.ts';
 import { batchText, batchWidths, protocolLabel } from './run-text.ts';
 import { formatCounts, section, sumCounts, wrapItems } from './sections.ts';
@@ -45,12 +45,17 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
   return [...lines, ...(lines.length === 0 ? [] : ['']), ...summaryLines(exploration, options.colors)].join('\n');
 }
 
-/** Printed when a failure is found. Names no file, because a smaller failure may replace it. */
-export function foundText({ seed, failure }: CaughtFailure, subject: Subject): string {
-  return [
-    `found a failure in ${subject.name} with seed ${seed}: ${failure.violation.description}`,
-    `  to see its timeline now: ${commandLine(rerunOf(subject, seed))}`,
-  ].join('\n');
+/**
+ * Printed when a failure is found. Names no file, because a smaller failure may replace it. `showsTimeline`
+ * explains the failure at once.
+ */
+export function foundText({ seed, failure, report }: CaughtFailure, subject: Subject, showsTimeline: boolean): string {
+  const found = `found a failure in ${subject.name} with seed ${seed}`;
+  const rerun = commandLine(rerunOf(subject, seed));
+  if (!showsTimeline || report === undefined)
+    return `${found}: ${failure.violation.description}\n  to see its timeline now: ${rerun}`;
+  const lines = violationLines(report, colorsAt(0));
+  return [`${found}, not yet shrunk:`, '', ...lines, '', `  to repeat it now: ${rerun}`, ''].join('\n');
 }
 
 /** The call that repeats a run. `sets` are the values of `--set`, which override keys of the scenario. */

@@ -17,7 +17,16 @@ const defaultTolerance = 0.25;
 /** Takes 10 to 40 runs. */
 export function reduceCoarsely(shrinker: Shrinker): void {
   // After an early heal all runs are short. Exact timing may matter less with few faults, so decisions are tried twice.
-  const passes = [dropDecisions, healEarlier, keepLateDecisions, dropRules, dropOperations, startLater, dropDecisions];
+  const dropAnyDecisions = () => dropDecisions(shrinker) || dropDecisionsAfterHeal(shrinker);
+  const passes = [
+    dropAnyDecisions,
+    healEarlier,
+    keepLateDecisions,
+    dropRules,
+    dropOperations,
+    startLater,
+    dropAnyDecisions,
+  ];
   for (const pass of passes) if (shrinker.elements.length > fewElements) pass(shrinker);
 }
 
@@ -37,18 +46,19 @@ function isRandomDecision({ kind }: Element): boolean {
   return kind === 'random';
 }
 
-/**
- * Removes the random decisions and the random faults of packets. Failing that, it removes only the decisions, or only
- * those after heal.
- */
-function dropDecisions(shrinker: Shrinker): void {
-  if (dropAll(shrinker, (element) => isRandomDecision(element) || element.link !== undefined)) return;
-  if (dropAll(shrinker, isRandomDecision)) return;
+/** Removes the random decisions and the random faults of packets, or else only the decisions. Returns whether it did. */
+function dropDecisions(shrinker: Shrinker): boolean {
+  if (dropAll(shrinker, (element) => isRandomDecision(element) || element.link !== undefined)) return true;
+  if (dropAll(shrinker, isRandomDecision)) return true;
   const { prepared, schedule } = shrinker.failing;
   const plain = withoutElements(schedule, namesOf(shrinker.elements.filter(isRandomDecision)));
   // With other timing a program makes other writes, so a decision about "the 6th write" may miss.
-  if (prepared.scenario.programs && shrinker.tryCandidate({ schedule: withAllUnsyncedSectorsLost(plain) })) return;
-  healAt(shrinker, schedule.healAtUs ?? 0);
+  const hasPrograms = prepared.scenario.programs !== undefined;
+  return hasPrograms && shrinker.tryCandidate({ schedule: withAllUnsyncedSectorsLost(plain) });
+}
+
+function dropDecisionsAfterHeal(shrinker: Shrinker): boolean {
+  return healAt(shrinker, shrinker.failing.schedule.healAtUs ?? 0);
 }
 
 /** Widens each lost sector to a wildcard, so that files with that name pattern lose all unsynced sectors. */

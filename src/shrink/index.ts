@@ -8,10 +8,11 @@
  */
 import {
   type CounterexampleElement,
+  type ExplainedFailure,
   type Failure,
   type FailureAsFound,
-  failureOf,
   lastEventOf,
+  recordFailure,
 } from '../failures/failure.ts';
 import {
   type PreparedScenario,
@@ -80,6 +81,15 @@ const shortLength = 8;
 
 /** Undefined if the run no longer fails in the same way. */
 export function shrink(given: PreparedScenario, failure: Failure, options: ShrinkSettings = {}): Failure | undefined {
+  return shrinkAndExplain(given, failure, options)?.failure;
+}
+
+/** Like `shrink`, with the report that a replay of the result would print. */
+export function shrinkAndExplain(
+  given: PreparedScenario,
+  failure: Failure,
+  options: ShrinkSettings,
+): ExplainedFailure | undefined {
   const prepared = withKindReportedFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false } = options;
   let runsBefore = 0;
@@ -87,7 +97,7 @@ export function shrink(given: PreparedScenario, failure: Failure, options: Shrin
     const trials = new Trials(failure, { runs, isStopped, runsBefore, healWithinUs });
     const shrunk = shrinkWith(trials, attempt.prepared, failure, options);
     // `shrunk` comes from a run with the scenario's own limits. It must violate the same rule (`signature`).
-    if (shrunk?.violation.signature === failure.violation.signature) return shrunk;
+    if (shrunk?.failure.violation.signature === failure.violation.signature) return shrunk;
     runsBefore = trials.runs;
   }
   return shrinkWith(new Trials(failure, { runs, isStopped, runsBefore }), prepared, failure, options);
@@ -118,7 +128,7 @@ function shrinkWith(
   prepared: PreparedScenario,
   failure: Failure,
   { runs = defaultRuns, isBrief, progress }: ShrinkSettings,
-): Failure | undefined {
+): ExplainedFailure | undefined {
   const original =
     inSmallerCluster(prepared, lastEventOf(failure), trials) ??
     trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY);
@@ -315,7 +325,7 @@ function toFailure(
   trials: Trials,
   failure: Failure,
   original: FailingCandidate,
-): Failure | undefined {
+): ExplainedFailure | undefined {
   const { prepared, schedule } = failing;
   const describe = describeElements(failing);
   const elements = listedElements(failing, isMinimal).map((element): CounterexampleElement => {
@@ -327,14 +337,15 @@ function toFailure(
   });
   // `handlerMs` is the short time limit of `withShortTimeLimit`.
   const { handlerMs: _, ...withOwnTimeLimit } = prepared;
-  const shrunk = failureOf(withOwnTimeLimit, schedule, failure.tool);
+  const shrunk = recordFailure(withOwnTimeLimit, schedule, failing.result, failure.tool);
   if (shrunk === undefined) return undefined;
   // The order of keys in failure files.
-  const { checkpoints, ...fields } = shrunk;
+  const { checkpoints, ...fields } = shrunk.failure;
   const hasDecisions = isMinimal && elements.some(({ kind }) => kind === 'random');
   const elementsBefore = listedElements(original, hasDecisions).length;
   const counterexample = { elements, elementsBefore, runs: trials.runs, isMinimal };
-  return { ...fields, counterexample, found: failureAsFound(failure), ...(checkpoints && { checkpoints }) };
+  const found = failureAsFound(failure);
+  return { ...shrunk, failure: { ...fields, counterexample, found, ...(checkpoints && { checkpoints }) } };
 }
 
 function failureAsFound({ found, scenario, schedule, violation, cluster, events, digest }: Failure): FailureAsFound {

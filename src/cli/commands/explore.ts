@@ -147,7 +147,10 @@ export async function exploreScenarios(
           const file = caughtFileName(caught, subject);
           saveFailure(output, file, caught.failure);
           progress.addFailure(file);
-          if (!loggedGroups.has(caught.group)) terminal.log(foundText(caught, subject));
+          // Programs (their failures have a `folder`) take minutes to explore and shrink. Their first timeline comes now.
+          const showsTimeline =
+            loggedGroups.size === 0 && caught.failure.folder !== undefined && settings.shrinkRuns > 0;
+          if (!loggedGroups.has(caught.group)) terminal.log(foundText(caught, subject, showsTimeline));
           loggedGroups.add(caught.group);
         },
       },

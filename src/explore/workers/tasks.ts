@@ -13,18 +13,15 @@ import {
 } from '../../batch/tasks.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { prepareRegression, type Regression, readRegression } from '../../failures/file.ts';
-import { replayOptionsOf } from '../../failures/replay.ts';
 import {
   type ChosenProtocol,
   chooseProtocol,
   type PreparedScenario,
   prepare,
-  prepareWith,
   type ScenarioInput,
 } from '../../loader/prepare.ts';
-import { type FailureReport, failureReportOf, runWithCauses } from '../../run/index.ts';
 import type { InvalidScenario } from '../../scenario/index.ts';
-import { type ShrinkProgress, shrink } from '../../shrink/index.ts';
+import { type ShrinkProgress, shrinkAndExplain } from '../../shrink/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 
 /**
@@ -121,17 +118,15 @@ function runTask(
         return isStopped() || Date.now() >= task.untilMs;
       };
       const isBrief = prepared.scenario.programs !== undefined;
-      const failure = shrink(prepared, task.failure, { runs: task.runs, isBrief, progress, isStopped: isOver });
-      return { kind: 'recorded', failure, report: failure && reportOf(failure, prepared) };
+      const shrunk = shrinkAndExplain(prepared, task.failure, {
+        runs: task.runs,
+        isBrief,
+        progress,
+        isStopped: isOver,
+      });
+      return { kind: 'recorded', failure: shrunk?.failure, report: shrunk?.report };
     }
   }
-}
-
-function reportOf(failure: Failure, original: PreparedScenario): FailureReport | undefined {
-  const prepared = prepareWith(original, failure.scenario);
-  // A failure has no digest (hash of the run) if a handler never returned. The run would wait for the time limit.
-  if (prepared === undefined || failure.digest === undefined) return undefined;
-  return failureReportOf(runWithCauses(replayOptionsOf(failure, prepared), failure.violation, {}).result);
 }
 
 function openRegression({ text, file }: Extract<SubjectSource, { kind: 'regression' }>): Regression {
