@@ -11,7 +11,7 @@ import { keywordIssue } from './scenario/fields.ts';
 import { formatDuration } from './scenario/index.ts';
 
 export interface PlanConstraints {
-  /** Its nodes are the targets of the faults. */
+  /** The system under test, written against tutti's own API. Its nodes are the targets of the faults. */
   readonly protocol: ProtocolSource;
   /**
    * `budget`, the default: only faults that the protocol must survive (its fault budget). `anything`: also wiped and

@@ -97,7 +97,6 @@ export async function explore(
     onShrinkStatus: ignore,
     onOutput: ignore,
   });
-  // A regression would be a saved failing run of a bug that is now fixed.
   const subjects = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
   const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
     tool,

@@ -55,7 +55,7 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
 }
 
 /**
- * Reduces a failure to the faults and operations that it needs. Takes hundreds of runs, by default at most 6,000.
+ * Reduces a failure to the faults and user actions that it needs. Takes hundreds of runs, by default at most 6,000.
  *
  * @throws InputError as `replay` does, and if the run does not fail.
  * @example

@@ -29,8 +29,8 @@ export type ScenarioData = Readonly<Record<string, unknown>>;
 export type ScenarioSource = string | URL | ScenarioData | LoadedScenario;
 
 /**
- * A protocol: the name of one that comes with tutti, the path or URL of a file, a loaded protocol, or a value. Each use
- * of a path loads the file again.
+ * A protocol: the name of one that comes with tutti, the path or URL of a file, a result of `loadProtocol`, or a
+ * `Protocol` object. Each use of a path loads the file again.
  */
 export type ProtocolSource = string | URL | Protocol | ChosenProtocol;
 
@@ -98,7 +98,7 @@ export function resolveProtocol(protocol: ProtocolSource): ChosenProtocol {
   if (typeof protocol === 'object' && protocol !== null && 'protocolSpecifier' in protocol) return protocol;
   const { name } = requireProtocol(protocol);
   const isBuiltIn = registry.get(name) === protocol;
-  // A value has no source file to hash, so its `fingerprint` is empty.
+  // An object has no source file to hash, so its `fingerprint` is empty.
   return { protocolSpecifier: name, protocol, contractViolations: [], ...(!isBuiltIn && { fingerprint: '' }) };
 }
 
@@ -121,7 +121,10 @@ export function prepareScenario(
   return { ...prepared, input };
 }
 
-/** Turns a SetupError into an InputError. The option `schedule` fixes a run's random choices. */
+/**
+ * Throws an InputError if `action` finds that the protocol, or the option `schedule` (a run's faults, operations and
+ * random choices), does not fit the scenario.
+ */
 export function withInputErrors<Value>(prepared: PreparedScenario, action: () => Value): Value {
   try {
     return action();

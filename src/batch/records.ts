@@ -1,4 +1,4 @@
-/** The results that the seed loop collects, and their evaluation against the scenario's expectation. */
+/** The results of running scenarios with many seeds, and their evaluation against the scenario's expectation. */
 
 import type { Failure } from '../failures/failure.ts';
 import {
@@ -45,7 +45,7 @@ export interface CaughtFailure {
   readonly seed: string;
   /** The name of the violated rule: a guarantee and one of its clauses, as in `persisted/accepted-lost`. */
   readonly signature: string;
-  /** Equal for failures that count as the same until they are shrunk. */
+  /** Equal for failures with the same subject, signature and cell in the table that `explore` prints. */
   readonly group: string;
   /** Number of events up to the first violation. */
   readonly events: number;

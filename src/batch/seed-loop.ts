@@ -46,7 +46,7 @@ export interface SeedListener {
 export interface SeedLoopOptions {
   /** Name and version, for failure files. */
   readonly tool: string;
-  /** The share of runs that are repeated and compared. Any share above 0 includes the first seed. */
+  /** The share of runs to repeat and compare, in parts per million. Any share above 0 includes the first seed. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
   /** Whether every failure gets its timeline (the events that caused it). Regressions and recorded ones always do. */

@@ -100,7 +100,7 @@ export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'>
   /** Polled during a run. True gives the run up. */
   isStopped?(): boolean;
   onProgress(progress: Progress): void;
-  /** Gets the result before a failure is explained, and again before the self-check. An interrupt may end both. */
+  /** Gets the result before the timeline is built (`explain`) and before the self-check. An interrupt may end both. */
   onResult?(result: RunResult, next: 'explain' | 'self-check'): void;
 }
 

@@ -24,7 +24,7 @@ export function drawScenario(input: ChaosInput, seed: string): Section {
   return chaos === 'everything' ? drawn : withoutOtherClasses(drawn, input.data, allowed);
 }
 
-/** By scenario, the measured timing of its programs. Cached, because measuring costs as much as a seed. */
+/** By scenario, the measured timing of its programs. Cached, because measuring costs as much as a run. */
 const measuredTimings = new WeakMap<Section, ProgramProfile>();
 
 function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly FaultClass[]): Section {
@@ -42,7 +42,7 @@ function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly Faul
 const faultKeys: readonly (readonly [FaultClass, section: string, keys: readonly string[]])[] = [
   // A straggler is a copy of a packet that arrives much later.
   ['network', 'network', ['loss', 'duplicate', 'reorder', 'straggle', 'straggler', 'corrupt', 'bandwidth']],
-  // `heal.mode` can keep replicas outside a quorum down when the faults end.
+  // With `heal.mode: core`, only a quorum of replicas recovers when the faults end.
   ['crashes', 'heal', ['mode']],
   ['disk-errors', 'disk', ['failRead', 'failWrite', 'failSync']],
   ['clocks', 'clocks', ['skew', 'drift']],

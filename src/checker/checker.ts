@@ -86,7 +86,10 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   /** The properties that `notChecked` is about. */
   readonly incompleteProperties = new Set<PropertyFactory>();
   hasViolation = false;
-  /** The history by message id, and its *message checker*. Undefined if rooms have positions and too many clients. */
+  /**
+   * The history for the *message checker*, which follows each message by its id instead of its position. Undefined if
+   * `checksByPosition` is true and the run has too many clients to keep this history.
+   */
   readonly messages: RunHistory | undefined;
   /**
    * Whether deliveries are checked against each client's cursor: its last position in the room. The message checker
@@ -98,7 +101,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   readonly #violationLog = new ViolationLog();
   /** Set if the first violation is that a message is missing. */
   #missing: MissingMessage | undefined;
-  /** Names the deadline for recovery after the last fault, when it expires. Appended to the next description. */
+  /** Describes the deadline for recovery after the last fault. `onDeadline` sets it for the next violation's text. */
   #deadlineText = '';
   /** The same text, kept for messages that were still missing at the deadline. */
   #expiredDeadlineText = '';
@@ -191,7 +194,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
 
   /**
    * Most properties ignore the most frequent events, so each of these events has a list of its own. An event takes the
-   * *fast path* if it is in order, in time, and not the first for its message. The built-in properties
+   * *fast path* if it is in order, within the latency limit, and not the first for its message. The built-in properties
    * (`CommonProperty`) skip those.
    */
   #updateListeners(): void {
@@ -229,7 +232,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     const others = verdict.violations.filter(({ kind }) => kind !== rootFinding?.kind);
     const all = rootFinding ? [rootFinding, ...others] : others;
     const violated = all.flatMap(({ kind, affected }) => (kind && affected ? [[kind, affected.length]] : []));
-    // With cursors, clients rely on positions. After the first wrong one, further anomalies are only counted.
+    // Clients rely on positions, so one wrong position causes more anomalies. With cursors, those are only counted.
     const violations = foldFindings(this.violations, this.checksByPosition ? all.slice(0, 1) : all);
     // Deliveries that are missing because of a loss are counted, but are no separate finding.
     const undelivered = all.some(({ kind }) => kind === 'lost') ? verdict.counts.violated['not-delivered'] : undefined;
@@ -248,7 +251,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     };
   }
 
-  /** The verdict of the message checker, which follows each message by its id. */
+  /** The verdict of the message checker. */
   #verdictById(isFinished: boolean): RunFindings | undefined {
     const { messages } = this;
     if (messages === undefined) return undefined;
@@ -282,7 +285,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     return {
       violations: [],
       counts: { sent: sent.length, confirmed, violated: {}, tolerated: {} },
-      // A restarted replica that has lost messages gives their positions to the probes.
+      // A restart tests persistence too: a replica that has lost messages reuses their positions for the probes.
       persistence: durability.hasReadableDisks || hasRestarted ? 'tested' : 'not-exercised',
       hasDelivered: sent.some(({ delivered }) => delivered),
     };
@@ -495,8 +498,8 @@ export interface PropertyCheckerOptions {
   /** Whether positions of deliveries are consecutive. Default: true. */
   readonly hasPositions?: boolean;
   /**
-   * Whether more disk damage than the protocol claims to survive explains this finding of a liveness clause. Default:
-   * never.
+   * Whether something is late or missing because the run exceeded the fault budget: the disk damage that the protocol
+   * claims to survive. Such a finding is dropped. Default: never.
    */
   isBeyondBudget?(finding: Finding): boolean;
   /** The number of the event that is being handled, from 1. */

@@ -120,7 +120,7 @@ export function foldFindings(violations: readonly Violation[], findings: readonl
     return [{ ...head!, consequences: [...properties] }, ...rest];
   };
   if (violations[0] === dependent[0]) return [...withConsequences(findings), ...independent];
-  // A stall after an exception or with two leaders in one epoch is a follow-up error.
+  // Another violation came first, such as an exception. Findings that are only `stuck` or `late` follow from it.
   const isStalled = findings.every(({ kind }) => kind === 'stuck' || kind === 'late');
   return isStalled ? withConsequences(independent) : [...independent, ...withConsequences(findings)];
 }

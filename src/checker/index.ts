@@ -1,5 +1,6 @@
 /**
- * The checker: properties that watch the events of a run, and the message checker that runs and recorded logs share.
+ * The checker. Each property watches the events of a simulated run. `MessageChecker` compares the messages that clients
+ * sent and got with the claimed guarantees, in a simulated run or in a recorded log.
  */
 import type { Guarantees, PropertyFactory } from '../contract/index.ts';
 import { allOrNothing } from './properties/all-or-nothing.ts';

@@ -25,9 +25,9 @@ export class MissingMessage {
   readonly #options: MissingMessageOptions;
   /** Set once the rest of the run cannot change the finding. */
   #decided: Violation | undefined;
-  /** The loss of the message, if a property reports it when the run stops waiting for missing messages. */
+  /** Set if the check of *persisted* reports the message as lost, at the deadline for recovery. */
   #loss: Violation | undefined;
-  /** False if the client may have got the message before a restart. */
+  /** Whether the message was due to the client, and the client never got it, not even before a restart. */
   readonly #wasLacking: boolean;
   #hasArrived = false;
 

@@ -4,7 +4,7 @@
  * the simulator and from disks. Nothing here is checked. A *slot* is the log name, epoch (in Raft, the term) and index
  * of a log entry, and the *head* is the last slot on a disk. A *position* is the sequence number of a message in its
  * room. A *retired* node never restarts. The *voters* of a shard are the replicas that count for its quorums; during a
- * change of membership there are several sets of them.
+ * change of membership there are several sets of them. Each log records these changes, so logs may disagree on voters.
  */
 import type { DiskReader, MessageId, NodeId, NodeInfo, Outcome, RoomId, Slot } from '../contract/index.ts';
 import { holdsRooms } from '../contract/values.ts';
@@ -97,8 +97,8 @@ export class ClusterStatus {
   }
 
   /**
-   * The sets of voters that the shard may need: those at the newest slot that a quorum has stored (the *agreement*),
-   * and those of newer logs.
+   * The sets of voters that the shard may need: those at the newest slot that a quorum has stored, and those of newer
+   * logs.
    */
   decidingVoterSets(shard: number): readonly (readonly NodeId[])[] {
     const agreed = this.#history.durability.agreementOf(shard);
@@ -189,8 +189,7 @@ export class ClusterStatus {
   missingStepIn(name: RoomId, awaited: readonly MessageId[]): MissingStep | undefined {
     const room = this.#history.room(name);
     const sentMessages = awaited.flatMap((messageId) => this.#history.broadcasts.find(messageId) ?? []);
-    // This explains more than a client that lacks something: the room delivers a message without
-    // accepting it.
+    // A message that was delivered or refused, but not accepted, is the more specific diagnosis, so it comes first.
     const unaccepted = sentMessages.find(({ delivered, outcome }) => delivered || outcome === 'refused');
     if (unaccepted !== undefined) return { messageId: unaccepted.messageId, outcome: unaccepted.outcome };
     const messageIdAt = (position: number) => room.log[position]?.broadcast.messageId;

@@ -16,7 +16,7 @@ export function historyLines({ checker, scenario, phases, simulator, budget }: E
   history.exemptUnrequiredDeliveries();
   // A finding is a broken guarantee. `at` is the event that broke it, and undefined for the end of the run.
   const { findings } = history.checker.verdict(phases.isFinished);
-  // More damage than the protocol claims to survive (its `budget`) may keep messages in flight forever.
+  // More corrupted or lost disks than the protocol claims to survive (`budget`) may keep messages in flight forever.
   const isBlockedByDamage = findings.some((finding) => finding.at === undefined && budget.excuses(finding));
   return exportHistory({
     events: history.events,

@@ -179,7 +179,8 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
       continue;
     }
     const given = { file, text, set: request.set, mutant: request.mutant };
-    // Neither a protocol nor its mutant (a variant with a deliberate bug) can replace programs.
+    // A scenario tests either real `programs` or a protocol: code written against the simulator's API. `--protocol` and
+    // `--mutant` (a variant of the protocol with a deliberate bug) apply only to the second kind.
     const needsProtocol = chosenProtocol !== undefined || request.mutant !== undefined;
     if (needsProtocol && found.inFolders.has(file) && hasPrograms(given)) continue;
     // Without `--protocol`, the scenario may name its own protocol file.

@@ -163,7 +163,6 @@ export const folderOption = {
   help: `folder for failure files and reports (default: ${defaultFolder})`,
 } as const;
 
-/** The paths that `orDefaultScenarios` finds, for `--help`. */
 export const defaultScenariosHelp = './tutti.yaml and ./scenarios, or else the scenarios that come with tutti';
 
 /** The argument of both `run` and `explore`. */

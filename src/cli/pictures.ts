@@ -37,6 +37,7 @@ const formats: Readonly<
   shiviz: [pageLimits, ({ timeline }) => shivizChunks(timeline)],
 };
 
+/** A `counterexample` lists the faults, operations and random values that remain after shrinking. */
 export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command'> {
   readonly options: RunOptions;
   /** The names of the nodes of its violation. */

@@ -198,13 +198,14 @@ function isOutOfTime({ seeds, ended, subjects, runs, lost, errors, bug, canaries
 
 function explorationExitCode({ findings, batches, coverage }: ExplorationSummary, problems: number): ExitCode {
   const { errors, bug, ended, lost, canaries, wantsCoverage } = findings;
-  const hasUnreachedEvents = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
+  // `never` lists the coverage points that no run reached.
+  const hasCoverageGaps = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
   return mostSevere([
     batchExitCode({ batches: batches.map(({ batch }) => batch), errors, bug }, ended === 'interrupted'),
     problems > 0 ? ExitCode.usage : ExitCode.asExpected,
     lost.length > 0 || canaries.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
     // Vacuous: too little happened to prove anything.
-    (wantsCoverage && hasUnreachedEvents) || isOutOfTime(findings) ? ExitCode.vacuous : ExitCode.asExpected,
+    (wantsCoverage && hasCoverageGaps) || isOutOfTime(findings) ? ExitCode.vacuous : ExitCode.asExpected,
   ]);
 }
 

@@ -74,8 +74,8 @@ function runsOf(prepared: PreparedScenario, seed: string, { everySync, atSync }:
 
 /** The scenario of one run: with the faults that `chaos` picks for the seed, and the power loss at the sync point. */
 export function scenarioOf(prepared: PreparedScenario, { seed, syncPoint }: PlannedRun): PreparedScenario {
-  const drawn = scenarioForSchedule(prepared, scheduleOfSeed(seed));
-  return syncPoint === undefined ? drawn : withPowerLossAt(drawn, syncPoint);
+  const generated = scenarioForSchedule(prepared, scheduleOfSeed(seed));
+  return syncPoint === undefined ? generated : withPowerLossAt(generated, syncPoint);
 }
 
 /** Whether the runs of a scenario (a batch) differ by seed or by sync point. */

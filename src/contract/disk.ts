@@ -1,4 +1,5 @@
-// The asynchronous file API of a protocol, and the `DiskReader` with which the checker inspects durable data.
+// The asynchronous file API of a protocol, and the `DiskReader` with which the checker of guarantees inspects durable
+// data.
 
 import type { MessageId, NodeId, RoomId, Slot } from './values.ts';
 

@@ -95,7 +95,7 @@ export const findingKinds = [
 
 export type FindingKind = (typeof findingKinds)[number];
 
-/** How a report names the client that lacks a message. A job of a queue is owed to no client in particular. */
+/** How a report names the client that lacks a message. In a work queue, any consumer may take it. */
 export function nameOfReceiver({ to }: Guarantees, client: string | undefined): string | undefined {
   return to === 'one' ? 'any consumer' : client;
 }

@@ -12,7 +12,7 @@ export type Outcome = 'accepted' | 'refused' | 'unknown';
  * this interface, and do not reach the checker.
  */
 export interface Observer {
-  /** A requested broadcast begins. Once per message id (`messageId`), in the order of the requests. */
+  /** The client begins to send a message, as the simulator requested. Once per message, in the order of requests. */
   broadcast(room: RoomId, messageId: MessageId): void;
   /** The result of a broadcast, as far as the client can know. */
   outcome(room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void;

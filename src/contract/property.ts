@@ -1,5 +1,5 @@
 // A property checks one guarantee during a run. This file has the events that it gets and the findings that it reports.
-// A *position* is the sequence number of a message in its room.
+// The *protocol* is the system under test. A *position* is the sequence number of a message in its room.
 
 import type { DiskReader } from './disk.ts';
 import type { FindingKind } from './guarantees.ts';
@@ -12,7 +12,7 @@ export interface NodeInfo {
   readonly name: string;
   readonly role: Role;
   readonly shard: number | undefined;
-  /** Reads the durable bytes of the node; undefined if the protocol has no reader for it. */
+  /** Parses the node's log from its durable bytes; undefined if the protocol supplies no such parser. */
   readonly disk: DiskReader | undefined;
   /** It always leads its shard. */
   readonly isFixedLeader?: boolean;
@@ -150,8 +150,8 @@ export interface ContractViolation {
 
 /**
  * Checks one guarantee during a run. It receives events in order, and reports violations through its context. It sees
- * observations, events of nodes and links, and durable bytes, never the memory of a process. Each call should take
- * constant time.
+ * the reports of processes, events of nodes and links, and durable bytes, never the memory of a process. Each call
+ * should take constant time.
  */
 export interface Property extends Partial<Observations>, Partial<EnvironmentEvents> {
   /** Describes an open liveness obligation ("c7 lacks general#41"); undefined if there is none. Called often. */

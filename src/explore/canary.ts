@@ -1,6 +1,7 @@
 /**
  * Canaries: before the exploration, one mutant (a variant with a known bug) of each protocol runs in a scenario where
- * it is known to fail. If the checks do not catch this known bug, they would miss others too.
+ * it is known to fail. If the checks do not catch this known bug, they would miss others too. A protocol is a system
+ * under test that is written against tutti's own API.
  */
 import { readFileSync } from 'node:fs';
 import type { PreparedScenario } from '../loader/prepare.ts';

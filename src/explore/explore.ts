@@ -5,7 +5,7 @@
  * workers.
  *
  * A *subject* is one scenario or regression. A *group* is the failures of a subject that violate the same rule; the
- * *signature* is the name of that rule.
+ * *signature* is the name of that rule. For programs under `chaos`, each class of faults has its own groups.
  */
 
 import type { CaughtFailure } from '../batch/records.ts';
@@ -41,7 +41,7 @@ export interface ExplorationOptions extends PoolOptions {
   readonly untilCovered: boolean;
   /** The part of the seeds that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
-  /** The share of runs that are repeated and compared. */
+  /** The share of runs that are executed twice to check determinism, in parts per million. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
   /** The most runs for shrinking one failure; 0 does not shrink. */
@@ -108,7 +108,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     canaryResults = await runCanaries(canaries, subjects.length, pool, signal);
     if (!canaryResults.some(isMissed)) await runSeeds(loop, subjects, { ...options, endMs });
     await recordFailures(loop, pool, subjects, { ...options, endMs });
-    // Shrinking may have moved all recorded failures of a cell to other rows.
+    // Shrinking removes faults, which can move all recorded failures of a group to other groups. Records another one.
     await loop.record(failedRunsIn(regrouped(subjects, loop), 0, 1));
   } finally {
     signal?.removeEventListener('abort', stop);

@@ -85,7 +85,7 @@ export interface Findings {
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died. */
   readonly lost: readonly LostRun[];
-  /** The recorded failures, in order of subject, violated condition, events and seed index. */
+  /** The recorded failures, in order of subject, `group`, number of events up to the violation, and seed index. */
   readonly caught: readonly CaughtFailure[];
   readonly canaries: readonly Canary[];
   readonly errors: readonly ScenarioError[];

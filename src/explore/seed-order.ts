@@ -1,7 +1,8 @@
 /**
  * Chooses the seeds that an exploration runs. A seed alone determines its run, so a choice never changes a result.
- * Programs under `chaos` skip some seeds, so that time goes to the classes of faults without a failure so far. A *row*
- * is a line in the table of results: one such class, `no faults` or `mixed`. A *subject* is a scenario.
+ * If a scenario has `programs` and `chaos`, some seeds are skipped, so that time goes to the classes of faults without
+ * a failure so far. A *row* is a line in the table of results: one class, `no faults` or `mixed`. A *subject* is the
+ * scenario that is explored.
  */
 import { classesOfSeed, seedsPerRound, singleClassSeeds } from '../chaos/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -16,11 +17,11 @@ const throttleFactor = 3;
 const minRunsForFaultless = 3;
 
 /**
- * The end of the next batch. A `SeedOrder` adapts only between batches of runs, so that it does not depend on which
- * worker is faster.
+ * The total number of runs at the end of the next batch. A `SeedOrder` adapts only between batches, so that it does not
+ * depend on which worker is faster.
  */
-export function batchEndAfter(count: number, shardCount = 1): number {
-  return count + Math.max(singleClassSeeds * shardCount, Math.floor(count / 2));
+export function batchEndAfter(runsSoFar: number, shardCount = 1): number {
+  return runsSoFar + Math.max(singleClassSeeds * shardCount, Math.floor(runsSoFar / 2));
 }
 
 export class SeedOrder {

@@ -89,7 +89,8 @@ function joinFindings(
 
 /**
  * Of each group of equal failures, keeps those with the fewest events: as many as one machine would record. All
- * failures of programs (which have a `folder`) stay, because shrinking may have moved them to other rows of the table.
+ * failures of programs (which have a `folder`) stay: their group depends on the classes of faults that are left after
+ * shrinking, so `group` may be out of date.
  */
 function shortestFailures(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
   const sorted = [...caught].sort(

@@ -21,7 +21,7 @@ interface ShrinkLimits {
   readonly listener: ShrinkListener;
 }
 
-/** Shrinks recorded failures until `endMs`, a time of `performance.now()`. Each gets an equal share of the time. */
+/** Shrinks the failures until `endMs`, a time of `performance.now()`. Each gets an equal share of the time. */
 export async function shrinkFailures(
   failures: readonly CaughtFailure[],
   loop: SeedLoop,

@@ -56,7 +56,7 @@ export interface ExplorationSummary {
   readonly survival: readonly Survival[];
 }
 
-/** If seeds are missing, a batch does not fail because of coverage points that no seed reached. */
+/** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
 export function summarize(findings: Findings): ExplorationSummary {
   const { subjects, runs, ended, shard, aborted } = findings;
   const unfinished = ended !== 'done' || shard !== undefined;
@@ -89,7 +89,7 @@ export function caughtFileName(
 
 type UnmarkedFailure = Omit<FoundFailure, 'isSameAsEarlier'>;
 
-/** A failure that needs no fault, or only a mild one, shows up in many rows of a table. */
+/** A failure that needs no fault, or one that several classes of faults include, shows up in many rows of a table. */
 function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailure[] {
   const keys = failures.map(({ subject, signature, cell, file }) => {
     const isComparable = cell !== undefined && file?.caught.failure.counterexample !== undefined;
@@ -139,7 +139,7 @@ function failuresOf(findings: Findings): readonly UnmarkedFailure[] {
 export const maxPerGroup = 3;
 
 /**
- * Equal for the failures of a subject with the same signature, in the same cell of its table. Sorts mild rows first.
+ * Equal for the failures of a subject with the same signature, in the same cell of its table. Keys sort by row.
  */
 export function groupKeyOf({ subject: index, result }: RunRecord, subject: Subject | undefined): string {
   const cell = cellOf(result, subject);
@@ -158,7 +158,7 @@ export interface FailureGroup {
 
 /**
  * In order of subject and key. Leaves out regressions, which have failure files already. With `caught`, shrunk failures
- * are grouped by the faults that are left.
+ * are grouped by the faults that remain after shrinking.
  */
 export function groupFailures({
   subjects,

@@ -10,7 +10,7 @@ import { type RunResult, withViolationKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import type { Subject } from './findings.ts';
 
-/** The explored scenario. `faultClasses` are those that its seeds may pick; null if it has no table. */
+/** A subject is an explored scenario. `faultClasses` are those that its seeds may pick; null if it has no table. */
 type TableSubject = Pick<Subject, 'faultClasses'>;
 
 const noFaults = 'no faults';
@@ -121,11 +121,11 @@ export interface Survival {
   readonly columns: readonly string[];
   /** Only rows with runs that are not vacuous. */
   readonly rows: readonly SurvivalRow[];
-  /** Classes that no seed has drawn. */
+  /** Classes that no seed has picked. */
   readonly untried: readonly FaultClass[];
-  /** Classes that were drawn, but none of their faults happened. */
+  /** Classes that a seed picked, but none of their faults happened. */
   readonly unexercised: readonly FaultClass[];
-  /** Undefined if the system fails without drawn faults, or if no class has passed. */
+  /** Undefined if the system fails without faults from `chaos`, or if no class has passed. */
   readonly passing: PassingSettings | undefined;
   /** Classes that pass alone, and are left out of `passing` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
@@ -172,7 +172,7 @@ export function survivalOf(
     const runs = new Set(counted.filter((result) => rowOf(result, subject) === row).map(({ seed }) => seed)).size;
     return runs === 0 ? [] : { faults: row, runs, findings };
   });
-  const drawn = new Set(results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
+  const picked = new Set(results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
   const missing = (subject.faultClasses ?? []).filter(
     (name) => !runRows.includes(name) && !moved.some(({ to }) => to === name),
   );
@@ -181,8 +181,8 @@ export function survivalOf(
     subject,
     columns,
     rows,
-    untried: missing.filter((name) => !drawn.has(name)),
-    unexercised: missing.filter((name) => drawn.has(name)),
+    untried: missing.filter((name) => !picked.has(name)),
+    unexercised: missing.filter((name) => picked.has(name)),
     moved,
     harmlessPowerLosses: harmlessPowerLosses(results),
     vacuous,

@@ -34,7 +34,8 @@ export function differenceOf(one: Execute, other: Execute): Difference | undefin
   const second = eventTextsOf(view.second);
   let sameCount = 0;
   while (isSameEvent(first[sameCount], second[sameCount])) sameCount++;
-  // A packet counts in the digest when it arrives, but its sending is described earlier.
+  // The descriptions can differ before `event`, where the digests do: they show a packet when it is sent, but the
+  // digest includes it only when it arrives.
   const firstDescribedEvent = Math.min(
     ...[first[sameCount], second[sameCount]].map((entry) => entry?.event ?? Number.POSITIVE_INFINITY),
   );
@@ -87,9 +88,9 @@ export class LineComparison {
     if (done !== true) this.#second = [value, ...this.#takeFromOther(contextLines - 1)];
   }
 
-  /** Call it at the end of the first trace. `stopsEarlier`: further lines of the second are no difference. */
-  end(stopsEarlier: boolean): Difference | undefined {
-    if (this.#first === undefined && !stopsEarlier) this.#second = this.#takeFromOther(contextLines);
+  /** Call it at the end of the first trace. With `allowsLongerSecond`, the second trace may continue from there. */
+  end(allowsLongerSecond: boolean): Difference | undefined {
+    if (this.#first === undefined && !allowsLongerSecond) this.#second = this.#takeFromOther(contextLines);
     const first = (this.#first ?? []).map(this.#parseLine);
     const second = this.#second.map((line) => this.#other.parseLine(line));
     const event = Math.min(...[...first.slice(0, 1), ...second.slice(0, 1)].map((entry) => entry.event));

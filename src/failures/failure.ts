@@ -182,7 +182,10 @@ export function failureFileName(
   return `${String(scenario.name)}-${protocolLabel}-${violation.kind ?? violation.property}-${seedInFileName(seed)}-${inputHash}.json`;
 }
 
-/** Hashes the scenario before `chaos` adds to it, as an exploration does. So one seed has one file. */
+/**
+ * Hashes the scenario as written, without what `chaos` generates for each seed. `tutti explore` does the same, so it
+ * and `tutti run` give the failure of a seed the same file name.
+ */
 export function originOf({ scenario, data, protocolSpecifier }: PreparedScenario): Partial<FailureOrigin> {
   return scenario.chaos === undefined ? {} : { inputHash: inputHashOf(data, protocolSpecifier) };
 }

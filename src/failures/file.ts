@@ -86,7 +86,7 @@ const violationSchema = z.strictObject({
   error: z.string().optional().describe('the exception or failed assertion of user code'),
 });
 
-/** The elements that remain after shrinking. `resultWithout` is the result of a run without that element. */
+/** The faults, operations and random values left after shrinking. `resultWithout`: the result without that one. */
 const counterexampleSchema = z.strictObject({
   elements: z.array(
     z.strictObject({
@@ -419,7 +419,7 @@ function errorInFailureFile(error: ScenarioError, { file, text }: FailureFile): 
   return path === undefined ? error : errorAt(locationOfValue(text, file, path), error.message, error.remedy);
 }
 
-/** The failure file of a fixed bug. Its run is checked for violations only, and not for a minimum of activity. */
+/** The failure file of a fixed bug. Its run is checked for violations only: no fault or delivery has to happen. */
 export interface Regression {
   /** The name of its file without `.json`. */
   readonly name: string;

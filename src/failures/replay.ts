@@ -69,7 +69,8 @@ export function replayOptionsOf({ schedule, violation }: Failure, prepared: Prep
  */
 export function replay(failure: Failure, prepared: PreparedScenario, tracer?: Tracer): Replay {
   const options = replayOptionsOf(failure, prepared);
-  // A long run keeps fewer checkpoints per event. Stopping where the recorded run ended keeps both equally dense.
+  // The number of checkpoints is limited, so `every` doubles as a run gets longer. With no checkpoints past the end of
+  // the recorded run, a longer replay still has them at the same events.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
   const { result, execution } = runWithDetails(options, {
     tracer,

@@ -15,10 +15,11 @@ export interface CatalogueEntry {
   /** The value without that setting, as the scenario parser fills it in. A `rule` is an item of `faults:`. */
   readonly default: string;
   /**
-   * Patterns of the IDs of its random decisions; undefined if it follows from other faults. In them `happens` is
-   * whether the fault is injected, `gap` the time since the previous one, and `lasts` its duration. `KEY` is a
-   * protocol's own label for a packet, `BOOT` counts the boots of a node, and `FILES` is a file name with its numbers
-   * masked, such as `log-#`.
+   * Patterns of the IDs by which a replay sets the fault's random decisions; undefined if it follows from other faults.
+   * `#n` counts occurrences, and `…` repeats the common part of the first ID. `happens` is whether the fault is
+   * injected, `gap` the time since the previous one, and `lasts` its duration. Capitals are placeholders: `TARGET` for
+   * the nodes to hit, `KIND` for a packet's type, `KEY` for a protocol's own label for the packet, `BOOT` for a node's
+   * boot count, and `FILES` for a file name with its numbers masked, such as `log-#`.
    */
   readonly decisionId: string | undefined;
   /** Whether runs count it. */
@@ -260,7 +261,8 @@ const diskFaults = entriesOf('disk', [
     scenario: 'disk-errors',
   },
   {
-    // `spares` names the data that never rots: that of the last sync (`last-batch`), or also any beyond the `budget`.
+    // `spares` exempts data from rot. `last-batch` exempts the data of the last sync. `budget` also exempts all data
+    // whose loss the protocol does not claim to survive.
     name: 'rot',
     summary: 'Bits of one stored byte flip, in any file.',
     setting: 'faults: [{ every: 1s..2s, rot: replica, spares: last-batch }]',
@@ -531,7 +533,7 @@ const nodeFaults = entriesOf('node', [
     setting:
       'heal: { mode: core }, for all replicas but a quorum; faults: [{ at: 1s, crash: replica, restart: never }]',
     default: 'mode: all, which heals every node',
-    // Each decision picks one replica that is not healed. `n` numbers them, from the second on.
+    // Each decision picks one replica that is not healed. The IDs end with `without`, `without 2` and so on.
     decisionId: 'heal core of SHARD without, … without n',
     budget: 'lost-node',
     scenario: 'core',

@@ -50,7 +50,7 @@ export class FaultInjector {
     };
   }
 
-  /** Clients that a fault has disconnected. A client that has restarted since then has reconnected by itself. */
+  /** Clients that a fault has disconnected, except those that have restarted since: a restart reconnects a client. */
   get disconnected(): readonly NodeId[] {
     return this.#clients.disconnected;
   }

@@ -4,7 +4,8 @@
  * disks and clocks are decided elsewhere.
  *
  * A rule's `verb` is its kind of fault, such as `crash`. Its `timing` is `at` a time, `every` so often, or `after` an
- * event. A *decision* is a random choice with an ID, which a replay can set.
+ * event. A *decision* is a random choice with an ID. A replay can override it. Other decisions come from the seed, or
+ * have fault-free defaults if the replay has no seed.
  */
 
 import type { NodeId } from '../contract/index.ts';
@@ -54,12 +55,12 @@ export interface NemesisOptions {
  *
  * - `gap`: the time since the previous fault
  * - `delay`: the time since the event that triggered it
- * - `happens`: whether it is injected; 1 with any seed, 0 in a replay that has no seed and does not set it
+ * - `happens`: whether it is injected; unless overridden, 1 with a seed and 0 without
  * - `target`: the node that it hits
  * - `target led`, `target connected`: the node that was the leader, or the client's gateway, if the rule targets that
  * - `lasts`: the duration
  *
- * So such a replay has only the faults that it sets, and removing one fault changes no other.
+ * So a replay without a seed has only the faults that it overrides, and removing one fault changes no other.
  */
 export class Nemesis {
   readonly #simulator: SimulatorControl;

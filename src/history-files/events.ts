@@ -114,8 +114,8 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
 }
 
 /**
- * `extent` says which part of the room's history was read: `final` is all of it, after the test. `baseline` is the
- * result of the same read without faults.
+ * `extent` says which part of the room's history was read: `final` is all of it, after the test. If the system keeps
+ * only part of its history, the line gives a `baseline`: the messages that the final read returns without faults.
  */
 function readAt(recording: Recording, at: number) {
   const { extent, baseline, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(at);

@@ -26,7 +26,7 @@ export function findNotChecked(
   const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
   const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
-  const parts: readonly (readonly [isMissing: boolean, what: string, why: string])[] = [
+  const gaps: readonly (readonly [isMissing: boolean, what: string, why: string])[] = [
     [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
     [recording.countOf('accepted') === 0, 'confirmed messages are kept', 'no line has the event `accepted`'],
     [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
@@ -67,7 +67,7 @@ export function findNotChecked(
       noOrder,
     ],
   ];
-  return parts.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
+  return gaps.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
 }
 
 /**
@@ -95,7 +95,7 @@ function analyzeSessions(recording: Recording) {
     }
     hasDelivered.set(session, kind === 'delivered');
   }
-  // One message of each room is its first.
+  // A room's first message needs no predecessor, so `delete` exempts one message per room.
   const withoutPredecessor = [...starts].filter(
     (message) => !hasPredecessor[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
   );

@@ -166,7 +166,7 @@ export class Recording {
       if (this.errors.length >= maxErrors) return;
     }
     if (cutOff !== undefined) recorded.cutOffLine = cutOff.line;
-    // An empty file must not count: with several files, events have no common order.
+    // Forgets an empty file: checks that need one order of all events run only if there is exactly one file.
     else if (recorded.start === this.length) this.files.pop();
   }
 

@@ -25,7 +25,7 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
     return `if ${name} started again with an empty screen, log \`restarted\` there`;
   }
-  // A client that shows its own messages early cannot break the rule (`clause`) `sender-order`: FIFO per sender.
+  // Showing one's own messages before they are confirmed can break the total order, but not the order per sender.
   if (
     kind === 'out-of-order' &&
     clause !== 'sender-order' &&

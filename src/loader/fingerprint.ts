@@ -40,7 +40,10 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
   return fingerprintOf([...sources].map(([file, text]) => [relative(folder, file), text]));
 }
 
-/** By name: a hash of each binary that a command names, and the version of Node for `run`. Libraries are left out. */
+/**
+ * By name: a hash of each binary that a command names, and the version of Node if a program is a Node module (`run`).
+ * Libraries are left out.
+ */
 export function binaryBuilds(programs: readonly ProgramPlan[], folder: string): ReadonlyMap<string, string> {
   const binaries = new Map(programs.flatMap((program) => [...binariesOf(program, folder)]));
   const hashOf = (path: string) => createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 16);

@@ -1,8 +1,8 @@
 /**
- * Loads a user's protocol from a TypeScript or JavaScript file. `jiti` evaluates the module, so every version of Node
- * behaves the same. The module's code runs in the sandbox, which reports banned calls (nondeterministic APIs such as
- * `Math.random`) and limits its time. Errors name the user's file and line. Nothing is cached between two evaluations,
- * except CommonJS files and packages, which Node keeps.
+ * Loads a user's protocol: a TypeScript or JavaScript module that defines nodes against tutti's API (the *contract*).
+ * `jiti` evaluates the module, so every version of Node behaves the same. The module's code runs in the sandbox, which
+ * reports banned calls (nondeterministic APIs such as `Math.random`) and limits its time. Errors name the user's file
+ * and line. Nothing is cached between two evaluations, except CommonJS files and packages, which Node keeps.
  */
 import { createRequire, SourceMap } from 'node:module';
 import { dirname, extname, relative, resolve } from 'node:path';

@@ -1,4 +1,7 @@
-/** A scenario may name the file of its protocol: `protocol: ./my-protocol.ts`, relative to the scenario's folder. */
+/**
+ * Loads a user's own protocol (a system under test, written against tutti's API) in place of a built-in one. The
+ * scenario names its file, relative to the scenario's folder: `protocol: ./my-protocol.ts`.
+ */
 import { basename, dirname, join } from 'node:path';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import { readSource, SourceDocument } from '../scenario/source.ts';

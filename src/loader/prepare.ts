@@ -183,8 +183,7 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
 
 /**
  * The scenario that a schedule runs in. With `chaos` it is generated (*drawn*) from the seed; any other scenario stays
- * as it is. A mutant gets the same scenario as its protocol. `base` is the source of the random choices that the
- * schedule does not list: a seed, or fault-free defaults.
+ * as it is. A mutant gets the same scenario as its protocol.
  *
  * @throws SetupError if the scenario does not fit its protocol.
  */

@@ -12,8 +12,8 @@ interface MissingPart {
 }
 
 /**
- * The first that is missing. `run` is a Node module. `exec` and `setup` are command lines of Linux binaries; `setup`
- * runs once beforehand, and may build the binary of `exec`.
+ * The first folder, file or binary of the program that is missing. `run` is a Node module. `exec` and `setup` are
+ * command lines of Linux binaries; `setup` runs once beforehand, and may build the binary of `exec`.
  */
 export function missingPartOf({ run, exec, setup, cwd = '.' }: ProgramPlan, folder: string): MissingPart | undefined {
   const remedy = `paths start in the folder of the scenario, ${folder}`;

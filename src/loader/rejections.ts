@@ -1,4 +1,7 @@
-/** Handles the unhandled rejections that the sandbox causes in protocol code. */
+/**
+ * Handles the unhandled rejections that the sandbox causes. The sandbox keeps protocol code (a system written against
+ * tutti's own API) deterministic.
+ */
 
 import { BannedCall, HostMisuse } from '../simulator/sandbox/guard.ts';
 

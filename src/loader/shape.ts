@@ -1,6 +1,7 @@
 /**
- * Checks that a value is a protocol, member by member. The list of nodes that `layout` returns is checked when it is
- * called.
+ * Checks, member by member, that a value is a protocol: a system under test that is written against tutti's own API.
+ * Its `layout` lists the nodes for a topology (numbers of clients, replicas and so on). That list is checked when
+ * `layout` is called.
  */
 import { z } from 'zod';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../contract/index.ts';
@@ -49,7 +50,7 @@ const protocolSchema = z.object({
     z.record(z.string(), setting),
     'settings by name, each { summary, default, min, max, chaos? } with integers in order',
   ),
-  // `key` tells packets of one kind apart, for replays.
+  // `key` identifies a packet, so that a replay applies a recorded loss or delay to the same packet.
   codec: optional(
     z.object({ encode: callable, decode: callable, key: callable.optional() }),
     '{ encode, decode, key? } with functions',

@@ -1,4 +1,4 @@
-/** Finds the binaries of a scenario's `exec:` and `setup:` commands on the real machine. */
+/** Finds a program's binaries on the real machine: those of `exec:`, and of `setup:`, which prepares its disk. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join, resolve } from 'node:path';
 import { simpleCommandsOf } from '../scenario/command.ts';

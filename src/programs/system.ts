@@ -40,7 +40,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     summary: 'The programs of a scenario, as they are.',
     topologyOptions: [],
     codec,
-    // Programs name their coverage points (`sometimes`) only while they run.
+    // A program calls `sometimes(name)` to report that it reached a situation. The names are not known before the run.
     hasUnknownSometimes: true,
     // Services poll and write logs, so they never become idle.
     neverQuiescent: true,

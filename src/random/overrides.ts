@@ -9,7 +9,7 @@ export interface RecordedDecision {
   readonly pattern?: string | undefined;
   /** The node's name, for a decision that picks a node. */
   readonly value: number | string;
-  /** 0 stands for no node. */
+  /** Always 0 (no node) for a decision that picks a node. */
   readonly defaultValue: number;
   /** When it was made, in virtual time. */
   readonly atUs: number;

@@ -92,7 +92,7 @@ const aspectWords = packetAspects.map((aspect) => hashText(aspect) | 1);
 export class PacketDecisions {
   readonly #counts = new OccurrenceCounter();
   readonly #kinds = new Map<string, number>();
-  /** Two words derived from the seed; undefined without a seed. */
+  /** Two words derived from the seed. Undefined in a run without one, where decisions have their fault-free default. */
   readonly #seedKey: RandomKey | undefined;
   readonly #seedA: number;
   readonly #seedB: number;

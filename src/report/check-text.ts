@@ -9,7 +9,7 @@ import { countsLine, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';
 
-/** Prints each finding with the lines that show it. Without a final line end. */
+/** Lists each violation with the lines of the history files that prove it. There is no final newline. */
 export function checkText(checked: CheckResult, files: readonly string[], colors: Colors): string {
   const { verdict, nodes, messages, deliveries, violations, guarantees, counts, notChecked } = checked;
   const [mark, paint] = { held: ['✓', colors.good], violated: ['✗', colors.bad], vacuous: ['?', colors.warn] }[

@@ -1,8 +1,8 @@
 /**
- * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. A *mutant* is a
- * protocol with a deliberate bug, and a *canary* is a mutant that the checks must catch. A *batch* is the runs of one
- * scenario (the *subject*). It is *vacuous* if too little happened to prove anything. `findings` are the raw results
- * of all runs.
+ * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. A *protocol* is
+ * the system under test. A *mutant* is a protocol with a deliberate bug, and a *canary* is a mutant that the checks
+ * must catch. A *batch* is the runs of one scenario (the *subject*). It is *vacuous* if too little happened to prove
+ * anything. `findings` are the raw results of all runs.
  */
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -232,7 +232,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
         details: [failing, ...reportLines, ...replayLines],
       });
     }
-    // A failure ends its run early, so a batch with failures may also miss events that it expects.
+    // A failure ends its run early, which can make the batch vacuous too. So beside failures, report only divergence.
     const rest = batch.problems.filter(({ kind }) => kind === 'diverged' || own.length === 0);
     for (const { kind, description } of rest) {
       const title = { verdict: batch.verdict, vacuous: 'vacuous', diverged: 'self-check' }[kind];

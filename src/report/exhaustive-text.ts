@@ -27,11 +27,11 @@ export interface ExhaustiveReport {
 }
 
 /** `command` repeats the search. */
-export function exhaustiveText(searched: ExhaustiveReport, colors: Colors, command: CommandCall): string {
-  const { result, scenario, found, notes, wallMs, workers } = searched;
+export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command: CommandCall): string {
+  const { result, scenario, found, notes, wallMs, workers } = search;
   const { runs, states, hasMoreStates, lost: workerDeaths } = result;
-  const { runsPerS, eventsPerS } = searchTiming(searched);
-  const protocolLabel = searched.mutant === null ? searched.protocol : `${searched.protocol}+${searched.mutant}`;
+  const { runsPerS, eventsPerS } = searchTiming(search);
+  const protocolLabel = search.mutant === null ? search.protocol : `${search.protocol}+${search.mutant}`;
   const ofEach = runs.map((count, deviations) => `${formatCount(count)} with ${describeDeviations(deviations)}`);
   const by = workers === 0 ? 'in one thread' : `by ${pluralize(workers, 'worker')}`;
   const speed = `${formatCount(runsPerS)} runs and ${formatCount(eventsPerS)} events per second`;
@@ -45,7 +45,7 @@ export function exhaustiveText(searched: ExhaustiveReport, colors: Colors, comma
     ...(found.length > 0 ? [] : [[verdict, colors.strong(scenario), protocolLabel].join('  '), '']),
     ...section('searched', [`${pluralize(totalRuns(result), 'run')}: ${ofEach.join(', ')}`], colors.strong),
     ...section('states', [`${hasMoreStates ? 'more than ' : ''}${formatCount(states)} distinct ones`], colors.strong),
-    ...section('bound', describeBound(searched), result.isComplete ? colors.strong : colors.warn),
+    ...section('bound', describeBound(search), result.isComplete ? colors.strong : colors.warn),
     ...section('speed', [`${speed}, ${by}, in ${shortDuration(wallMs * 1000)}`], colors.strong),
     ...section('lost', workerDeaths, colors.bad),
     ...section('note', notes, colors.warn),
@@ -55,12 +55,12 @@ export function exhaustiveText(searched: ExhaustiveReport, colors: Colors, comma
 
 /** In the shape of other reports. `runs` has the failing runs only. */
 export function exhaustiveJson(
-  searched: ExhaustiveReport,
+  search: ExhaustiveReport,
   outcome: { readonly tool: string; readonly exitCode: number; readonly errors: readonly ErrorJson[] },
 ): Report {
-  const { result, scenario, protocol, mutant, deviations, found } = searched;
+  const { result, scenario, protocol, mutant, deviations, found } = search;
   const { runs, states, hasMoreStates, isComplete, isInterrupted } = result;
-  const of = { scenario, protocol, mutant };
+  const subject = { scenario, protocol, mutant };
   const report = reportOf({
     ...outcome,
     interrupted: isInterrupted,
@@ -72,7 +72,7 @@ export function exhaustiveJson(
     failures: found.map(({ replay: { failure }, file }) => {
       const { signature, description } = failure.violation;
       return {
-        ...of,
+        ...subject,
         signature,
         description,
         // The run has no seed: every random choice has its default value, except the deviations.
@@ -82,8 +82,8 @@ export function exhaustiveJson(
         counterexample: counterexampleJson(failure.counterexample),
       };
     }),
-    search: { ...of, deviations, runs: [...runs], states, hasMoreStates, isComplete },
-    measured: searchTiming(searched),
+    search: { ...subject, deviations, runs: [...runs], states, hasMoreStates, isComplete },
+    measured: searchTiming(search),
   };
 }
 

@@ -1,8 +1,9 @@
 /**
  * The result of an exploration as text: scenarios, failures, and what was covered. A *subject* is a scenario or a saved
- * failure (regression) that was explored. `sometimes` names are coverage points. A *canary* is a protocol with a
- * deliberate bug (a mutant) that the checks must catch. A *batch* is all runs of a subject, and a *self-check* repeats
- * a run to test determinism. A *shard* is the part of the seeds that one machine runs.
+ * failure (regression) that was explored. A *coverage point* (`sometimes`) marks rare code that some run should reach.
+ * A *canary* is a protocol with a deliberate bug (a mutant) that the checks must catch. A *batch* is all runs of a
+ * subject, and a *self-check* repeats a run to test determinism. A *shard* is the part of the seeds that one machine
+ * runs.
  */
 
 import type { CaughtFailure } from '../batch/records.ts';
@@ -33,7 +34,7 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
   const widths = batchWidths(batches.map(({ batch }) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
   const lines = batches.map(({ batch, subject }) => {
     const rerun = ({ seed }: RunResult) => rerunOf(subject, seed);
-    // `headline` is the result alone; `line` adds unexpected violations.
+    // `headline` prints only the verdict. `line` adds the violations, if the subject expects another verdict.
     const detail = subject.isRegression ? 'line' : 'headline';
     return batchText(batch, { colors: options.colors, widths, detail, rerun });
   });
@@ -72,7 +73,7 @@ function failureLines(
   { colors, out, unwritten }: ExplorationTextOptions,
 ): string[] {
   const { subject, report, seed, seeds, file } = failure;
-  // Only failures of programs have a `cell` in the table of results. Its row is a class of faults.
+  // A scenario runs either `programs` or a protocol. Only programs get a table, with a row per class of faults.
   const label = failure.cell?.row ?? protocolLabel(subject);
   const shown = seeds.slice(0, 5).join(', ');
   const all = `${pluralize(seeds.length, 'seed')} (${shown}${seeds.length > 5 ? ', …' : ''})`;

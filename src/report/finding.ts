@@ -7,15 +7,16 @@ type Counts = RunResult['counts'];
 
 export interface ReportedFinding {
   readonly kind?: FindingKind | undefined;
+  /** The violated guarantee, such as `exactly-once`. */
   readonly property: string;
-  /** The violated rule of the property. */
+  /** The violated part of the guarantee. */
   readonly clause: string;
   readonly description: string;
   /** For the kind `not-delivered`: the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;
 }
 
-/** Titles for rules (`property/clause`) that the kind of finding would describe too vaguely. */
+/** Titles by `property/clause`, where the kind of finding would be too vague. */
 const titlesOfClauses = new Map([
   ['all-or-nothing/applied-before-durable', 'applied before it was durable'],
   ['all-or-nothing/delivered-before-durable', 'delivered before it was durable'],

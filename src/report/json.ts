@@ -5,7 +5,7 @@
  * A *clause* is one rule of a property. A *mutant* is a protocol with a deliberate bug. `sometimes` names are coverage
  * points. A run is `vacuous` if too little happened to prove anything. An *element* is one fault, operation or random
  * value that a failure needs. A *batch* is all runs of one scenario (the *subject*). A *self-check* repeats a run to
- * test determinism.
+ * test determinism. A *finding* is a violation or a stuck run; its kind is `lost`, `duplicated` and so on.
  */
 import { z } from 'zod';
 import { findingKinds, guaranteeValues, type Violation } from '../contract/index.ts';

@@ -2,7 +2,7 @@
  * Replays and shrunk failures as text. The *digest* is a hash of all events of a run, and *checkpoints* are its values
  * along the way. A run *holds* if it has no violation. A *decision* is a random choice that the failure file records.
  * The *signature* of a violation names the broken rule. The `path` of a result lists the events (steps) that led to the
- * violation. A `counterexample` is the remainder of a failure after shrinking.
+ * violation. A `counterexample` lists the faults, operations and decisions that are left after shrinking.
  */
 import type { Replay } from '../failures/replay.ts';
 import type { TimelineStep } from '../run/index.ts';
@@ -164,7 +164,7 @@ export interface ShrinkTextOptions {
   readonly colors: Colors;
   /** The file with the shrunk failure. */
   readonly out: string;
-  /** `existing`: the file had the same counterexample before. */
+  /** `existing`: the file had the same counterexample before. `unwritten`: writing it failed. */
   readonly file: 'new' | 'existing' | 'unwritten';
   readonly isInterrupted: boolean;
   readonly changes: FailureFileChanges;

@@ -32,7 +32,7 @@ export interface BatchOutline {
   readonly protocol: string;
   readonly mutant: string | null;
   readonly seeds: readonly string[];
-  /** How its runs differ: by `seed`, or by the disk `sync` after which a node loses power. */
+  /** `seed`: each run has another seed. `sync`: each run cuts a node's power after another fsync. */
   readonly unit?: SeedOrSync;
 }
 
@@ -197,7 +197,10 @@ export function protocolLabel({
   return mutant === null ? protocol : `${protocol}+${mutant}`;
 }
 
-/** Scenario, protocol and seed, for a headline. Programs have no protocol, and a shrunk failure has no seed. */
+/**
+ * Scenario, protocol and seed, for a headline. A scenario runs either a protocol (code written against tutti's API) or
+ * real programs, which show no protocol here. A shrunk failure has no seed.
+ */
 export function runTitle(
   run: Pick<RunResult, 'scenario' | 'protocol' | 'mutant'> & { readonly seed?: string | undefined },
   colors: Colors = noColors,
@@ -260,7 +263,7 @@ export interface CounterexampleTextOptions {
 }
 
 /**
- * A replayed failure: the violation, the events that led to it, what it needs, and how to repeat it.
+ * A replayed failure: the violation, the events that led to it, what remains after shrinking, and how to repeat it.
  *
  * @example
  * console.log(counterexampleText(replay('failures/lost.json')));

@@ -51,7 +51,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
     ...section('never', wrapItems(never), colors.warn),
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.notChecked)) : [], colors.warn),
-    ...section('drawn', runs.length === 1 ? drawnLines(runs[0]?.drawn ?? {}) : [], colors.strong),
+    ...section('drawn', runs.length === 1 ? generatedLines(runs[0]?.drawn ?? {}) : [], colors.strong),
     ...section('warning', uniqueTexts(runs.flatMap(({ warnings }) => warnings)), colors.warn),
     ...section('note', uniqueTexts([...runs.flatMap(({ notes }) => notes), ...missedFaults(runs)]), colors.warn),
   ];
@@ -121,12 +121,12 @@ function missedFaults(runs: readonly RunResult[]): string[] {
   return names.length === 0 ? [] : [`with this seed these faults never happened: ${names.join(', ')}`];
 }
 
-const drawnSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'workload', 'operations', 'faults'];
+const generatedSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'workload', 'operations', 'faults'];
 
 /** The main sections of a scenario that `chaos` generated, as YAML. */
-function drawnLines(scenario: NonNullable<RunResult['drawn']>): string[] {
-  return drawnSections.flatMap((key) => {
-    const value = key === 'workload' ? drawnWorkload(scenario[key]) : scenario[key];
+function generatedLines(scenario: NonNullable<RunResult['drawn']>): string[] {
+  return generatedSections.flatMap((key) => {
+    const value = key === 'workload' ? generatedWorkload(scenario[key]) : scenario[key];
     if (value === undefined) return [];
     // Every generated fault has `atLeast: 0` (it need not happen), so that key is left out.
     if (Array.isArray(value)) return [`${key}:`, ...value.map(({ atLeast: _, ...entry }) => `  - ${flowYaml(entry)}`)];
@@ -138,7 +138,7 @@ function drawnLines(scenario: NonNullable<RunResult['drawn']>): string[] {
  * Leaves out two keys that only switch a default off: `refused: 100%` (no limit on refused messages) and `broadcasts:
  * 0` (no random messages).
  */
-function drawnWorkload(workload: unknown = {}): object | undefined {
+function generatedWorkload(workload: unknown = {}): object | undefined {
   const isOff = (key: string, value: unknown) =>
     (key === 'refused' && value === '100%') || (key === 'broadcasts' && value === 0);
   const entries = Object.entries(workload as object).filter(([key, value]) => !isOff(key, value));

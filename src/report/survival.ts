@@ -57,7 +57,7 @@ export function survivalNotes(survival: Survival): readonly string[] {
   return notes.filter((note) => typeof note === 'string');
 }
 
-/** One note for each pair of rows. */
+/** A failure moves to another row if it also happens with fewer classes of faults. One note for each pair of rows. */
 function movedNotes(moved: Survival['moved']): readonly string[] {
   const notes = moved.map(({ from, to }) => {
     const seeds = new Set(moved.filter((each) => each.from === from && each.to === to).map(({ seed }) => seed));

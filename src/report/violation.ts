@@ -10,7 +10,7 @@ import { countsLine, findingHeadline, findingTitle, guaranteesText } from './fin
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
 import { section } from './sections.ts';
 
-/** A failure as a bug report: headline, timeline, other findings, counts. For a vacuous run, the reason. */
+/** A failure as a bug report: headline, timeline, other violations, counts. For a vacuous run, the reason. */
 export function violationLines(run: FailureReport, colors: Colors): string[] {
   const [violation, ...others] = run.violations;
   if (run.verdict === 'held') return [];
@@ -58,7 +58,7 @@ function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {
   ]);
 }
 
-/** `lost`, `not delivered to c2`; the verdict of a run without a violation. */
+/** The title of the first violation, such as `lost` or `not delivered to c2`. Without a violation, the verdict. */
 export function failureTitle({ violations: [violation], verdict }: FailureReport): string {
   return violation === undefined ? verdict : findingTitle(violation);
 }
@@ -127,7 +127,7 @@ export function pathLines({ path: steps }: FailureReport, colors: Colors): strin
   return ['', ...stepLines];
 }
 
-/** Where the copies of a message were at the moment that lost it. */
+/** Which nodes had a copy of the message when it was lost. */
 function copiesBeforeLossLines({ moment }: FailureReport, colors: Colors): string[] {
   return moment === null ? [] : ['', ...section('on disk', describeMoment(moment), colors.warn)];
 }

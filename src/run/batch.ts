@@ -120,7 +120,7 @@ function batchProblems(
     problems.push(...unexpectedVerdicts(expect, runs, unit));
     for (const expectation of unmet) problems.push({ kind: 'vacuous', description: expectation });
   }
-  // One violation in the batch is enough, but the scenario's own seed must also show it.
+  // One violation in the batch is enough, but the scenario's `seed:` must also show it.
   const own = expect.kind === 'violated' ? runs.find(({ seed }) => seed === scenario.seed) : undefined;
   if (own !== undefined && problems.length === 0) {
     for (const { kind, description } of singleRunProblems(scenario, own)) {
@@ -197,7 +197,7 @@ function unmetByBatch(all: readonly RunResult[], unit: SeedOrSync): string[] {
   const descriptions: string[] = [];
   for (const { expectation, seeds } of seedsByExpectation.values()) {
     if (expectation.kind !== 'at-least') {
-      // A run without a restart does not make up for one in which persistence could not be tested.
+      // `persistence`: a server restarted, but nothing showed whether messages survived. Another run must test that.
       const isUnmet =
         expectation.kind === 'persistence'
           ? runs.every(({ persistence }) => persistence !== 'tested')
@@ -207,7 +207,7 @@ function unmetByBatch(all: readonly RunResult[], unit: SeedOrSync): string[] {
     }
     const { name, wanted } = expectation;
     const reached = runs.length - seeds.length;
-    // With one run per sync, the additional power loss may prevent something.
+    // With one run per sync, the added power loss may prevent the expected fault, so one run is enough.
     const needed = unit === 'sync' ? 1 : Math.ceil((runs.length * expectation.ofPpm) / 1_000_000);
     if (reached >= needed) continue;
     descriptions.push(
@@ -230,7 +230,7 @@ function describeExpectation(expect: Expectation): string {
   return expect.kind === 'violated' ? `violated (${expect.names.join(', ')})` : expect.kind;
 }
 
-/** If a run is stuck as expected and still fails, a limit cut it short. */
+/** For a run that is not as expected. If it is `stuck` and should be, one of the scenario's `limits` ended it. */
 function describeVerdict({ verdict, violations }: RunResult, expect: Expectation): string {
   const names = [...new Set(violations.map(nameOfFinding))];
   if (names.length > 0) return `violated (${names.join(', ')})`;

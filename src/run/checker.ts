@@ -48,8 +48,8 @@ export interface CheckerOptions {
   readonly deadlines: Deadlines;
   readonly guarantees: Guarantees;
   /**
-   * Whether the scenario states its latency limit. Atomic broadcast with consecutive sequence numbers (positions) is
-   * also checked against the default limit.
+   * Whether the scenario sets `deadlines.delivery`. If not, latency is checked only for atomic broadcast with
+   * consecutive sequence numbers (positions), against the default limit.
    */
   readonly checksLatency: boolean;
   /** After its end, a fault excuses late deliveries for at most this long. */
@@ -87,10 +87,10 @@ class ContractViolationBuffer {
 }
 
 /**
- * With more clients, the checker keeps only each client's last position, because a history by message id grows with
- * each delivery.
+ * Above this many clients, a checker that can work with positions keeps only each client's last one, because a full
+ * history grows with each delivery.
  */
-const maxClientsByMessage = 500;
+const maxClientsWithFullHistory = 500;
 
 /** Makes the checker of a run, with the common properties and the protocol's own. */
 export function createChecker({
@@ -127,7 +127,7 @@ export function createChecker({
   // `sparse`: the sequence numbers of messages may have holes.
   const hasPositions = protocol.positions !== 'sparse';
   const checksByPosition = hasPositions && isAtomicBroadcast(guarantees);
-  const keepsMessages = !checksByPosition || topology.clients <= maxClientsByMessage;
+  const keepsMessages = !checksByPosition || topology.clients <= maxClientsWithFullHistory;
   const checker = new PropertyChecker({
     history,
     hasPositions,

@@ -158,7 +158,7 @@ function copyOn(
 ): readonly ReplicaCopy[] {
   const { files, inFlight } = disk.unsyncedChanges();
   if (reader === undefined || room === undefined) return [];
-  // A retired node never restarts. Its disk may be wiped, and the reader would still give its old answers.
+  // A retired node is removed for good, so its disk does not count. After a wipe, its reader would be stale.
   const onDisk = !retired && reader.slotOf(room, messageId) !== undefined;
   return [{ node: name, onDisk, inMemory: isHolder && state !== 'down', unsynced: files, pendingOperations: inFlight }];
 }

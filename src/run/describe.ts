@@ -17,10 +17,7 @@ import type { ClockChange, DiskEvent, TraceEntry } from '../simulator/index.ts';
 /** Names a node. Node 0 stands for no node, in events that concern no single one. */
 export type NameOf = (node: NodeId) => string;
 
-/**
- * Describes one trace entry, without its time. Its kind (`what`) and `name` are data of traces: the texts here say what
- * each means. `other` is the node at the other end of a packet.
- */
+/** Describes one trace entry, without its time. `other` is the node at the other end of a packet. */
 export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
   const node = nameOf(entry.node);
   const other = nameOf(entry.other);

@@ -91,8 +91,8 @@ export class SafeDiskReader implements DiskReader {
 
 /**
  * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
- * reader that gets the whole disk at once, and must hold every message that it lists. A reader that is wrong in the
- * same way both times is found by the property *persisted*.
+ * reader that gets the whole disk at once, and its log must cover the slot of every message that it lists. The check of
+ * the guarantee *persisted* finds a reader that is wrong in the same way both times.
  */
 export interface DiskReaderCheckOptions {
   readonly protocol: SystemUnderTest;

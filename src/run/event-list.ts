@@ -30,7 +30,7 @@ export interface EventFilter {
   readonly until?: { readonly event: number } | { readonly atUs: number } | undefined;
   /**
    * A node, a message id, or a position (a room and a sequence number in it, such as `general#4`). A message is found
-   * by its id in operations, packets and reports, but not in compressed or encrypted bytes.
+   * by its id in user actions, packets and reports to the checker, but not in compressed or encrypted bytes.
    */
   readonly follow?: string | undefined;
 }

@@ -133,7 +133,7 @@ export interface ExecutionOptions {
   readonly isolateProcesses?: boolean;
 }
 
-/** Each process with its own code needs a layout of all nodes. */
+/** Limits `isolateProcesses`, whose cost is quadratic: each process builds the whole layout again when it boots. */
 const maxIsolatedNodes = 64;
 
 /** The time of a run, for the parts that exist before its simulator. Reads 0 until the simulator exists. */
@@ -454,6 +454,7 @@ function createNemesis(
     leaderOf: observes.has('becameLeader') ? (shard) => status.leaderOf(shard) : undefined,
     gatewayOf: observes.has('connected') ? (client) => status.gatewayOf(client) : undefined,
     votersOf: (shard) => status.voterSetsOf(shard),
+    // Limits how many replicas of an entry the disk faults may corrupt.
     badCopies: budget,
     // For the fault `burst`, in which clients send extra messages.
     sendMessage(client) {

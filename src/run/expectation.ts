@@ -9,7 +9,7 @@ import type { RunResult } from './result.ts';
 type NamedFinding = Pick<Violation, 'kind' | 'property' | 'consequences'>;
 type RunFindings = Pick<RunResult, 'violations'> & Partial<Pick<RunResult, 'undecidedClause'>>;
 
-/** A stuck run counts as a finding of the property whose rule (`undecidedClause`) it could not check. */
+/** If a run got stuck before a rule (`undecidedClause`) could be checked, that is a finding of the rule's property. */
 export function findingsOf({ violations, undecidedClause }: RunFindings): readonly NamedFinding[] {
   if (violations.length > 0 || undecidedClause == null) return violations;
   return [{ kind: 'stuck', property: undecidedClause.property }];

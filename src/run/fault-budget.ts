@@ -1,6 +1,7 @@
 /**
  * Tracks the fault budget: how much disk damage a protocol claims to survive. Decides which shards exceed it, and which
- * findings that excuses. The answer depends on the current voters, so a reconfiguration can change it.
+ * liveness violations are therefore excused. The answer depends on the current voters, so a reconfiguration can change
+ * it.
  *
  * A shard may have damaged disks (bad copies) on as many voters as the protocol declares. Two replicas with different
  * bad entries count as two, and repairs are not noticed. A shard may also lose the declared number of replicas to wiped
@@ -98,8 +99,8 @@ export class FaultBudgetTracker implements Property {
   }
 
   /**
-   * A retired replica (one that never restarts) counts as lost if the voters have a majority without it, because a
-   * reconfiguration may need it later. A scenario that retires more replicas is stuck.
+   * A retired replica (one that never restarts) counts as lost, because a later reconfiguration may need it for a
+   * majority. It does not count if retiring it already leaves the voters without a majority: that run is stuck.
    */
   retired(node: NodeId): void {
     const shard = this.#shardOf(node);

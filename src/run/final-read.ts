@@ -36,8 +36,8 @@ export class FinalRead implements Property {
   plan: FinalReadPlan | undefined;
   readonly #context: PostHealContext;
   /**
-   * Includes the reads of the workload: no property waits for them, unless deliveries are checked by sequence number
-   * (`checksByPosition`).
+   * Unanswered reads, by number. Includes those of the workload, unless the checker follows sequence numbers
+   * (`checksByPosition`): then the liveness property waits for them.
    */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
   #nextRead = firstReadNumber;
@@ -116,7 +116,7 @@ export class FinalRead implements Property {
     const { simulator, requests, budget } = this.#context;
     const pending = new Set(this.#pending.keys());
     this.#pending.clear();
-    // A client may read one at a time, so an excused read also excuses its later ones.
+    // A client may run its reads in sequence. If damage beyond the budget can block one, it can block all later ones.
     const blockedReaders = new Set<NodeId>();
     for (const { node, operation } of requests.all) {
       if (operation.kind !== 'read') continue;

@@ -1,9 +1,9 @@
 /**
- * Calls and checks everything that a run needs from protocol code before it starts: the protocol itself, its nodes, and
- * their names in scenario and schedule. The *layout* is the list of nodes that a protocol creates for a topology. A
- * *mutant* is the protocol with a deliberate bug. A *contract violation* is protocol code that breaks the rules for it,
- * for example by reading the real clock. A *schedule* is a seed, or the recorded operations, faults and random choices
- * of a run.
+ * Before a run, instantiates the protocol, lists its nodes, and checks the node names in the scenario and the schedule.
+ * *Protocol* here means any system under test: code written against tutti's API, or a scenario's `programs`. The
+ * *layout* is the list of nodes that a protocol creates for a topology. A *mutant* is the protocol with a deliberate
+ * bug. A *contract violation* is a breach of the API's rules, such as reading the real clock. A *schedule* is a seed,
+ * or the recorded operations, faults and random choices of a run.
  */
 
 import {
@@ -52,7 +52,7 @@ export interface Layout {
   /** In order of client numbers. Without spare clients, which boot only to read the history at the end. */
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
-  /** Contract violations by the protocol's module and by `layout`. */
+  /** Contract violations while the protocol's module loaded, or while it listed its nodes. */
   readonly contractViolations: readonly ContractViolation[];
 }
 
@@ -331,8 +331,8 @@ export function instantiateProtocol(underTest: ProtocolUnderTest): SystemUnderTe
 }
 
 /**
- * Each process evaluates the protocol's modules and layout again when it boots. The run is the
- * same, unless processes share state.
+ * Each process evaluates the protocol's modules and layout again when it boots. This changes a run only if its
+ * processes share state through variables.
  */
 export function instantiatePerProcess(
   nodes: readonly SimNodeSpec[],

@@ -55,8 +55,8 @@ function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonl
 }
 
 /**
- * The operations of the baseline run. It sends the messages that reached the system, including the test messages after
- * the faults: their number decides which ones a bounded history keeps.
+ * The operations of the baseline run. It sends the messages that reached the system, including those that clients send
+ * after the faults to check liveness: the number of messages decides which ones a bounded history keeps.
  */
 function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
   const { workloadStartUs = 0 } = phases;

@@ -1,7 +1,7 @@
 /**
- * A program that uses `tutti/user` wrongly is a mistake in the test, and says nothing about the service. So it is an
- * error in the scenario, and no finding. A misuse after a fault or after another finding stays a finding, because it
- * may follow from a bug in the service.
+ * A client program gets tutti's requests and reports its deliveries through the module `tutti/user`. A misuse of that
+ * module is a mistake in the test, and says nothing about the service. So it is an error in the scenario, and no
+ * finding. A misuse after a fault or after another finding stays a finding: it may follow from a bug in the service.
  */
 import type { Execution } from './execution.ts';
 import { SetupError } from './layout.ts';

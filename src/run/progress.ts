@@ -17,15 +17,21 @@ export class ProgressWatch implements Property {
   readonly #seen = new Set<string>();
   /** Nodes that ended by themselves after heal. Each of their processes may report everything again. */
   readonly #crashed = new Set<NodeId>();
-  /** The largest size of a replica's disk, by replica and end of its log. */
+  /** The largest disk size seen so far, keyed by the replica and the last slot of its log. */
   readonly #sizesBytes = new Map<string, number>();
-  /** By shard, the end of the newest log at the latest report. Catching up to later entries is no progress. */
+  /**
+   * By shard, the last slot of the newest log when a node last reported something new. Only catching up to this slot is
+   * progress, because a log may grow forever in a livelock.
+   */
   #targetSlots: ReadonlyMap<number, Slot> = new Map();
   /** Whether a node has reported something new to the checker since the last poll. */
   #hasNewReport = true;
   #latestUs = 0;
 
-  /** `identify` may give all repetitions of a test message one id, so that they count once. */
+  /**
+   * After heal, the run sends *probes*: messages that test whether a room works again. `identify` may give all
+   * repetitions of a probe one id, so that they count once.
+   */
   constructor(
     simulator: Simulator,
     status: ClusterStatus,
@@ -41,7 +47,7 @@ export class ProgressWatch implements Property {
   /** The time of the latest progress, rounded up to a call of this method. */
   poll(): number {
     // The copying of a room to another shard is progress. But if the checker follows only the ids of messages and not
-    // their positions, the run sends test messages again and again after heal, and these are copied too.
+    // their positions, the run sends probes again and again after heal, and these are copied too.
     const isNew =
       this.#hasNewReport || (this.#checker.checksByPosition && this.#status.lastCopyToNewShardUs > this.#latestUs);
     this.#hasNewReport = false;

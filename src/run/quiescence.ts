@@ -15,8 +15,8 @@ export interface Activity {
 }
 
 /**
- * A quiet period ends early after 1/25 of the run's events, within these bounds, so that fast heartbeats and large
- * rooms stay cheap.
+ * A quiet period lasts a fixed time or a number of events, whichever ends first, so that fast heartbeats and large
+ * rooms stay cheap. The number is 1/25 of the run's events so far, within these bounds.
  */
 const [eventsDivisor, minEvents, maxEvents] = [25, 250, 20_000];
 
@@ -67,7 +67,7 @@ export class QuiescenceWatch {
     return activity;
   }
 
-  /** Whether the quiet period is complete. The longer a system was active, the more events the period may take. */
+  /** Whether the quiet period is complete. Events between the start of the watch and the last activity lengthen it. */
   get isQuiet(): boolean {
     const { nowUs, events } = this.#options.simulator;
     const { atUs, event } = this.#quietSince;

@@ -75,7 +75,10 @@ export class RepeatedProbes implements Probes {
     this.repeat(0, heal.withinUs);
   }
 
-  /** `stalledUs` is the time without progress. The last probe has a quarter of its limit to arrive. */
+  /**
+   * `stalledUs` is the time without progress. At `limitUs` the run is stuck. No round starts in the last quarter of
+   * that time, so that the last probes can arrive.
+   */
   repeat(stalledUs: number, limitUs: number): void {
     const { simulator } = this.#context;
     if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > limitUs * 3) return;
@@ -126,7 +129,8 @@ export class RepeatedProbes implements Probes {
     if (probe === undefined) return;
     const isOwn = probe.sender === member;
     member[isOwn ? 'hasGotOwnProbe' : 'hasGotOtherProbe'] = true;
-    // A local echo is a sender that shows its own message without the system. It proves nothing.
+    // A local echo (the sender shows its own message without the system) proves nothing. It comes at the instant of
+    // sending or, without a total order, at any time. In a queue or a room of one, a later delivery counts as real.
     const mayEchoLate = guarantees.order !== 'total' && guarantees.to !== 'one' && this.#rooms.get(room)?.length !== 1;
     const isLocalEcho = isOwn && (probe.atUs === simulator.nowUs || mayEchoLate);
     probe.sender.isProbeAccepted ||= !isLocalEcho;
@@ -157,7 +161,7 @@ export class RepeatedProbes implements Probes {
   #pendingRooms(): readonly RoomState[] {
     const { checker, budget } = this.#context;
     return [...this.#rooms].flatMap(([room, all]) => {
-      // The fault `budget` excuses a client if more damage than the system claims to survive affects it.
+      // `budget` excuses a client that depends on nodes with more disk damage than the system claims to survive.
       const members = all.filter(
         ({ node }) => checker.mustGetNextMessage(room, node) && !budget.excuses({ nodes: [node], room }),
       );

@@ -18,8 +18,8 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  * - `trigger`: the event that ends a `hold` fault (which delays packets) never happened.
  * - `sometimes`: a coverage point (a marked place in the protocol's code) was never reached.
  * - `refused`: too many messages were refused.
- * - `at-least`: a count that each seed must reach, or a share of seeds if `ofPpm` (parts per million) is below
- *   1,000,000.
+ * - `at-least`: a fault happened fewer than `wanted` times. `ofPpm` is the share of seeds that must reach that count,
+ *   in parts per million.
  *
  * All kinds except `at-least` count over all seeds of the scenario together.
  */
@@ -68,7 +68,7 @@ export interface CopiesBeforeLoss {
   readonly atUs: number;
   readonly event: number;
   readonly messageId: string;
-  /** Descriptions of the faults, and the nodes they hit. Both are empty if the moment is the violating event. */
+  /** Descriptions of the faults, and the nodes they hit. Both are empty if `event` is the violation itself. */
   readonly faults: readonly string[];
   readonly affectedNodes: readonly string[];
   /** The replicas of the shard, as they were just before. */

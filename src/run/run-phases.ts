@@ -41,7 +41,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
   readonly chaosEndUs: number;
   /** The run ends at this virtual time at the latest. */
   readonly maxVirtualUs: number;
-  /** For a second run without faults, for comparison: repeats the final read of the first run, and sends no probes. */
+  /** Set in a baseline run, which has no faults or probes, and shows what another run's final read should return. */
   readonly repeatsRead?: FinalReadPlan | undefined;
   /** Whether the protocol reports reads. */
   readonly reportsReads: boolean;
@@ -59,7 +59,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
 export class RunPhases {
   /** Defined once the run is stuck. */
   stuck: StuckReason | undefined;
-  /** The start of the workload. Times of scenarios and schedules count from it. Undefined while programs start up. */
+  /** The start of the workload. Times of faults and operations count from it. Undefined while programs start up. */
   workloadStartUs: number | undefined;
   /** Whether the run has *settled*: all pending deliveries and answers have arrived or timed out. */
   isFinished = false;
@@ -130,7 +130,7 @@ export class RunPhases {
 
   #bootNewNodes(): void {
     const { nodes, nodeControl } = this.#options.simulator;
-    // Incarnation 0 has never booted. A spare client boots only for the final read.
+    // Incarnation 0 has never booted. A spare is an extra client that boots only for the final read.
     for (const node of nodes) if (node?.incarnation === 0 && !node.spec.isSpare) nodeControl.restart(node.id);
   }
 
@@ -234,7 +234,7 @@ export class RunPhases {
 
   /**
    * A pending message that the next probes must wait for. None if the run has already failed, or if the checker follows
-   * sequence numbers: `bounded-latency` then checks the deliveries to connected clients.
+   * sequence numbers: the property `bounded-latency` then checks the deliveries to connected clients.
    */
   #awaitedMessage(): MessageFinding | undefined {
     const { simulator, checker, budget, maxVirtualUs } = this.#options;
@@ -242,10 +242,10 @@ export class RunPhases {
     if (simulator.nowUs * 10 > maxVirtualUs * 9) return undefined;
     if (checker.checksByPosition || budget.isExceeded || this.#stranded !== undefined) return undefined;
     // `messages` is the history by message id, which has a checker of its own.
-    const owed = checker.messages?.owed();
+    const pending = checker.messages?.owed();
     // `at` is the event that proves a violation. A message that may still arrive has none.
-    const hasFailed = owed?.at !== undefined || checker.hasViolation || checker.messages?.checker.hasViolation;
-    return hasFailed ? undefined : owed;
+    const hasFailed = pending?.at !== undefined || checker.hasViolation || checker.messages?.checker.hasViolation;
+    return hasFailed ? undefined : pending;
   }
 
   #poll(): void {
@@ -371,7 +371,7 @@ export class RunPhases {
     this.#pollQuiescence(
       new QuiescenceWatch({
         simulator,
-        // A request may wait for ever for a room that does not exist. Then any packet counts as a heartbeat.
+        // A request may wait for ever for a missing room, and keep causing packets. So all packets count as heartbeats.
         heartbeats: status.isAbsentRoomRequested ? undefined : protocol.heartbeats,
         maxQuietPeriodUs: heal.withinUs,
         logLengthOf: (node) => status.logLengthOf(node),

@@ -194,7 +194,7 @@ export function causesOf(
     nodes: [],
     event: result.events,
     atUs: result.virtualUs,
-    // The message that a client waited for while later ones got through, and the end of that wait.
+    // If a message was held up until a later one was sent, the timeline follows it, and ends where the wait ended.
     ...result.stuck?.stranded,
   };
   const finding = violation ?? (result.undecidedClause === null ? undefined : end);
@@ -208,7 +208,7 @@ export function causesOf(
     finding: violation ?? { ...end, nodes: stuckNodes },
     entries,
     damage,
-    // A replayed list of faults is shown in full.
+    // A timeline may leave out unrelated faults, but not if the schedule lists them, as after shrinking.
     showsAllFaults: seedOf(options.schedule) === undefined || options.schedule.faults !== undefined,
     isQueue: options.scenario.guarantees.to === 'one',
     nameOf: (id) => nodes[id]?.name ?? 'the environment',

@@ -61,9 +61,8 @@ export class StuckDiagnosis {
   }
 
   /**
-   * A message is *stranded* if only a later one gets it moving. The message of the finding, or its confirmation, has
-   * not arrived for `waitedUs`, in which no fault happened and no new message was sent. The scenario's `heal.within`
-   * sets that time.
+   * A message is *stranded* if only a later one gets it moving. This message, or its confirmation, has not arrived for
+   * `waitedUs`, in which no fault happened and no new message was sent. The scenario's `heal.within` sets that time.
    */
   explainStranded({ messageId, clause, nodes }: MessageFinding, guarantees: Guarantees, waitedUs: number): StuckReason {
     const { events: event, nowUs: atUs } = this.#simulator;

@@ -17,7 +17,7 @@ export function unusedNotes(scenario: Scenario, protocol: SystemUnderTest, nodes
   ];
 }
 
-/** Parts of the topology that the protocol ignores. Only for a scenario written for another protocol. */
+/** Parts of the topology that the protocol ignores. Empty if the scenario was written for this protocol. */
 function unusedTopology(
   { protocol, topology }: Scenario,
   { name, topologyOptions }: SystemUnderTest,
@@ -54,7 +54,7 @@ function hasLinks(link: LinkClass, nodes: Nodes): boolean {
   return ones > 1 || (ones > 0 && others.some((role) => count(role) > 0));
 }
 
-/** Faults that wait for an event (`observed`) or a coverage point (`sometimes`) that the protocol never reports. */
+/** Faults that wait for an event (`observed`) or a marked code path (`sometimes`) that the protocol never reports. */
 function unreportedEvents({ faults }: Scenario, protocol: SystemUnderTest): readonly string[] {
   const reported: ReadonlySet<string> = observationsOf(protocol);
   const { sometimes = [] } = protocol;

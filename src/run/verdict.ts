@@ -14,7 +14,7 @@ interface VerdictInput {
   readonly limit?: string | undefined;
   /** The reason why the run is stuck (makes no progress), if it is. */
   readonly stuck: string | undefined;
-  /** The condition of a guarantee that a stuck run could not check. */
+  /** The check, such as liveness, that a stuck run neither passes nor fails. It counts as a finding. */
   readonly undecidedClause?: RunResult['undecidedClause'];
   readonly unmet: readonly UnmetExpectation[];
   readonly expect: Expectation;
@@ -46,9 +46,9 @@ function isExpected(verdict: Verdict, run: VerdictInput): boolean {
   return findingsOf(run).length > 0 ? unexpectedFindings(expect, run).length === 0 : verdict === expect.kind;
 }
 
-/** `ofPpm` is the share of seeds that must meet an expectation, in parts per million. */
 const restartingFaults = ['crash', 'power-loss', 'wipe', 'deploy', 'signal'];
 
+/** `ofPpm` is the share of seeds that must meet an expectation, in parts per million. */
 const allSeedsPpm = 1_000_000;
 /** One seed is enough. */
 const anySeedPpm = 0;
@@ -85,7 +85,8 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   };
   require('deliveries', 'deliveries', runCounts.deliveries);
   const isQueue = scenario.guarantees.to === 'one';
-  // Nobody can leave jobs in a queue for the moment at which a server exits by itself, as after a disk error.
+  // A queue's persistence is tested only if jobs wait in it during a restart. A scenario can arrange that for an
+  // injected restart, but not for a server that exits by itself, as after a disk error.
   const isTestable = !isQueue || restartingFaults.some((name) => runCounts.faults.has(name));
   if (runCounts.isPersistenceUntestable && isTestable) require('persistence', isQueue ? 'queue' : 'history', 0);
   const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / allSeedsPpm);

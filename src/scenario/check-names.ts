@@ -1,7 +1,7 @@
 /**
  * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants (variants with known
- * bugs), settings and `sometimes` names (coverage points), properties, counters of faults. With `--protocol`, names
- * that only the file's own protocol knows are ignored and reported.
+ * bugs), settings and `sometimes` names (coverage points), properties (checked guarantees), counters of faults. With
+ * `--protocol`, names that only the file's own protocol knows are ignored and reported.
  */
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
 import { triggerEventsOf } from './checks.ts';
@@ -162,8 +162,8 @@ class NameChecker {
   }
 
   /**
-   * The name of a node shows only whether it is a client. So any other node may get the commands of gateways and
-   * replicas.
+   * A protocol lists its commands by role. A node's name does not show which server role it has (`gateway` or
+   * `replica`), so the commands of both are valid for any node but a client.
    */
   checkCommand(name: string, node: string, nth: number): void {
     const isClient = clientPattern.test(node);

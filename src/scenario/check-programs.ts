@@ -56,8 +56,8 @@ export function checkPrograms(
     addError(['topology', 'clients'], message, 'raise `count` of a program with role: client');
   }
   for (const [index, rule] of faults.entries()) {
-    // `spares` names the data that never rots. `budget`, the default: any whose loss the protocol would not survive.
-    // `last-batch`: only that of the last sync.
+    // `spares` exempts data from bit rot. `last-batch` exempts the data of the last sync. `budget`, the default, also
+    // exempts all data whose loss the system does not claim to survive.
     if (rule?.verb === 'rot' && rule.spares === 'budget') {
       const message = 'programs do not say what damage they survive, so nothing would rot';
       addError(['faults', index, 'rot'], message, 'add spares: nothing, or spares: last-batch');

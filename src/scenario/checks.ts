@@ -113,7 +113,7 @@ class SectionChecker {
     for (const { name: region, members } of this.#scenario.network?.regions ?? []) {
       for (const [index, member] of members.entries()) {
         if (member.kind !== 'named' || member.names.length > 1) continue;
-        this.#checkWord(member.names[0] ?? '', ['network', 'regions', region, 'nodes', index], {
+        this.#checkForTypo(member.names[0] ?? '', ['network', 'regions', region, 'nodes', index], {
           what: 'nodes',
           words: nodeGroupWords,
           remedy: regionRemedy,
@@ -175,9 +175,9 @@ class SectionChecker {
         if (clientPattern.test(name)) this.#checkClient(Number(name.slice(1)), [...path, index]);
       }
       const [name = '', another] = target.names;
-      // In a list, words are names of nodes.
+      // Only a single name can be a misspelled keyword, such as `leader`: a list holds only node names.
       if (another === undefined)
-        this.#checkWord(name, path, { what: 'target', words: targetWords, remedy: targetRemedy });
+        this.#checkForTypo(name, path, { what: 'target', words: targetWords, remedy: targetRemedy });
     } else if ('shard' in target && (target.shard ?? 1) > this.#topology.shards) {
       const remedy = `topology.shards is ${this.#topology.shards}`;
       this.#addError([...path, target.kind, 'shard'], `there is no shard ${target.shard}`, remedy);
@@ -185,7 +185,7 @@ class SectionChecker {
   }
 
   /** Node names usually contain a digit. A name without one that resembles a keyword is reported as a typo. */
-  #checkWord(
+  #checkForTypo(
     name: string,
     path: Path,
     { what, words, remedy }: { readonly what: string; readonly words: readonly string[]; readonly remedy: string },

@@ -1,4 +1,7 @@
-/** The commands of `exec:` and `setup:`. As in make(1), a line goes to the shell only if it needs one. */
+/**
+ * Parses the commands of `exec:` and of `setup:`, which prepares a program's disk. As in make(1), a line goes to the
+ * shell only if it needs one.
+ */
 import { list, oneOf, text } from './fields.ts';
 import type { Command } from './types.ts';
 import { quoteValue } from './wording.ts';

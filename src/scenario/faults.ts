@@ -232,7 +232,7 @@ const programFaults: VerbSchemas<FaultRule> = new Map([
   ),
 ]);
 
-/** A user is the simulated person who operates a client. "For programs": not for a protocol on tutti's own API. */
+/** A user is the simulated person who operates a client. */
 const clientFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'disconnect',

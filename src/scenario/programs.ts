@@ -1,4 +1,7 @@
-/** The `programs:` section: unmodified Node and Linux programs, each on its own nodes. */
+/**
+ * The `programs:` section: unmodified Node and Linux programs, each on its own nodes. A scenario without it tests a
+ * protocol: code written against tutti's own API.
+ */
 import { isMap } from 'yaml';
 import type { z } from 'zod';
 import { command } from './command.ts';

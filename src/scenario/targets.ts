@@ -1,6 +1,6 @@
 /**
  * Schemas for the parts of a fault: target nodes, cuts (partition shapes) and trigger events. Node names are checked
- * later, against the protocol's list of nodes.
+ * later, against the nodes of the system under test.
  */
 import { z } from 'zod';
 import { observationNames } from '../contract/index.ts';
@@ -8,7 +8,10 @@ import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts'
 import type { ClientTarget, CutShape, EventPattern, Target } from './types.ts';
 import { quoteValue } from './wording.ts';
 
-/** `it` is the node of the event that triggered the fault. A singular role means a random node of that role. */
+/**
+ * `it` is the node of the event that triggered the fault. A singular role means a random node of that role. A gateway
+ * connects clients to replicas.
+ */
 const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['it', { kind: 'it' }],
   ['leader', { kind: 'leader', shard: undefined }],
@@ -67,7 +70,7 @@ const shardMajority: z.ZodType<Target> = mapping({
   majority: ofShard.describe('One replica more than the shard can lose.'),
 }).transform((input): Target => ({ kind: 'majority', shard: input.majority.shard }));
 
-/** Clients are always `c1`, `c2` and so on. The protocol names the other nodes. */
+/** Clients are always `c1`, `c2` and so on. The system under test names the other nodes. */
 export const clientPattern = /^c[1-9]\d*$/;
 
 const oneClient = scalar<ClientTarget>(

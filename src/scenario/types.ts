@@ -1,4 +1,5 @@
 // The types of a parsed scenario. A `…Plan` is one section of the file, with units converted and defaults filled in.
+// A scenario tests either unchanged programs or a *protocol*: a system written against tutti's own API.
 
 import type { Deadlines, Guarantees, Role, RoomSpec } from '../contract/index.ts';
 
@@ -73,7 +74,7 @@ export interface DiskPlan {
   readonly failSyncPpm: number;
   readonly liePpm: number;
   readonly misdirectPpm: number;
-  /** The most failed reads, writes and syncs of each disk. */
+  /** Limit on the total number of failed reads, writes and syncs of each disk. */
   readonly maxErrors?: number;
   /** Share of the unsynced sectors that a power loss leaves half written. */
   readonly tearPpm: number;
@@ -90,7 +91,7 @@ export interface WorkloadPlan {
   readonly broadcasts: number;
   /** Gap between one broadcast and the next. */
   readonly everyUs: Range;
-  /** `even`; `skewed` (a few clients send most messages); or client numbers, from 1. */
+  /** `even`; `skewed` (a few clients send most messages); or a list of clients, where 1 is `c1`. */
   readonly senders: 'even' | 'skewed' | readonly number[];
   /** Size of a message's body. */
   readonly sizeBytes: Range;
@@ -187,13 +188,13 @@ export interface ProgramPlan {
   readonly files: readonly (readonly [string, string])[];
   /** Time until a supervisor starts it again after it has ended by itself. Undefined: never. */
   readonly restartUs: number | undefined;
-  /** Packages whose native code may be loaded, because it only computes. */
+  /** Packages whose native addons may be loaded, because they do no I/O. */
   readonly addons: readonly string[];
   /** `chaos` draws no faults for it, and its disk has no random errors. */
   readonly isReliable: boolean;
 }
 
-/** A scenario with every default filled in, in microseconds, parts per million and client numbers. */
+/** A scenario with every default filled in. Times are in microseconds, and shares in parts per million. */
 export interface Scenario {
   readonly name: string;
   readonly summary: string;
@@ -268,7 +269,7 @@ export interface RepeatedTiming {
   readonly everyUs: Range;
   readonly fromUs: number;
   readonly untilUs: number | undefined;
-  /** Only after the first event and until the second. At other times the fault is skipped. */
+  /** An event that enables the fault, and one that disables it. While disabled, the fault is skipped. */
   readonly between: readonly [EventPattern, EventPattern] | undefined;
 }
 
@@ -285,7 +286,10 @@ export interface TriggeredTiming {
   readonly delayUs: Range;
 }
 
-/** Describes events of a run by kind and nodes. `observed`: a report of a process. `sometimes`: a coverage point. */
+/**
+ * Describes events of a run by kind and nodes. `observed`: an event that a node reports to the checker, such as
+ * `becameLeader`. `sometimes`: a coverage point.
+ */
 export type EventPattern =
   | { readonly kind: 'observed' | 'sometimes'; readonly name: string; readonly of: Target | undefined }
   | {
@@ -409,7 +413,7 @@ export interface StormAction extends ActionOnNodes<'storm'> {
   readonly jitterUs: Range;
 }
 
-/** Faults that make processes slow. `costUs` is the time per handler, or per packet. */
+/** Faults that make processes slow. `costUs` is the time per event (`slow`), or per packet (`slow-reader`). */
 export type SlowdownAction =
   | ActionOnNodes<'stop-reading'>
   | (ActionOnNodes<'slow' | 'slow-reader'> & { readonly costUs: Range });

@@ -34,8 +34,10 @@ export function ensureLocalCluster(folder: string, options: LocalOptions): Promi
     await mkdir(folder, { recursive: true, mode: privateFolderMode });
     if (!existsSync(partial)) await writeSynced(partial, configText(options));
     const cluster = clusterOf(readConfig(partial), rooms);
-    for (const server of cluster.servers)
-      if (!existsSync(join(server.folder, identityFile))) await initFolder(cluster, server);
+    for (const server of cluster.servers) {
+      const isInitialized = existsSync(join(server.folder, identityFile));
+      if (!isInitialized) await initFolder(cluster, server);
+    }
     await rename(partial, file);
     await sync(folder);
     return file;

@@ -1,8 +1,8 @@
 /**
  * The first passes of the shrinker remove whole classes of decisions, entries of `faults:` (rules), and spans of time.
  * A run of programs takes up to seconds, so the passes that gain most per run come first. An *element* is one fault,
- * operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all. *Heal*
- * is the time at which faults end. A *class* is a type of element, such as `loss` or `latency`.
+ * client operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all.
+ * *Heal* is the time at which faults end. A *class* is a type of element, such as `loss` or `latency`.
  */
 import { patternOf, type Schedule } from '../random/index.ts';
 import { type Element, withoutElements } from './elements.ts';
@@ -30,7 +30,10 @@ export function reduceCoarsely(shrinker: Shrinker): void {
   for (const pass of passes) if (shrinker.elements.length > fewElements) pass(shrinker);
 }
 
-/** The passes of `reduceCoarsely` that show which faults and messages a failure needs, and then single ones. */
+/**
+ * A quick shrink, which only shows which faults and messages a failure needs: some passes of `reduceCoarsely`, and then
+ * delta debugging of the remaining elements.
+ */
 export const briefPasses: readonly ((shrinker: Shrinker) => void)[] = [
   dropDecisions,
   healEarlier,
@@ -52,7 +55,7 @@ function dropDecisions(shrinker: Shrinker): boolean {
   if (dropAll(shrinker, isRandomDecision)) return true;
   const { prepared, schedule } = shrinker.failing;
   const plain = withoutElements(schedule, namesOf(shrinker.elements.filter(isRandomDecision)));
-  // With other timing a program makes other writes, so a decision about "the 6th write" may miss.
+  // Decisions identify disk writes by number. With other timing, a program's 6th write may be a different one.
   const hasPrograms = prepared.scenario.programs !== undefined;
   return hasPrograms && shrinker.tryCandidate({ schedule: withAllUnsyncedSectorsLost(plain) });
 }
@@ -61,7 +64,10 @@ function dropDecisionsAfterHeal(shrinker: Shrinker): boolean {
   return healAt(shrinker, shrinker.failing.schedule.healAtUs ?? 0);
 }
 
-/** Widens each lost sector to a wildcard, so that files with that name pattern lose all unsynced sectors. */
+/**
+ * Where a power loss drops one sector (`write s2 log #7 sector 1 kept`), replaces the numbers in the decision's id with
+ * wildcards. Similarly named files then lose all unsynced sectors.
+ */
 function withAllUnsyncedSectorsLost(schedule: Schedule): Schedule {
   const widen = (decision: string) => (/ sector \d+ kept$/.test(decision) ? patternOf(decision) : decision);
   const values = new Map(schedule.overrides.map(({ decision, value }) => [widen(decision), value]));

@@ -20,7 +20,7 @@ export interface Element {
 
 /**
  * Groups the decisions about one packet: a duplicate (`copy 2`) and its latency are one element. `aspect` is the end of
- * a decision's id, such as `loss` in `send s1>s3 append #1 loss`. `grey delay` is that of a slow, lossy link.
+ * a decision's id, such as `loss` in `send s1>s3 append #1 loss`. `grey delay` is the delay on a degraded link.
  * `reorder` lets packets overtake each other. `order` places an event among those of the same microsecond.
  */
 function packetElement(aspect: string): { readonly elementClass: string; readonly kind: Element['kind'] } {
@@ -46,8 +46,8 @@ export function elementOf(decisionId: string): Element | undefined {
     }
     case 'clock':
       return { kind: 'fault', class: 'clock', link: undefined, name: decisionId };
-    // Random numbers of protocols and of the simulated kernel. Which client sends a test message after the faults
-    // (`probe`), and which reads all messages at the end (`read-back`).
+    // `random` and `kernel` are random numbers for protocols and for the simulated kernel. `probe` picks the client
+    // that sends a test message after the faults. `read-back` picks the client that reads all messages at the end.
     case 'random':
     case 'kernel':
     case 'probe':

@@ -7,19 +7,21 @@ import { isProbe } from '../contract/index.ts';
 import type { FailureViolation } from '../failures/failure.ts';
 import type { Execution, RunResult } from '../run/index.ts';
 
-/** Equal for failures of one kind. `signature` is the violated `property/clause`, and `kind` its symptom. */
-export function kindOfFailure({ signature, kind, nodes, related, where, error = '' }: FailureViolation): string {
+/** Equal for failures of one kind. `signature` is the violated `property/clause`. */
+export function kindOfFailure(violation: FailureViolation): string {
+  const { signature, kind: symptom, nodes, related, where, error = '' } = violation;
   const role = nodes[0]?.replace(/\d+/g, '');
   // A client that skips a message has another bug than a client that gets nothing more. `related` is the message
   // that it got instead.
-  const isSkip = kind === 'not-delivered' && related !== undefined;
-  return [signature, kind, isSkip, role, where, withoutValues(error)].join(' ');
+  const isSkip = symptom === 'not-delivered' && related !== undefined;
+  return [signature, symptom, isSkip, role, where, withoutValues(error)].join(' ');
 }
 
 /**
- * Equal for runs that are stuck for the same reason: the same program has exited with the same error. It also keeps
- * shrinking from adding a reason: more damage than the protocol claims to survive (its `budget`), or a node that an
- * operator leaves out of service. Undefined if the run is not stuck, and ended before the recovery deadline.
+ * Equal for runs that are stuck for the same reason: the same program has exited with the same error. The result also
+ * covers two reasons that shrinking itself can introduce, so that such runs are rejected: more damage than the protocol
+ * claims to survive (its `budget`), and a node that an operator leaves out of service. Undefined if the run is not
+ * stuck, and ended before the recovery deadline.
  */
 export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;

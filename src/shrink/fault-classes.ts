@@ -1,7 +1,7 @@
 /**
- * In an exploration of programs, the first pass finds out which classes of faults (such as `power-loss`) a failure needs.
- * An *element* is one fault, operation or *decision* (the value of a random choice) of the failing run, and the
- * *schedule* lists them.
+ * Finds out which classes of faults (such as `power-loss`) a failure needs. `tutti explore` begins shrinking with this
+ * if the scenario has `programs`. An *element* is one fault, operation or *decision* (the value of a random choice) of
+ * the failing run, and the *schedule* lists them.
  */
 import { classOfFault } from '../chaos/index.ts';
 import { ruleLabels } from '../faults/index.ts';
@@ -19,7 +19,7 @@ export function dropFaultClasses(shrinker: Shrinker): void {
   const { prepared, schedule } = shrinker.failing;
   const { faults: rules } = prepared.scenario;
   const verbs = new Map(ruleLabels(rules).map((label, at) => [label, rules[at]!.verb]));
-  // Lost sectors have no class of their own: they go with their power loss.
+  // The unsynced disk sectors that a power loss drops have no class: they disappear when the power loss is removed.
   const classOf = ({ kind, class: name, link }: Element): FaultClass | undefined => {
     if (kind !== 'fault') return undefined;
     if (link !== undefined) return 'network';
@@ -39,7 +39,7 @@ export function dropFaultClasses(shrinker: Shrinker): void {
   }
 }
 
-/** The keys of a scenario that make faults happen at random, of those that `chaos` sets for programs. */
+/** The probabilities of faults that `chaos` sets for programs: class of fault, section of the scenario, keys. */
 const rateKeys = [
   ['network', 'network', ['loss', 'duplicate', 'reorder']],
   ['disk-errors', 'disk', ['failRead', 'failWrite', 'failSync']],

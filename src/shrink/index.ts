@@ -186,7 +186,10 @@ function shrinkWith(
   return toFailure(withFewerLines(shortest, trials), trials, failure, original);
 }
 
-/** Ends faults and operations at the violation. A run may go on after it, to classify it, but seldom needs them. */
+/**
+ * Ends faults and operations at the violation. A run may go on, to see whether a missing message still comes, but the
+ * failure seldom needs later faults and operations.
+ */
 function healedAtViolation(failing: FailingCandidate, trials: Trials): FailingCandidate {
   const { prepared, schedule, result } = failing;
   const healAtUs = result.violations[0]?.atUs ?? result.virtualUs;

@@ -1,8 +1,8 @@
 /**
- * Looks for the same failure with other seeds, and in the same scenario with fewer operations. A run that fails early
- * has fewer elements (faults, operations and the values of random choices), and they depend less on each other, so it
- * shrinks better. A *candidate* is a scenario with a *schedule*, the list of its elements. A *trial* is a run of a
- * candidate.
+ * Looks for the same failure with other seeds, and in the same scenario with fewer client operations (such as sends,
+ * reads and joins). A run that fails early has fewer elements (faults, operations and the values of random choices),
+ * and they depend less on each other, so it shrinks better. A *candidate* is a scenario with a *schedule*, the list of
+ * its elements. A *trial* is a run of a candidate.
  */
 
 import type { PreparedScenario } from '../loader/prepare.ts';
@@ -11,13 +11,13 @@ import { Shrinker } from './shrinker.ts';
 import { fewerBroadcasts, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
 import type { Candidate, FailingCandidate, TrialRunner, Trials } from './trials.ts';
 
-/** Numbers of broadcasts to try. */
+/** Values to try for `workload.broadcasts`, the number of messages that clients send. */
 const sizes = [2, 3, 5, 8, 13, 21, 34] as const;
 
 /** Most seeds do not fail. */
 const seedsPerScenario = 200;
 
-/** If every n-th seed fails, this many times n seeds are tried. */
+/** If seed n is the first that fails, the search ends at seed `n * seedsPerFailure` at the latest. */
 const seedsPerFailure = 20;
 
 /** The most events for all seeds of a scenario together. */
@@ -32,7 +32,7 @@ interface FailureSearch {
 
 /**
  * Yields the earliest failure of each scenario, with at most twice the events of the original. Ends when a scenario has
- * more broadcasts than the smallest failure has elements.
+ * more messages than the smallest failure has elements.
  */
 export function* findOtherFailures({ original, trials, shortestLength }: FailureSearch): Generator<FailingCandidate> {
   const { prepared, result } = original;
@@ -81,7 +81,7 @@ function earliestFailureIn(
   return earliest;
 }
 
-/** The number of seeds to try first, and then for each candidate. */
+/** The number of new seeds to try on the failure before shrinking it. */
 const seedsForStart = 8;
 const seedsPerCandidate = 6;
 
@@ -117,7 +117,7 @@ export function shrinkWithNewSeeds(
   return shrinker.failing;
 }
 
-/** Lowers the protocol's size limits (send windows, pages, logs), so that fewer messages reach them. */
+/** Lowers the protocol's size limits (send windows, pages of history, logs), so that fewer messages reach them. */
 function shrinkWindows(shrinker: Shrinker): void {
   for (const share of [1 / 8, 1 / 2]) {
     for (;;) {

@@ -2,7 +2,7 @@
  * Passes of the shrinker that make a schedule simpler without removing elements. A schedule lists the elements of a
  * run: its faults, operations of clients (a `broadcast` sends a message) and overrides. An override sets the value of
  * one random choice (a *decision*), by an id such as `sync s2 log #17 latency`; an id with `*` is a pattern.
- * `elementOf` gives the fault or delay that a decision belongs to, and nothing for one that only modifies others.
+ * `elementOf` gives the element that a decision belongs to, such as the loss of one packet.
  * `shrinker.failing` is the simplest failing run so far, and `tryCandidate` replaces it if the candidate fails too.
  */
 

@@ -127,7 +127,7 @@ export function describeElements(candidate: Candidate): DescribeElement {
   const descriptions = new Map<string, string>();
   // The nemesis injects the faults. `observe` entries are reports of nodes to the checker, and no effect of a fault.
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
-    // `after` and `until` bound the events that the fault caused. `other` is the peer of a packet, or 0 without one.
+    // `after` and `until` bound the events that the fault caused. `other === 0` leaves out events of packets.
     const faultEntries = entries.filter(
       ({ event, what, other }) => event > after && event <= until && what !== 'observe' && other === 0,
     );

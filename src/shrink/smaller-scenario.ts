@@ -1,6 +1,8 @@
 /**
  * Smaller versions of a scenario: fewer broadcasts, smaller size limits of the protocol (send windows, logs), constant
  * latencies, fewer clients, rooms and servers. Functions return undefined if the smaller scenario is invalid.
+ * A *prepared* scenario is ready to run: it has the file's raw `data`, the parsed `scenario`, and the loaded protocol.
+ * A *schedule* holds the random decisions of a run: its seed, and any fixed values, operations and faults.
  */
 
 import { nameOfRoom, type RoomSpec } from '../contract/index.ts';
@@ -187,7 +189,7 @@ function usedBy({ failing: { schedule, result } }: Shrinker) {
     const [, number] = /^c(\d+)$/.exec(node) ?? [];
     if (number !== undefined) clients.add(Number(number));
     if ('room' in operation) rooms.add(nameOfRoom(operation.room));
-    // Arguments of commands may be rooms.
+    // An operator's command to a node may name rooms in its arguments.
     if (operation.kind === 'command') for (const value of Object.values(operation.arguments)) rooms.add(String(value));
   }
   for (const { room } of result.violations) if (room !== undefined) rooms.add(nameOfRoom(room));

@@ -1,8 +1,8 @@
 /**
- * Runs candidates (smaller versions of a failing run) up to their first finding. Each such run is a *trial*. This file
- * accepts the candidates that fail like the original. A candidate with a changed scenario (fewer nodes, other settings)
- * is rejected if that scenario gains a failure without any faults or operations: that is another bug. Caches the
- * results.
+ * Runs candidates (smaller versions of a failing run) up to their first violation. Each such run is a *trial*. This
+ * file accepts the candidates that fail like the original. A candidate with a changed scenario (fewer nodes, other
+ * settings) is rejected if that scenario gains a failure without any faults or client operations: that is another bug.
+ * Caches the results.
  */
 import { createHash } from 'node:crypto';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failures/failure.ts';
@@ -78,7 +78,7 @@ export class Trials implements TrialRunner {
   runs: number;
   /** Events of all runs together. */
   events = 0;
-  /** The violated rule, as `property/clause`. `#kind` is finer: it also has the node's role and the error. */
+  /** The violated rule, such as `persisted/accepted-lost`. `#kind` also has the node's role and the error. */
   readonly #signature: string;
   readonly #kind: string;
   /** The first failure that was reproduced: as it was found, or in a smaller cluster if that run is too long. */
@@ -94,7 +94,10 @@ export class Trials implements TrialRunner {
   readonly #isStopped: (runs: number) => boolean;
   /** The most events of a single run. Ends runs that seem endless. */
   #eventLimit = Number.POSITIVE_INFINITY;
-  /** Results of the rejected candidates, by a hash of scenario and schedule, and the limit if one mattered. */
+  /**
+   * How the runs of rejected candidates ended: `held` (nothing failed), the violated rule, or `cannot be run`. The key
+   * is the candidate's hash, plus `maxEvents` if a longer run might end differently.
+   */
   readonly #verdicts = new Map<string, string>();
   /** By scenario, the kind of its failure without faults and operations. */
   readonly #faultFreeKinds = new Map<string, string | undefined>();
@@ -130,9 +133,9 @@ export class Trials implements TrialRunner {
     if (name === this.#latest?.name) return this.#latest.failing;
     if (this.#verdicts.has(name) || this.#verdicts.has(`${name} ${maxEvents}`)) return undefined;
     const { prepared } = candidate;
-    // Recording decisions doubles the time of a protocol's run, and most candidates do not fail. So only failing ones
-    // run again. Slow runs record at once: those of programs, and those of a protocol with an endless loop, which wait
-    // for a limit of real time (`handlerMs`).
+    // Recording decisions doubles the run time of a protocol (code written against the simulator's API), and most
+    // candidates do not fail. So only failing ones run again. Slow runs record at once: those of real programs, and
+    // those of a protocol with an endless loop, which wait for a limit of real time (`handlerMs`).
     const recordDecisions = prepared.handlerMs !== undefined || prepared.scenario.programs !== undefined;
     const options = { maxEvents: Math.min(maxEvents, this.#eventLimit), healWithinUs: this.#healWithinUs };
     const tried = this.#run(candidate, { ...options, recordDecisions });
@@ -178,7 +181,8 @@ export class Trials implements TrialRunner {
     if (this.#original === undefined) return true;
     const original = this.#original;
     if (original.cause !== undefined && causeOfWaiting(tried.result, tried.execution) !== original.cause) return false;
-    // A probe shows the same bug only if probes fail in the original scenario without faults and operations.
+    // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug
+    // only if the original scenario also fails this way with probes alone.
     const isOtherMessage = isAboutProbe(violation) && !original.isAboutProbe;
     if (isOtherMessage && this.#faultFreeKind(original) !== this.#kind) return false;
     if (candidate.prepared.data === original.prepared.data) return true;
@@ -206,8 +210,8 @@ export class Trials implements TrialRunner {
   }
 
   /**
-   * `held` if nothing failed, or the violated rule as `property/clause`. Undefined if the candidate was not tried
-   * without a limit on events.
+   * `held` if nothing failed, or the violated rule, such as `persisted/accepted-lost`. Undefined if the candidate was
+   * not tried without a limit on events.
    */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate));

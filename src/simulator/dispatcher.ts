@@ -88,7 +88,6 @@ export class EventDispatcher {
     else this.#deliverDiskOutcome(node, slot);
   }
 
-  /** A node is off if neither a process nor a kernel runs. `wire` is the codec, if packets travel as bytes. */
   #deliverPacket(node: SimNode, slot: number): void {
     const log = this.#log;
     const { inFlight } = this.#transport;
@@ -97,10 +96,12 @@ export class EventDispatcher {
     const contentHash = inFlight.contentHash(slot);
     const cause = inFlight.cause(slot);
     inFlight.remove(slot);
+    // `wire` is the codec, if packets travel as bytes.
     if (this.#transport.wire !== undefined && packet instanceof EncodedPacket) {
       this.#deliverEncoded(node, from, packet, contentHash, cause);
       return;
     }
+    // A node that runs a program is off only without power: its simulated kernel takes packets after the program exits.
     if (node.isOff) {
       log.trace('lost', from, node.id, cause, packet, 'down');
       return;

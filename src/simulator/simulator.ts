@@ -169,7 +169,7 @@ export class Simulator {
     }
     for (const node of this.nodes) if (node !== undefined) this.#runner.powerOff(node);
     const changes = undoChanges();
-    // The simulator itself may have failed because of a change.
+    // Protocol code must not modify built-ins. That violation takes precedence over an error, which it may have caused.
     // `Starved` is a timeout that no handler is known to have caused. The caller then repeats the run.
     if (changes.length > 0 && !(failure?.error instanceof Starved)) {
       const description = `protocol code changes ${changes.join(', ')}, which the whole program uses`;
@@ -213,7 +213,7 @@ export class Simulator {
     this.#log.recordEvent(eventKinds.perform, id, 0, contentHash, 0, operation);
     this.#log.observer.requested(id, operation);
     this.#runner.perform(node, operation);
-    // On a node that a fault has slowed down, the operation delays later events.
+    // A node that a fault has slowed down queues its events. The operation keeps it busy, which delays them.
     if (node.hasServiceQueue) this.#dispatcher.serviceQueues.charge(node);
     return true;
   }
@@ -266,7 +266,7 @@ export interface SimulatorOptions {
    * The kinds of reports (such as `delivered`) that the protocol declares, including the required ones; default: all.
    */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
-  /** The names of the coverage points that the protocol may report with `sometimes`; default: any. */
+  /** The names of the rare code paths that the protocol may report as reached; default: any. */
   readonly sometimes?: readonly string[] | undefined;
   /** Whether the sequence numbers of a room's messages are 1, 2, 3 and so on, or may have gaps (`sparse`). */
   readonly positions?: 'consecutive' | 'sparse' | undefined;

@@ -34,6 +34,7 @@ export class StateHasher {
       const { a, b } = histories.historyOf(node.id);
       state.add(a);
       state.add(b);
+      // The number of boots, negated if the node is not up.
       state.add(node.state === 'up' ? node.incarnation : -node.incarnation);
       state.add(node.disk.digest);
     }

@@ -1,4 +1,7 @@
-/** The system under test: a protocol, or the programs of a scenario. The type is internal; users write a `Protocol`. */
+/**
+ * The system under test: the programs of a scenario, or a protocol (code written against tutti's API instead of
+ * Node's). The type is internal; users write a `Protocol`.
+ */
 import type { AnyPacket, NodeId, NodeSpec, Protocol, Topology } from '../contract/index.ts';
 import type { Machine, MachineHost } from './nodes/machine.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';

@@ -6,8 +6,8 @@
 import type { Row, Timeline } from './timeline.ts';
 
 /**
- * Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line, `observation` a report of a
- * process.
+ * Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line, `observation` an event that a
+ * node reports to the checker, such as a delivery.
  */
 export type Color = 'paper' | 'ink' | 'faint' | 'rule' | 'packet' | 'observation' | 'fault' | 'violation';
 

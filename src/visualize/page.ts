@@ -53,7 +53,7 @@ ${runs.map(sectionOf)}
 `.text;
 }
 
-/** The two compiled modules of the browser, joined into one. */
+/** The two compiled modules that run in the browser, joined into one. */
 function viewerScript(): string {
   return ['diagram.js', 'browser/viewer.js']
     .map((file) => readFileSync(new URL(`../../dist/visualize/${file}`, import.meta.url), 'utf8'))

@@ -1,6 +1,6 @@
 /**
- * Executes a run again, up to its first violation, and keeps the end of its trace as a timeline: the rows (one per
- * line) and fault spans of a sequence diagram.
+ * Executes a run again, up to its first violation, and keeps the end of its trace as a timeline: the rows of a
+ * sequence diagram, and its spans (faults with a duration).
  */
 import type { NodeId, Operation } from '../contract/index.ts';
 import { failureTitle, formatCount, pluralize } from '../report/index.ts';
@@ -80,7 +80,7 @@ class Recorder {
   readonly spans: OpenSpan[] = [];
   readonly #limits: TimelineLimits;
   readonly #involved: readonly string[];
-  /** The spans (faults with a duration) that have not ended. The key matches a span with the event that ends it. */
+  /** The spans that have not ended. The key matches a span with the event that ends it. */
   #open: { readonly key: string; readonly span: OpenSpan }[] = [];
   #entries: TraceEntry[] = [];
   #count = 0;

@@ -23,7 +23,7 @@ const maxContentLength = 1_500;
 
 /**
  * Words of a row that may be message ids: generated (`c1-7`), scripted (`c1-s7`), of a burst of messages (`c1-b7`), or
- * of a probe, which tutti sends after the last fault. Only the ids that the run has sent count.
+ * of a test message that tutti sends once all faults have ended (`probe-…`). Only the ids that the run has sent count.
  */
 const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
 
@@ -59,8 +59,8 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const isPacket = other !== 0;
     const isTimer = what === 'fire';
     const isRoutine = isTimer || (isPacket && messageIds.length === 0);
-    // The sending of a packet has no row, so the arrival of a request stands for it.
-    const isRequest =
+    // A send has no row. If it led to the violation, the row of the packet's arrival is marked instead.
+    const isSendOnPath =
       isRoutine &&
       isPacket &&
       pathTexts.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
@@ -80,7 +80,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       node: eventKinds[what].fault === 'link' ? -1 : (columns.get(what === 'lost' ? other : node) ?? -1),
       text: `${description}${unsynced}\n${shorten(content, maxContentLength)}`.trimEnd(),
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
-      rank: step !== undefined || isRequest ? 'cause' : isRoutine ? 'routine' : 'normal',
+      rank: step !== undefined || isSendOnPath ? 'cause' : isRoutine ? 'routine' : 'normal',
     });
     // `observe`: a process reports to the checker, for example a delivery.
     if (what === 'observe' || what === 'disk') markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));

@@ -1,8 +1,9 @@
 /**
- * Plans what users do, and when: broadcasts, reads, joins and leaves, typing notices, presence queries (who is in a
- * room), and the *scripted* operations that the scenario lists. The plan is complete before the run starts and does not
- * depend on it, so the shrinker can remove single operations. Generated operations make sense if all earlier ones took
- * effect: members broadcast and read, non-members join, and the last member of a room stays.
+ * Plans what users do, and when: broadcasts (messages to a room), reads of a room's history, joins and leaves, typing
+ * notices, presence queries (who is in a room), and the *scripted* operations that the scenario lists. The plan is
+ * complete before the run starts and does not depend on it, so the shrinker can remove single operations. Generated
+ * operations make sense if all earlier ones took effect: members broadcast and read, non-members join, and the last
+ * member of a room stays.
  */
 
 import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../contract/index.ts';
@@ -19,6 +20,7 @@ export interface WorkloadOptions {
   /** `clients[0]` is client 1, named `c1`. */
   readonly clients: readonly NodeId[];
   readonly nodeId: (name: string) => NodeId | undefined;
+  /** The run's seeded randomness. Each value is looked up by an id, such as `broadcast #3 gap`. */
   readonly decisions: Decisions;
   /** Messages kept per room. */
   readonly retention: number;
@@ -89,6 +91,7 @@ function generatedIntents(options: WorkloadOptions, lastScriptedUs: number): rea
   }
   const otherCount = plan.reads + plan.membership + plan.typing + plan.presence;
   const spanUs = Math.max(atUs, lastScriptedUs, plan.broadcasts === 0 ? otherCount * middle(plan.everyUs) : 0);
+  // A random fraction of the span, in parts per million. Without a seed, the operations are evenly spaced.
   const spreadOver = (decisionId: string, nth: number, of: number) =>
     Math.floor((spanUs * choices.share(decisionId, Math.floor((nth * wholePpm) / (of + 1)))) / wholePpm);
   for (let nth = 1; nth <= plan.reads; nth++) {

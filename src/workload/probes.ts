@@ -41,7 +41,7 @@ export interface PostHealOptions {
    * is gone.
    */
   readonly mustGetNextMessage: (room: RoomId, client: NodeId) => boolean;
-  /** The run's random choices. Each has an id and a default, and is drawn from a random 32-bit `word`. */
+  /** The run's source of randomness. Each choice has an id, so that a replay can override it. */
   readonly decisions: Decisions;
 }
 

@@ -3,7 +3,8 @@
  *
  *     messages   silence   in flight │ outage: messages during it │ reconnect: burst, second fault │ recovery
  *
- * The seed's *focus*, the few features that it makes frequent, decides which parts occur.
+ * As in swarm testing, each seed makes a few *features* frequent, such as `silences` or `in-flight`. This set, its
+ * *focus*, decides which parts occur.
  */
 import { formatDuration, type Range } from '../../scenario/index.ts';
 import { formatSize } from '../../scenario/units.ts';
@@ -88,14 +89,14 @@ export class Episodes {
     this.#addMessages();
   }
 
-  /** After the last confirmation no later write syncs the data, and no retry repairs a loss. */
+  /** Restarts the nodes after the last confirmation, so that no later sync or retry can hide a loss of data. */
   addFinalRestart(kind: OutageKind, nodes: readonly ProfiledNode[]): void {
     this.#fillQueue(kind);
     const target = nodes.map(({ name }) => name);
     this.#addFault(this.nowUs, { at: formatDuration(this.nowUs), ...this.#ruleOf(kind, target, 100_000) });
   }
 
-  /** A queue shows its persistence only if jobs wait in it. So its workers stop until the servers have restarted. */
+  /** A restart can lose only jobs that are waiting. So the workers of a job queue stop until the servers are back. */
   #fillQueue(kind: OutageKind): void {
     const workers = nodesHitBy(kind, this.#options.profile).flatMap((node) => (node.isQueueWorker ? node.name : []));
     const producer = this.#options.senders.find(({ client }) => !workers.includes(client));
@@ -265,13 +266,13 @@ export class Episodes {
     return this.#draws.oneOf(senders.some(isPreferred) ? senders.filter(isPreferred) : senders);
   }
 
-  /** One server, all copies of its program, or all servers. */
+  /** One server, all instances of its program, or all servers. */
   #drawTarget(kind: Pick<OutageKind, 'hits'>, client: string | undefined): readonly string[] {
     if (kind.hits === 'client') return [client!];
     const nodes = nodesHitBy(kind, this.#options.profile);
     const one = this.#draws.oneOf(nodes);
-    const copies = nodes.filter(({ program }) => program === one.program);
-    return this.#draws.oneOf([[one], [one], [one], copies, nodes]).map(({ name }) => name);
+    const instances = nodes.filter(({ program }) => program === one.program);
+    return this.#draws.oneOf([[one], [one], [one], instances, nodes]).map(({ name }) => name);
   }
 
   #ruleOf(kind: OutageKind, names: readonly string[], durationUs: number): Section {

@@ -17,7 +17,7 @@ const extraPercent = {
   again: 15,
   /** A long idle period precedes a fault. */
   silences: 10,
-  /** Faults, idle periods and latencies end close to a timer of the programs. */
+  /** Faults and idle periods last about as long as one of the programs' own timers. */
   timers: 15,
   /** Many messages are sent at the same instant, also by several clients. */
   bursts: 15,

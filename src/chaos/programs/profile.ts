@@ -41,7 +41,7 @@ export interface ProgramProfile {
   readonly reconnectUs: number;
   /** The durations of the programs' own timers. Never empty. */
   readonly timersUs: readonly number[];
-  /** Mean time between two events while nobody sends. It decides the cost of a long silence. */
+  /** Mean time between two events while nobody sends. The shorter it is, the more CPU idle virtual time costs. */
   readonly idleEventGapUs: number;
 }
 
@@ -133,7 +133,7 @@ function roundestDurations(durationsUs: readonly number[]): readonly number[] {
   return [...new Set(durationsUs)].sort((a, b) => digits(a) - digits(b) || b - a).slice(0, maxTimers);
 }
 
-/** Further rooms come last, because a service with one stream of messages may fail on them. */
+/** All rooms but the first get their messages near the end: a service that supports only one room may fail on them. */
 function profilingScenarioOf(scenario: Scenario): Scenario {
   const { workload, topology, limits } = scenario;
   const operations = topology.rooms.slice(0, 3).flatMap(({ name: room, members }, roomIndex) =>

@@ -98,7 +98,7 @@ function drawRestartedAtEnd(draws: Draws, kind: OutageKind, { scenario, profile 
   const servers = nodesHitBy(kind, profile).filter(({ isQueueWorker }) => !isQueueWorker);
   const backends = servers.filter(({ isBackend }) => isBackend);
   if (seedsBefore % 2 === 0 && backends.length > 0 && backends.length < servers.length) return backends;
-  // Only this restart is sure to find jobs in a queue.
+  // A job queue (`to: one`) always gets this restart, because no other restart is sure to happen while jobs wait.
   const { persisted, to } = scenario.guarantees;
   return persisted && (to === 'one' || draws.chance(60)) ? servers : [];
 }
@@ -117,7 +117,7 @@ function roomsOf({ scenario, profile, data }: ProgramInput, focus: Focus): Rooms
   return usesAll || namesRooms || isStated(data, 'topology', 'rooms') ? rooms : rooms.slice(0, 1);
 }
 
-/** If no client listens for `broadcast`, all are asked, and the run reports the mistake. */
+/** If no client handles tutti's request to send (`broadcast`), all are senders, and the run reports the mistake. */
 function sendersOf({ scenario, profile }: ProgramInput, rooms: Rooms): readonly Sender[] {
   const { senders } = scenario.workload;
   const broadcasters = profile.nodes.filter((node) => node.handledRequests.has('broadcast')).map(({ name }) => name);
@@ -136,7 +136,7 @@ function lateJoinerOf({ profile }: ProgramInput, [room]: Rooms): string | undefi
     : undefined;
 }
 
-/** The episodes bring their own messages, unless the scenario forbids operations or states a workload. */
+/** Adds random messages only if the episodes send none (no sender, or `operations: []`) and no rate is stated. */
 function workloadOf(data: Section, focus: Focus, hasSenders: boolean, durationUs: number): Section {
   const hasOperations = hasSenders && (data.operations as readonly unknown[] | undefined)?.length !== 0;
   const hasStatedRate = isStated(data, 'workload', 'broadcasts') || isStated(data, 'workload', 'every');

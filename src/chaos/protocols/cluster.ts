@@ -1,6 +1,7 @@
 /**
  * Draws the size of a cluster and the settings of its protocol, as sections of a scenario file. Clusters are small:
- * many small runs find more than a few large ones.
+ * many small runs find more than a few large ones. As in swarm testing, a *feature* is a kind of fault, workload or
+ * configuration that a seed can make frequent.
  */
 import type { CommandArgument, Setting } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
@@ -40,7 +41,7 @@ export function drawTopology(draws: Draws, { topologyOptions, observes = [] }: S
   };
 }
 
-/** Some seeds change few settings, others nearly all. */
+/** Some seeds change few settings. Seeds with the feature `small-limits` change most, usually to small values. */
 export function drawSettings(draws: Draws, { settings = {} }: SystemUnderTest, { features }: Focus): Section {
   const changedPercent = draws.oneOf(features.has('small-limits') ? [70, 95] : [20, 40, 60]);
   const entries = Object.keys(settings)

@@ -1,7 +1,8 @@
 /**
  * Draws the quality of links, disks and clocks. A random fault is frequent if it is one of the few features that the
  * seed concentrates on (its *focus*), and otherwise mostly off, because faults mask each other. The *profile* is the
- * timing of the protocol, measured in a short run.
+ * timing of the protocol, measured in a short run. `Draws` is a seeded random generator whose `chance` takes a
+ * percentage. Each function returns a `Section` of a scenario file.
  */
 import { type Draws, duration, type Section } from '../draws.ts';
 import type { Feature, Focus } from './focus.ts';

@@ -1,7 +1,7 @@
 /**
  * Draws a fault plan that the protocol claims to survive: rules (entries of `faults:`) for each feature that the seed
- * concentrates on (its *focus*), and a few of any kind. Most bugs need a second fault before the protocol has recovered
- * from the first.
+ * concentrates on (its *focus*), and a few of any kind. A *feature*, as in swarm testing, is one kind of fault or
+ * workload. Most bugs need a second fault before the protocol has recovered from the first.
  */
 import type { Draws, Section } from '../draws.ts';
 import type { Feature } from './focus.ts';
@@ -30,7 +30,7 @@ export function drawFaults(draws: Draws, context: RuleContext): readonly Section
   const { focus } = context;
   const drawsOf = (name: string) => new RuleDraws(draws.fork(name), context);
   const focused = [...focus.features].sort().flatMap((feature) => rulesOf[feature]?.(drawsOf(feature)) ?? []);
-  // A cluster that never recovers accepts no message, and so it can lose none.
+  // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
   const count = Math.max(0, draws.integer(1, 3) - focused.length);
   const others = Array.from({ length: count }, (_, nth) => drawsOf(`rule ${nth}`).any());
   // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.

@@ -53,7 +53,7 @@ const needs: Partial<Record<Feature, readonly Feature[]>> = {
   'late-packets': ['restarts', 'failovers', 'short-terms'],
 };
 
-/** Each of these keeps a cluster busy. Two of them seldom leave it the time to accept a message. */
+/** Each of these often makes a cluster unavailable. Two of them seldom leave it the time to accept a message. */
 const disruptive: readonly Feature[] = ['restarts', 'cuts', 'stalls', 'failovers', 'short-terms'];
 
 export interface Focus {
@@ -75,8 +75,9 @@ export function drawFocus(draws: Draws, protocol: SystemUnderTest): Focus {
   const all = Object.keys(weights).sort() as Feature[];
   const features = new Set<Feature>();
   for (let left = draws.integer(2, 4); left > 0; left--) {
-    const isBusy = disruptive.some((feature) => features.has(feature)) && draws.chance(70);
-    const candidates = all.filter((feature) => !features.has(feature) && !(isBusy && disruptive.includes(feature)));
+    const isDisrupted = disruptive.some((feature) => features.has(feature)) && draws.chance(70);
+    const excluded = isDisrupted ? disruptive : [];
+    const candidates = all.filter((feature) => !features.has(feature) && !excluded.includes(feature));
     features.add(draws.weighted(weighted(candidates)));
   }
   for (const feature of [...features]) {

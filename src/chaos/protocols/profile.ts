@@ -38,7 +38,7 @@ export interface Profile {
 }
 
 interface RecoveryEvent {
-  /** A trigger for a fault rule: the value of its key `after`. */
+  /** The value of `after:` in a fault rule of a scenario file, such as `{ sent: 'ack' }`. */
   readonly event: Section;
   /** The roles of the node at which the event happens, and of the other end. */
   readonly role: Role | undefined;

@@ -57,7 +57,7 @@ export class RuleDraws {
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
     this.#durationUs = durationUs;
     this.#commands = commands;
-    // Only after a crash does the page cache still show what a failed sync has dropped.
+    // With disk errors, prefer crashes: they keep the page cache, which may still show data that a failed sync lost.
     this.#powerLossPercent = features.has('disk-errors') ? 35 : 65;
     this.#isReplicated = isReplicated(profile);
   }

@@ -49,7 +49,7 @@ export function drawProtocolRun(input: ChaosInput, seed: string): Section {
     operations,
     faults: drawFaults(draws.fork('faults'), { profile, focus, durationUs, commands }),
     deadlines: { response: within, delivery: within },
-    // When the faults end (heal), `core` mode repairs only a quorum. The other replicas stay broken (`retire`).
+    // When the faults end (heal), `core` mode repairs only a quorum. The others stay broken: the fault `retire`.
     heal: { within, ...(healsOnlyQuorum && { mode: 'core' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     atLeast: Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),
@@ -115,7 +115,7 @@ function hasNamedNodes({ scenario, protocol, contractViolations = [] }: ChaosInp
     nodesByRegionOf(scenario, layout);
     return true;
   } catch (error) {
-    // An error without a key path into the scenario is a mistake in the protocol.
+    // `path` names the scenario key at fault. If it is empty, the mistake is in the protocol.
     if (error instanceof SetupError && error.path.length > 0) return false;
     throw error;
   }

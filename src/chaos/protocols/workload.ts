@@ -14,8 +14,9 @@ import type { Profile } from './profile.ts';
 const maxProfiledEvents = 4_000;
 
 /**
- * The workload takes 6 to 30 failover times, unless the scenario states its rate. `stated` is the `workload:` section
- * that the user wrote. `eventGapUs` is the mean time between two events.
+ * The workload takes 6 to 30 times `failoverUs` (the measured time to deliver again after a server crashes), unless the
+ * scenario states its rate. `stated` is the `workload:` section that the user wrote. `eventGapUs` is the mean time
+ * between two events.
  */
 export function drawWorkload(
   draws: Draws,
@@ -66,8 +67,8 @@ export interface FocusedCommand {
 }
 
 /**
- * Often the commands of the focus, and rarely others, at any time and on any node that has them. `commandsOf` leaves
- * out those that only follow another command.
+ * Draws operator commands: many of those in the focus, and rarely others. Each gets a random time and a random node
+ * that supports it. `commandsOf` leaves out those that only follow another command.
  */
 export function drawOperations(
   draws: Draws,
@@ -87,7 +88,7 @@ export function drawOperations(
         const own = draws.fork(`${role} ${spec.name} ${left}`);
         const context = { draws: own, node: own.oneOf(nodes), profile, focus };
         const atUs = own.integer(0, durationUs);
-        // Other operations may follow within a few failovers.
+        // Leaves time before the limit for the command's follow-up operations.
         if (atUs + 5 * failoverUs > profile.scenario.limits.virtualUs) continue;
         timed.push(...commandAt(atUs, spec, context));
         if (focus.commands.includes(spec)) commands.push({ atUs, minority: minorityNamedBy(spec, context) });
@@ -153,7 +154,10 @@ function drawArgument(kind: CommandArgument, context: CommandContext): unknown {
   }
 }
 
-/** For each replica of the node's shard, whether it is named. Changes between very different sets are the hard ones. */
+/**
+ * For each replica of the node's shard, whether the command's argument names it, for example as a new voter. Mostly one
+ * replica or all, because a reconfiguration between very different sets is the hard case.
+ */
 function drawReplicas(context: CommandContext): readonly boolean[] {
   const { draws } = context;
   const replicas = replicasOf(context);

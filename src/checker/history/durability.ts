@@ -4,9 +4,9 @@
  * at that later slot.
  *
  * Each sync updates the highest slot that a quorum agrees on. Only the ends of the logs are compared. Slots in between
- * only matter while ends diverge, and are checked only when a node uses a message that does not seem durable. A message
- * stays durable, whatever happens to the disks later. A `DiskReader` is code of the protocol that parses the synced
- * files of one replica.
+ * only matter while ends diverge, and are checked only when `isDurable` is asked about a message not yet known to be
+ * durable. A message stays durable, whatever happens to the disks later. A `DiskReader` is code of the protocol that
+ * parses the synced files of one replica.
  */
 import type { DiskReader, NodeId, NodeInfo, RoomId, Slot } from '../../contract/index.ts';
 import { holdsRooms } from '../../contract/values.ts';
@@ -32,16 +32,16 @@ export class QuorumDurability {
   /** When a message of any room last became durable in another log than before. */
   lastCopyToNewShardUs = 0;
   readonly #nowUs: () => number;
-  readonly #broadcasts: Broadcasts;
+  readonly #messages: Broadcasts;
   readonly #logs = new Map<NodeId, DiskLog>();
   readonly #agreements = new Map<number, Agreement>();
   /** By room, the name of its log. */
   readonly #logOfRoom = new Map<RoomId, string>();
 
   /** Only disks of replicas count. A client's disk only stores its own state. */
-  constructor(nodes: readonly (NodeInfo | undefined)[], broadcasts: Broadcasts, nowUs: () => number) {
+  constructor(nodes: readonly (NodeInfo | undefined)[], messages: Broadcasts, nowUs: () => number) {
     this.#nowUs = nowUs;
-    this.#broadcasts = broadcasts;
+    this.#messages = messages;
     for (const node of nodes) {
       if (node?.role !== 'replica' || node.disk === undefined) continue;
       this.#logs.set(node.id, { shard: shardNumber(node), reader: node.disk, head: undefined, durableUpTo: undefined });
@@ -53,7 +53,7 @@ export class QuorumDurability {
     return this.#logs.size > 0;
   }
 
-  /** The disk reader of this node has every change of the latest sync or power loss. */
+  /** Call this after a sync or power loss, once the node's disk reader has all the changes. */
   synced(node: NodeId): void {
     const log = this.#logs.get(node);
     if (log === undefined) return;
@@ -68,7 +68,7 @@ export class QuorumDurability {
 
   /**
    * The first replica that applies a message shows in which log the room lives. A message that is only durable proves
-   * nothing: its entry may follow the end of a room that has moved to another log.
+   * nothing: its entry may have been appended after the room moved to another log.
    */
   onFirstApplied(node: NodeId, room: RoomId): void {
     const head = this.#logs.get(node)?.head;
@@ -76,14 +76,14 @@ export class QuorumDurability {
   }
 
   /** Also true if no disk is readable. */
-  isDurable(broadcast: BroadcastRecord): boolean {
-    if (broadcast.durable || !this.hasReadableDisks) return true;
+  isDurable(message: BroadcastRecord): boolean {
+    if (message.durable || !this.hasReadableDisks) return true;
     for (const { reader, durableUpTo } of this.#logs.values()) {
       let agreed: Slot | undefined;
       for (const { slot } of reader.contents(durableUpTo)) if (this.#quorumHolds(reader, slot)) agreed = slot;
       if (agreed !== undefined) this.#markDurable(agreed);
     }
-    return broadcast.durable;
+    return message.durable;
   }
 
   /**
@@ -125,9 +125,9 @@ export class QuorumDurability {
       if (durableUpTo !== undefined && durableUpTo.log === agreed.log && durableUpTo.index >= agreed.index) continue;
       for (const { room, messageId, slot } of reader.contents(durableUpTo)) {
         if (slot.index > agreed.index) break;
-        const broadcast = this.#broadcasts.of(messageId);
-        broadcast.durable = true;
-        this.#recordLog(broadcast, slot.log);
+        const message = this.#messages.of(messageId);
+        message.durable = true;
+        this.#recordLog(message, slot.log);
         if (!this.#logOfRoom.has(room)) this.#logOfRoom.set(room, slot.log);
       }
       log.durableUpTo = agreed;
@@ -138,13 +138,13 @@ export class QuorumDurability {
   }
 
   /** A room that moves is copied to another log, message by message. */
-  #recordLog(broadcast: BroadcastRecord, log: string): void {
-    const isCopy = broadcast.durableIn !== undefined && broadcast.durableIn !== log;
-    broadcast.durableIn = log;
+  #recordLog(message: BroadcastRecord, log: string): void {
+    const isCopy = message.durableIn !== undefined && message.durableIn !== log;
+    message.durableIn = log;
     // `request` is the client's request to send the message, if there was one.
-    if (!isCopy || broadcast.request === undefined) return;
+    if (!isCopy || message.request === undefined) return;
     this.lastCopyToNewShardUs = this.#nowUs();
-    broadcast.request.room.lastCopyToNewShardUs = this.lastCopyToNewShardUs;
+    message.request.room.lastCopyToNewShardUs = this.lastCopyToNewShardUs;
   }
 
   /** Whether a majority of each set of voters at this slot holds it. */

@@ -4,8 +4,8 @@
  * properties do, and keeps its analysis of the latest `applied` or `delivered` for them. Nothing is checked here.
  *
  * A replica *applies* a message at a position of the log, and a client *delivers* it to its user. Nodes *report* such
- * events to the checker. The *outcome* of a broadcast is accepted, refused or unknown. An *incarnation* is one process
- * of a node, from boot to crash. A *property* checks one guarantee.
+ * events to the checker. A client *broadcasts* a message to a room, and the *outcome* is accepted, refused or unknown.
+ * An *incarnation* is one process of a node, from boot to crash. A *property* checks one guarantee.
  */
 
 import { digest, messageIdOf } from '../../bytes/index.ts';
@@ -79,8 +79,8 @@ export class HistoryRecorder implements History, Property {
   /** The log entry at the position of the latest delivery; undefined if there was none before. */
   deliveredEntry: LogEntry | undefined;
   /**
-   * Whether the latest `applied` or `delivered` was the next one of its node, not the first for its message, and (if a
-   * delivery) within the latency limit.
+   * Whether the latest `applied` or `delivered` was at its node's next position, and some node had already reported the
+   * same for that message. A delivery must also be within the latency limit.
    */
   isFastPath = false;
   /** The time of the client's previous delivery in the room of the latest delivery. Not kept on the fast path. */
@@ -165,7 +165,7 @@ export class HistoryRecorder implements History, Property {
     this.report = undefined;
     this.isFastPath = entry?.broadcast.applied === true && entry.matches(message) && room.applyNext(node, position);
     if (this.isFastPath) return;
-    // A replica's report `always` assigns its message to a position that is still empty.
+    // If the position is still empty, a replica's report always fills it.
     const {
       broadcast,
       match,
@@ -353,7 +353,7 @@ export class HistoryRecorder implements History, Property {
 
   /** Handles a delivery that is not simply the client's next one. */
   #compareDelivery(client: NodeId, room: RoomRecord, position: number, message: Message): MessageReport {
-    // A delivery fills an empty position only if no replica reports, and the message has no position yet (is `new`).
+    // A delivery fills an empty position only if no replica reports, and the message has no position yet.
     const assignWhen = this.#appliedIsReported ? 'never' : 'when new';
     const compared = compareWithLog({ room, position, message }, this.broadcasts, assignWhen);
     const { broadcast, match } = compared;

@@ -167,8 +167,8 @@ export class RoomMembers {
   }
 
   /**
-   * Records any delivery. `logPosition` is the position of the message in the room's log, or 0. `matchesLog` says
-   * whether it equals `position`.
+   * Records any delivery. `position` is the one that the client reports. `logPosition` is where the room's log has the
+   * message, or 0 if nowhere. `matchesLog` says whether the two agree.
    */
   deliver(
     client: NodeId,
@@ -232,7 +232,7 @@ export class RoomMembers {
     else this.#histories.get(client)?.forget();
   }
 
-  /** A durable client starts with its stored deliveries. They count as delivered, also for other clients. */
+  /** A durable client starts with its stored deliveries. Like new deliveries, they can raise `highestDelivered`. */
   resume(client: NodeId, stored: StoredDeliveries): void {
     this.#markDurable(client);
     if (stored.holes.length > 0) this.#trackFully(client);
@@ -318,8 +318,8 @@ export class RoomMembers {
   }
 
   /**
-   * The first position up to `upTo` that is due to the client and was not delivered. `messageIdAt` returns null for a
-   * position to ignore, and undefined for an empty one.
+   * The first position up to `upTo` that is due to the client and was not delivered. If no message is known at a
+   * position, `messageIdAt` returns null to skip it, or undefined to let it count as missing.
    */
   firstMissing(
     client: NodeId,

@@ -2,7 +2,7 @@
  * The full history of one client in one room: membership intervals, skipped positions, and deliveries at wrong
  * positions. Most clients have a single interval and deliver in order; for them `members.ts` keeps four integers
  * instead. An *incarnation* is one process of the client, from boot to crash. A *position* is the sequence number of a
- * message in the room.
+ * message in the room. A *durable* client remembers its deliveries across restarts.
  */
 import type { MessageId } from '../../contract/index.ts';
 
@@ -161,7 +161,6 @@ export class MembershipHistory {
   readonly intervals: MembershipInterval[] = [];
   /** The protocol does not report joins, so the client's first delivery starts its membership. */
   isJoinUnreported = false;
-  /** A durable client remembers its deliveries over restarts. */
   #isDurable = false;
   #incarnation = 0;
   /** Messages delivered at a wrong position, with the latest incarnation that did so. */
@@ -195,7 +194,7 @@ export class MembershipHistory {
     return interval === undefined ? 'non-member' : interval.deliver(position, matchesLog, this.#truncated);
   }
 
-  /** A join ends an open interval: the client is a member on both sides. */
+  /** Starts an interval after `position`. If the client is already a member, its open interval ends there. */
   join(position: number, due: boolean): void {
     const current = this.intervals.at(-1);
     if (current?.until === noEnd) current.until = position;

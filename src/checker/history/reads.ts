@@ -20,7 +20,7 @@ export interface ReadRecord {
 
 /** The state of the room when the read began: when the client reported `readStarted`, or else at the request. */
 interface ReadStart {
-  /** The length of the room's log. */
+  /** The highest position at which a node had reported a message. */
   readonly length: number;
   /** The highest position that was accepted, delivered or read. */
   readonly highWaterMark: number;

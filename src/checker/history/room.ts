@@ -57,10 +57,7 @@ export class RoomRecord {
   /** Other rooms exist once a node reports something in them. */
   existsFromStart = false;
   acceptedCount = 0;
-  /**
-   * When one of its messages last became durable in the log of another shard than before: this shows that the room is
-   * still moving there.
-   */
+  /** A room migrates to another shard message by message. This is when the latest copy became durable there. */
   lastCopyToNewShardUs = 0;
   /** The time of each client's last delivery in this room. */
   readonly lastDeliveryUs = new ClientTimes();
@@ -151,7 +148,7 @@ export class RoomRecord {
   }
 }
 
-/** About one byte array per server. */
+/** How many copies of its message's bytes a `LogEntry` remembers: about one per server. */
 const maxEqualArrays = 8;
 
 /** A message at its position in the room's log. */
@@ -305,7 +302,7 @@ export interface BroadcastStart {
 
 /** All messages of a run, by id. */
 export class Broadcasts {
-  /** The outcome known before the latest report of one. */
+  /** The outcome that the message of the latest `recordOutcome` had before that call. */
   previousOutcome: Outcome | undefined;
   /** The message of the latest request. */
   latestRequested: BroadcastRecord | undefined;

@@ -56,8 +56,8 @@ export type HistoryFact =
   /**
    * A read of a room's history, oldest first. It must return messages that were confirmed or delivered before
    * `startedAt`. `page`: those between its first and last item. `newest`: also all later ones. `final`: the read after
-   * all faults have ended, which must return all. If the same read returns only a part in a run without faults,
-   * `baseline` is that part.
+   * all faults have ended, which must return all. If the system keeps only part of its history, `baseline` is the
+   * result of the final read in a run without faults, and only those messages can count as missing.
    */
   | {
       readonly type: 'read';

@@ -76,7 +76,8 @@ export class FaultLog {
         return endAt > receiverWorkedAt;
       }
       senderWorkedAt ??= lastDeliveredSentAt(message, receiver, ({ previousOfSender }) => previousOfSender);
-      // Messages may take different paths through the servers, so one that got through proves less.
+      // Messages may take different paths through the servers, so one delivery does not prove that all have recovered.
+      // A server or network fault therefore also counts for `latencyLimitUs` after its end.
       return endAt > senderWorkedAt || (scope !== 'client' && sentUs - endUs < this.#options.latencyLimitUs);
     });
     return cause !== undefined;

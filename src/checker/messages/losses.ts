@@ -48,7 +48,7 @@ export class LossCheck {
     getOrCreate(this.#exempt, message, () => new Set()).add(node);
   }
 
-  /** If the history is not finished, only skipped messages count. */
+  /** Until the history is finished, a gap counts only if the client got a later message, which must not come first. */
   check(room: Room, isFinished: boolean, anomalies: Anomalies): void {
     // `knowsFaults`: the history lists every fault that happened.
     const { guarantees, knowsFaults } = this.#options;
@@ -81,6 +81,7 @@ export class LossCheck {
   /** The messages whose loss may be a violation; undefined means all. */
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, knowsFaults } = this.#options;
+    // Lossy guarantees are `at-most-once` and `to: connected`.
     if (isLossy(guarantees) && subscriptions.length > 0) {
       return new Set(subscriptions.flatMap(({ startAt, endAt }) => room.sentBetween(startAt, endAt)));
     }
@@ -100,7 +101,7 @@ export class LossCheck {
     }
   }
 
-  /** `gaps` are the paths that one message may have taken. A fault on any of them can excuse the loss. */
+  /** `gaps` belong to one message: one gap, or one for each consumer of a queue. A fault at any can excuse the loss. */
   #checkMissing(gaps: readonly Gap[], anomalies: Anomalies): void {
     const gap = gaps[0]!;
     const { message, receiver, laterMessage, skippedAt } = gap;
@@ -119,7 +120,7 @@ export class LossCheck {
       return;
     }
     const hasCrashed = knowsFaults && this.#faults.mayHaveCrashed(message.sentAt, skippedAt);
-    // Both rules report the message as *lost*. `accepted-lost` blames persistence, and `validity` blames delivery.
+    // Both report the message as *lost*. `accepted-lost` is a clause of *persisted*, `validity` of *all-or-nothing*.
     const lostClause = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
       clause: isLost ? lostClause : 'undelivered',
@@ -141,7 +142,7 @@ export class LossCheck {
       if (!this.#wasConnected(gap)) return true;
     } else if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentAt, skippedAt)) return true;
     if (guarantees.delivery !== 'at-most-once') return false;
-    // The time between two subscriptions is a fault that only the client sees.
+    // A client may also miss a message while it is not subscribed, even if no fault happened.
     const { subscriptions } = receiver;
     const isSubscribed = (receiver.subscriptionBefore(message.sentAt)?.endAt ?? -1) >= skippedAt;
     if (!knowsFaults || (subscriptions.length > 0 && !isSubscribed)) return true;

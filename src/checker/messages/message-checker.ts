@@ -125,7 +125,10 @@ export class MessageChecker {
     };
   }
 
-  /** After a crash has lost delivered messages, clients are ahead of the history, and miss the messages that follow. */
+  /**
+   * Whether the finding is only a consequence of a loss. If a crash loses messages that were already delivered, clients
+   * have read further than the server's log now reaches, and so miss the next messages.
+   */
   #followsLoss({ kind, affected }: MessageFinding, findings: readonly MessageFinding[]): boolean {
     if (kind !== 'not-delivered') return false;
     const recordsOf = (ids: readonly MessageId[] = []) => ids.map((id) => this.#messages.get(id)!);
@@ -220,6 +223,7 @@ export class MessageChecker {
       const first = this.#options.nameOfNode(firstReceiver);
       this.#reportDuplicate(message, event, (name, who) => `both ${first} and ${who} got ${name}`);
     }
+    // After one local echo, `mayEcho` marks all deliveries of the client's own messages as possible echoes.
     if (isRepeat || !this.#isLocalEcho(message, event)) this.#arrived(message, receiver, event);
     else receiver.mayEcho = true;
     if (isRepeat) return;
@@ -289,8 +293,9 @@ export class MessageChecker {
   }
 
   /**
-   * A worker may finish a job that it already held during the crash. It did not if it was unreachable since before the
-   * job was sent, and hardly if it has finished another job since the restart.
+   * Whether the worker fetched the job after the crash, instead of holding it in memory all along. This is certain if
+   * the worker was unreachable from before the job was sent until the crash. It is likely if the worker has finished
+   * another job since the restart.
    */
   #tookJobAfter(crash: Fault, { sentAt }: MessageRecord, { node, deliveries }: Receiver): boolean {
     const wasUnreachable = (fault: Fault) =>

@@ -15,7 +15,7 @@ const rankGap = 1024;
  * Each cycle costs a search. After this many messages out of order the graph stops growing, and only ranks are
  * compared.
  */
-const maxDisplaced = 1_000;
+const maxOutOfOrder = 1_000;
 
 /**
  * `earlier` was delivered first, but belongs after the new message. `by` names the evidence: the order of sending, real
@@ -30,7 +30,7 @@ export class OrderCheck {
   readonly #options: MessageCheckerOptions;
   readonly #anomalies: Anomalies;
   readonly #faults: FaultLog;
-  /** One displaced message is inverted with many others, and counts once. */
+  /** Out of order against the guarantees. A message counts once, however many others overtook it. */
   readonly #violated = new Set<MessageRecord>();
   /** Out of order in a way that the guarantees allow. */
   readonly #tolerated = new Set<MessageRecord>();
@@ -70,7 +70,7 @@ export class OrderCheck {
     // A restarted server may number from the start.
     const descends = position !== undefined && lastPosition !== undefined && position <= lastPosition;
     if (descends && !this.#faults.mayHaveCrashed(last.sentAt)) return { by: 'positions', earlier: last };
-    const usesGraph = guarantees.order === 'total' && this.#violated.size < maxDisplaced;
+    const usesGraph = guarantees.order === 'total' && this.#violated.size < maxOutOfOrder;
     const agrees = usesGraph ? addEdge(last, message) : last.rank <= message.rank;
     return agrees ? undefined : { by: 'receivers', earlier: last };
   }

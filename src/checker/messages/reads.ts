@@ -9,12 +9,13 @@ import { type MessageRecord, never, type Room } from './records.ts';
 export type Read = Extract<HistoryFact, { type: 'read' }>;
 
 /**
- * `items` are the returned messages, each once. With `mayHaveRetries` an item may be a second copy, so it only
- * precedes the messages that were sent after its confirmation.
+ * `items` are the returned messages without duplicates. With `mayHaveRetries`, the read may hold the retry of a message
+ * without its original. The order of `items` then does not show where the read starts: only messages that were sent
+ * after the earliest confirmation of an item are known to lie after the start.
  */
 export function missingFromRead(
   room: Room,
-  { extent, startedAt, baseline, items: copies }: Read,
+  { extent, startedAt, baseline, items: rawItems }: Read,
   items: readonly MessageRecord[],
   mayHaveRetries: boolean,
 ): readonly MessageRecord[] {
@@ -30,7 +31,7 @@ export function missingFromRead(
   if (baseline === undefined) return missing;
   // The system keeps a window of its history. Faults shift the window, but must not shorten it or punch holes in it.
   const window = new Set(baseline);
-  return missing.filter((message) => window.has(message.id) && (copies.length < window.size || isInside(message)));
+  return missing.filter((message) => window.has(message.id) && (rawItems.length < window.size || isInside(message)));
 }
 
 /** The `successors` of a message are those that some client got directly after it. */

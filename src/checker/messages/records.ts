@@ -2,7 +2,7 @@
  * The history by message id: the sender, the outcome and the deliveries of each message. Fields that end in `At` are
  * event numbers. A message is *owed* to a client that must get it. Nothing is checked here. An *incarnation* is one
  * process of a client, from boot to crash. A message's *rank* is its place in the order that deliveries imply. A
- * *subscription* is a time in which a client is connected and listens to a room.
+ * *subscription* is a time in which a client is connected and listens to a room (a topic or channel).
  */
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
@@ -128,7 +128,7 @@ export class Room {
   /** The latest message of each sender's current incarnation. */
   readonly lastSent = new Map<NodeId, MessageRecord>();
   maxRank = 0;
-  /** The order graph may then have wrong edges, and cannot prove that a receiver skipped a message. */
+  /** If true, the order graph may have wrong edges, and cannot prove that a receiver skipped a message. */
   isOrderViolated = false;
 
   constructor(name: RoomId) {

@@ -1,10 +1,11 @@
 /**
  * Translates the reports of nodes and the faults of a simulated run to the events of the message checker. It checks
- * nothing. The checker reads the events lazily, so a run that its positions already show to be correct costs only one
- * object per event. A *position* is the sequence number of a message in its room. A message is *owed* to a client that
- * must get it; a client that need not is *exempt*. The *final read* fetches each room's history at the end of the run.
- * The *scope* of a fault is the part that it hits: a server that goes down (`crash`), a `server` in any other way, one
- * `client`, or the `network`.
+ * nothing. A *position* is the sequence number of a message in its room. If the system reports positions, cheaper
+ * checks use them, and the message checker is needed only when those fail. So it reads the events lazily.
+ *
+ * A message is *owed* to a client that must get it; a client that need not is *exempt*. The *final read* fetches each
+ * room's history at the end of the run. The *scope* of a fault is the part that it hits: a server that goes down
+ * (`crash`), a `server` in any other way, one `client`, or the `network`.
  */
 import { digest, messageIdOf } from '../../bytes/index.ts';
 import type {
@@ -152,7 +153,7 @@ export class RunHistory implements Property {
     }
   }
 
-  /** A skipped message stays required, although the room's `members` no longer require it once the client leaves. */
+  /** The client has skipped this message. The message stays owed to it, even if it leaves the room later. */
   keepRequired(node: NodeId, message: MessageId): void {
     this.#skipped.set(message, node);
   }

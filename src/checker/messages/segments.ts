@@ -1,8 +1,8 @@
 /**
- * Finds gaps that no single member shows, in rooms whose members come and go. If members miss nothing, the next message
- * of one member is the next message of all. Deliveries then form segments that no other message may interrupt, and the
- * history is correct exactly if the segments can be sorted. A *segment* is a chain of messages that were delivered
- * directly after each other. A message is *committed* once it is confirmed or delivered.
+ * Finds gaps that no single member shows, in rooms whose members come and go. If a member gets B directly after A and
+ * misses nothing, B directly follows A in the room's total order. Such pairs chain into *segments*, which no other
+ * message may interrupt, and the history is correct exactly if the segments can be sorted. A message is *committed*
+ * once it is confirmed or delivered.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -92,9 +92,9 @@ function findConflict({ messages }: Room, members: readonly Member[], constraint
 }
 
 /**
- * Messages keep real time and the order of their sender. The first message of a member precedes all that are sent after
- * its join. The last message of a member that stays is the last of all, if all messages have had time to arrive
- * (`isFinished`). A history without a common clock has `happensBefore` in place of real time.
+ * The total order respects real-time order and each sender's order. The first message that a member gets precedes all
+ * that are sent after its join. If the member stays, the last one that it gets is the last of all, once all messages
+ * have had time to arrive (`isFinished`). A history without a common clock has `happensBefore` in place of real time.
  */
 function constraintsOf(
   room: Room,

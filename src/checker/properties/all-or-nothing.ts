@@ -2,7 +2,7 @@
  * **all-or-nothing**: a message reaches every member at its position, or nobody. Nothing is applied or delivered before
  * it is durable. If one client delivers a message, every replica applies it and every member delivers it. Refused
  * messages are delivered nowhere. *persisted* checks that accepted (confirmed) messages are durable. A *position* is
- * the sequence number of a message in its room. `report` is the history's analysis of the current event.
+ * the sequence number of a message in its room.
  */
 import type { Message, MessageId, NodeId, Outcome, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { RoomRecord } from '../history/room.ts';
@@ -38,14 +38,14 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, _message: Message): void {
-    const { report } = this.context.history;
-    if (report === undefined) return;
+    const { report: delivery } = this.context.history;
+    if (delivery === undefined) return;
     this.#checkDurableAndNotRefused(node, room, position, 'delivered');
     // Only a deleted room has an `end`: its last position.
-    const { end = position } = report.room;
-    const isMember = report.step !== 'non-member';
+    const { end = position } = delivery.room;
+    const isMember = delivery.step !== 'non-member';
     if (isMember && position <= end) return;
-    const { messageId } = report.broadcast;
+    const { messageId } = delivery.broadcast;
     const description = `${this.nameOf(node)} got ${messageId} (${formatPosition(room, position)}), but was no member at that position`;
     this.context.reportViolation('delivered-to-non-member', { description, nodes: [node], room, position, messageId });
   }
@@ -109,9 +109,9 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
 
   /** Whether a message was durable is decided at the first `applied` and the first `delivered`. */
   #checkDurableAndNotRefused(node: NodeId, name: RoomId, position: number, verb: 'applied' | 'delivered'): void {
-    const { report, durability } = this.context.history;
-    if (report === undefined) return;
-    const { broadcast, isFirst } = report;
+    const { report: event, durability } = this.context.history;
+    if (event === undefined) return;
+    const { broadcast, isFirst } = event;
     const isVolatile = isFirst && !durability.isDurable(broadcast);
     if (!isVolatile && broadcast.outcome !== 'refused') return;
     const finding = { nodes: [node], room: name, position, messageId: broadcast.messageId };

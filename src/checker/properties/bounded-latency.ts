@@ -142,7 +142,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     return nowUs - Math.max(sinceUs, this.#quorums.reachableSinceUs(room, sender));
   }
 
-  /** Only positions with a message can be late. */
+  /** Skips gaps in the room's log: positions for which no node has reported a message. */
   #missingIn(room: RoomRecord, limit: number): readonly { readonly client: NodeId; readonly position: number }[] {
     return room.members.missing(limit, (position) => room.log[position]?.broadcast.messageId ?? null, room.length)
       .first;

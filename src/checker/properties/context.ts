@@ -10,8 +10,8 @@ export interface CheckerContext<Clause extends string> extends Omit<PropertyCont
 }
 
 /**
- * Base of the common properties. They are not called for a delivered or applied message that is in order, already
- * known from another node, and (if delivered) within the scenario's latency limit, because it tells them nothing new.
+ * Base of the common properties. The checker skips them when a client delivers, or a replica applies, a message in
+ * order that another node has delivered or applied before. A delivery must also be within the scenario's latency limit.
  */
 export abstract class CommonProperty<Clause extends string> {
   protected readonly context: CheckerContext<Clause>;

@@ -201,7 +201,7 @@ class Liveness extends CommonProperty<Clause> {
       if (!this.context.history.room(room).exists) continue;
       const whose = `${this.nameOf(client)}'s ${kind}`;
       if (kind === 'read') {
-        // A client may read one at a time. The finding is then about the room that it waits for.
+        // Some clients send one read at a time, so blame the room of the client's oldest unanswered read.
         const awaited = [...this.#unreturned.values()].find((each) => each.client === client)?.room ?? room;
         const behind = awaited === room ? '' : `, nor did its earlier read of ${awaited}`;
         const description = `${whose} ${operation.read} of ${room} returned nothing${behind}`;

@@ -1,8 +1,8 @@
 /**
  * **no-stale-reads**: a read returns messages of the room's log, and reaches at least to the last message that anyone
- * could know when the read began. A run ends by reading every room; *persisted* checks that these reads begin where
- * requested and are complete. The *head* of a read is the newest *position* (sequence number in the room, 0 for none)
- * that it reports. A message is *accepted* once it is confirmed to its sender.
+ * could know when the read began. A run ends by reading every room; the property `persisted` checks that these reads
+ * begin where requested and are complete. The *head* of a read is the newest *position* (sequence number in the room, 0
+ * for none) that it reports. A message is *accepted* once it is confirmed to its sender.
  */
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -98,8 +98,8 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
 }
 
 /**
- * If replicas do not report `applied`, positions are known from deliveries. Otherwise deliveries
- * are too many to listen to.
+ * Learns positions from deliveries, for systems whose replicas do not report `applied`. It is a separate class so that
+ * other systems do not pay for a call on each delivery.
  */
 class NoStaleReadsByDeliveries extends NoStaleReads {
   delivered(): void {

@@ -2,7 +2,7 @@
  * **ordered**: all nodes apply and deliver the same messages in the same order (the room's log), without gaps. This
  * order keeps the order of each sender's broadcasts, and real time. *exactly-once* checks for repeated deliveries, and
  * *all-or-nothing* for deliveries to non-members. A *position* is an index of the log. A message is *accepted* once it
- * is confirmed to its sender. `report` is the history's analysis of the current event.
+ * is confirmed to its sender. `history.report` compares the current event with the recorded history of the run.
  */
 import type { Finding, Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -32,7 +32,7 @@ interface LatestMessage {
 
 class Ordered extends CommonProperty<keyof typeof clauses> {
   readonly #latestBySender = new Map<RoomRecord, Map<string, LatestMessage>>();
-  /** By room, the message in the log whose broadcast began last, judged by how many messages were accepted by then. */
+  /** By room, the message in the log whose broadcast began last. The count of accepted messages serves as the clock. */
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
 
   applied(node: NodeId, room: RoomId, position: number): void {
@@ -40,7 +40,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
     if (report === undefined) return;
     const { expected, broadcast, match } = report;
     const { end = Number.POSITIVE_INFINITY } = report.room;
-    // `assigned`: this is the first report of the position, so it decides the message there.
+    // `assigned`: this node is the first to apply the position, so it decides which message the log has there.
     if (match === 'assigned') this.#checkNewPosition(node, report, position);
     if (position === expected && match !== 'differs' && position <= end) return;
     const finding = { nodes: [node], room, position, messageId: broadcast.messageId };

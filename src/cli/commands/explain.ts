@@ -54,9 +54,9 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
 }
 
 /**
- * `path` is the timeline, `moment` the state of the disks when the message was lost, and `contrast` the comparison of
- * both runs, with the rows in its middle `omitted` if it is long. `mutant` is a deliberate bug in the protocol. A
- * step's `mark` highlights it as a fault or a violation.
+ * `path` lists the events that led to the violation, `moment` says where the message was stored just before it was
+ * lost, and `contrast` compares both runs, with the rows in its middle `omitted` if it is long. `mutant` is a
+ * deliberate bug in the protocol. A step's `mark` highlights it as a fault or a violation.
  */
 function explainJson(explanation: Explanation | undefined): object {
   if (explanation === undefined) return { reproduced: false };

@@ -129,9 +129,9 @@ export async function exploreExhaustively(
 /** Writes a file for each failure, and replays it for the report. */
 function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): ExhaustiveReport['found'] {
   return found.map(({ failure, prepared }) => {
-    // The signature is `property/rule`. These runs have no seed, so the violated rule takes its place in the name.
-    const [, rule = ''] = failure.violation.signature.split('/');
-    const name = failureFileName(failure, protocol, { seed: rule });
+    // These runs have no seed, so the file is named after the violated clause: the signature is `guarantee/clause`.
+    const [, clause = ''] = failure.violation.signature.split('/');
+    const name = failureFileName(failure, protocol, { seed: clause });
     output.write(name, failureText(failure));
     return { replay: replay(failure, prepared), file: output.pathOf(name) };
   });

@@ -117,7 +117,7 @@ export async function exploreScenarios(
   const show = () => terminal.progress(progress.text());
   // A single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
-  // A group: the failures of one subject that break the same rule, in the same cell of the final table.
+  // A group: the failures of one subject that violate a guarantee in the same way, in the same cell of the final table.
   const loggedGroups = new Set<string>();
   try {
     const findings = await explore(plan, {

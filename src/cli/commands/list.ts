@@ -1,7 +1,7 @@
 /**
  * `tutti list` prints scenario files, built-in protocols, properties (the guarantees that tutti checks), kinds of
- * faults, or the keys of a scenario file. A *mutant* is a variant of a protocol with a deliberate bug. `sometimes`
- * names coverage points: places in a protocol's code that a run should reach.
+ * faults, or the keys of a scenario file. A *protocol* is a system written against tutti's own API, and a *mutant* is a
+ * variant of it with a deliberate bug. `sometimes` names coverage points: code that a run should reach.
  */
 import { InputError } from '../../api/inputs.ts';
 import { commonProperties } from '../../checker/index.ts';
@@ -135,10 +135,6 @@ function scenarioItems(folders: readonly string[]): readonly Item[] {
   });
 }
 
-/**
- * `observes`: the events that it reports to the checker, besides each broadcast, its `outcome` (the answer to its
- * sender) and its deliveries. `commands`: those that an operator may give. `breaks`: the rules that a mutant violates.
- */
 function protocolItem(protocol: Protocol): Item {
   const { name, summary, observes = [], commands = {}, sometimes = [], settings = {}, mutants = {} } = protocol;
   const about = (label: string, words: readonly string[]) => {
@@ -149,6 +145,7 @@ function protocolItem(protocol: Protocol): Item {
     columns: [],
     summary,
     details: [
+      // The events that the protocol reports to the checker. Every protocol reports the first three.
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
       ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),
       ...about('sometimes', sometimes),

@@ -1,6 +1,6 @@
 /**
  * `replay --against`: finds the first event at which two runs differ. A *side* is one of the two: a scenario with a
- * seed, a failure file, or a trace file.
+ * seed, a failure file (a failed run, saved for replay), or a trace file.
  */
 import { InputError, withInputErrors } from '../../api/inputs.ts';
 import { type Difference, differenceOf, LineComparison } from '../../failures/difference.ts';

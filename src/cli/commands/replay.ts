@@ -132,6 +132,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
 /** @throws InputError if the trace is incomplete. */
 function replayWithTrace({ failure, prepared }: PreparedFailure, path: string | undefined): Replay {
   if (path === undefined) return replay(failure, prepared);
+  // The `schedule` gives the random choices of the run: a seed, or recorded values.
   const { scenario, protocol, mutant, schedule } = replayOptionsOf(failure, prepared);
   const seed = seedLabelOf(schedule);
   const trace = openTrace(path);

@@ -150,7 +150,7 @@ export async function runScenarios(
       outcome.bug = loop.bug;
       outcome.reachedUs = worker.reachedUs;
       if (failure !== undefined) outcome.failures.push(failure);
-      // The seeds before a setup error are no pass.
+      // If a setup error stopped the batch, do not report it as passed, even if its earlier seeds did pass.
       if (batch !== undefined && !(batch.asExpected && loop.setupErrors.size > 0)) {
         outcome.batches.push(batch);
         if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
@@ -195,8 +195,8 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   // The loop can run several scenarios (subjects). Here it has one, with index 0.
   const subject = { expect, seed, isRegression: regression !== undefined };
   let caught: CaughtFailure | undefined;
-  const origin = batchUnit(runs) === 'seed' ? originOf(prepared) : {};
-  const fileNameOf = ({ failure }: CaughtFailure) => failureFileName(failure, prepared.protocol.name, origin);
+  const nameParts = batchUnit(runs) === 'seed' ? originOf(prepared) : {};
+  const fileNameOf = ({ failure }: CaughtFailure) => failureFileName(failure, prepared.protocol.name, nameParts);
   const loop = new SeedLoop([subject], worker, {
     tool,
     // The share of runs that are repeated and compared. The smallest share repeats only the first run.

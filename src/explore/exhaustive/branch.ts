@@ -56,7 +56,7 @@ export interface Expansion {
   readonly failing: readonly FailingRun[];
 }
 
-/** Number of runs that share one time limit: setting a limit for each would cost too much. */
+/** Number of runs that share one wall-clock timeout: setting a timeout for each would cost too much. */
 const runsPerTimeLimit = 16;
 
 /** Makes every run that deviates once more than the branch. */
@@ -237,7 +237,7 @@ export class StateTracer implements Tracer {
     this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
   }
 
-  /** The rank 1 sorts after the crashes and power losses of the same microsecond, which have rank 0. */
+  /** The 1 sorts the position after the crashes and power losses of the same microsecond, which have a 0 there. */
   #positionAt(atUs: number): RunPosition {
     return [atUs, 1, this.#entries];
   }

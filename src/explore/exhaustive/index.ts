@@ -164,8 +164,8 @@ function totalOf(runs: readonly number[]): number {
 }
 
 /**
- * Turns a failing run into a failure. Its counterexample lists the elements (causes) of the failure, one for each
- * deviation, with the result of a run without it: `held` if no rule is violated. `runs`: how many the search took.
+ * Turns a failing run into a failure. Its counterexample has one element for each deviation: a description, and the
+ * result of a run without that deviation (`held` if no rule is violated). `runs`: how many the search took.
  */
 function failureOfDeviations(
   prepared: PreparedScenario,
@@ -174,6 +174,7 @@ function failureOfDeviations(
 ): { readonly failure: Failure; readonly prepared: PreparedScenario } {
   const outages = deviations.flatMap(({ outage }) => outage ?? []);
   const searched = withFaultsFor(prepared, outages);
+  // A schedule holds all random decisions of a run. Each of its overrides sets one decision.
   const schedule = scheduleOf(deviations, healAtUs);
   const failure = failureOf(searched, schedule, tool);
   if (failure === undefined) throw new Error(`a run that failed does not fail again: ${JSON.stringify(schedule)}`);
@@ -182,7 +183,7 @@ function failureOfDeviations(
   const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
     const others = deviations.filter((_, other) => other !== nth);
     const resultWithout = signatureOf(runPrepared(searched, scheduleOf(others, healAtUs))) ?? 'held';
-    // An element is found by the id of a decision (a random choice): here a packet's fate, or a fault's duration.
+    // Look up the packet or the fault by the id of one of its decisions: the packet's fate, or the fault's duration.
     const element = elementOf(
       outage === undefined ? (first?.decision ?? '') : `fault ${faults.next().value?.fault} lasts`,
     );
@@ -243,12 +244,12 @@ async function searchInParallel(
 /** The run without deviations. */
 export interface DefaultOrder {
   readonly nodes: readonly string[];
-  /** When the last effect of an operation happened. Deviations after this time are not tried. */
+  /** The time of the workload's last request, or of the last of its `effects`. Later deviations are not tried. */
   readonly lastEffectUs: number;
   readonly deliversNothing: boolean;
 }
 
-/** Effects are expected within this time after the last operation. */
+/** Effects are expected within this time after the workload's last request. */
 const afterLastOperationUs = 1_000_000;
 
 /** Events that processes report, and disk operations, that count as effects. */
@@ -263,7 +264,7 @@ const effects: ReadonlySet<string | undefined> = new Set([
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
-  // The schedule `defaults` has no seed: every random choice that no override sets takes its default value.
+  // With `defaults` in place of a seed, every random decision takes its fault-free default value.
   const options = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
   const { operations, statistics } = execute({ ...options, keepGoing: false }, {});
   const lastUs = operations.at(-1)?.atUs ?? 0;

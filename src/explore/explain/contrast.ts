@@ -1,7 +1,7 @@
 /**
- * Compares a failing run with the most similar run that holds (has no violation). Candidates are the runs without one
- * element (a fault, an operation or a random value in the run's schedule); the one that stays equal for longest is
- * used. The comparison lists the events that only one run has.
+ * Compares a failing run with the most similar run that holds (violates no guarantee), and lists the events that only
+ * one of them has. A run's *schedule* records its faults, operations and random values: its *elements*. Each candidate
+ * omits one element, and the candidate that diverges last is used.
  */
 
 import type { FailureViolation } from '../../failures/failure.ts';
@@ -14,7 +14,7 @@ import { type Execute, firstDivergence } from '../../run/self-check.ts';
 import { type Element, elementsOf, withoutElements } from '../../shrink/elements.ts';
 import { describeElements } from '../../shrink/shrinker.ts';
 
-/** Events of the two runs at the same time. A `TimelineStep` is one line of a timeline. */
+/** Events of the two runs at the same time. A `TimelineStep` is one event, as a line of text. */
 export interface ContrastRow {
   readonly atUs: number;
   readonly failing: TimelineStep | undefined;
@@ -25,7 +25,7 @@ export interface Contrast {
   /** A description of the element that the second run lacks. */
   readonly element: string;
   readonly kind: Element['kind'];
-  /** The verdict of the run without the element: `held`, or `vacuous` if too little happened. */
+  /** The verdict of the run without the element: `held`, or `vacuous` if too little happened to prove anything. */
   readonly verdict: Verdict;
   /** The first event that differs. */
   readonly event: number;

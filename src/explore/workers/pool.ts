@@ -45,8 +45,8 @@ export interface Pool {
 }
 
 /**
- * The pool with the narrower type that the loop over seeds needs. Only the tasks of an exhaustive search have another
- * kind of reply, and that loop never sends them.
+ * The pool with the narrower type that the loop over seeds needs. The cast is safe: that loop sends only a `SeedTask`,
+ * whose result is always a `SeedReply`.
  */
 export function seedWorkersOf(pool: Pool): SeedWorkers {
   return { size: pool.size, run: (task, worker) => pool.run(task, worker) as Promise<SeedReply> };

@@ -26,7 +26,7 @@ import { type Branch, type BranchOptions, type Expansion, expandBranch } from '.
 
 /**
  * A subject is a scenario, or a regression (the failure file of a fixed bug). Worker threads load scenarios and
- * protocols from text; only the main thread takes prepared ones.
+ * protocols from text; only the main thread takes `prepared` ones, which are already loaded.
  */
 export type SubjectSource =
   | { readonly kind: 'prepared'; readonly prepared: PreparedScenario }
@@ -117,6 +117,7 @@ function runTask(
         report({ kind: 'progress', elements, runs });
         return isStopped() || Date.now() >= task.untilMs;
       };
+      // Runs of real programs take seconds, so shrinking only removes faults and operations, and gives up early.
       const isBrief = prepared.scenario.programs !== undefined;
       const shrunk = shrinkAndExplain(prepared, task.failure, {
         runs: task.runs,

@@ -16,7 +16,7 @@ export interface WorkerData {
 const { sources, stop } = workerData as WorkerData;
 const port = parentPort;
 if (port === null) throw new Error('worker.ts is for worker threads');
-// A rejected promise of the code under test that already counts as a violation must not end this thread.
+// The sandbox records a forbidden call and throws. In async code this rejects a promise; the thread must survive it.
 ignoreSandboxRejections();
 const taskRunner = openTaskRunner(sources, () => Atomics.load(stop, 0) !== 0);
 port.on('message', (task: Task) => port.postMessage(taskRunner.run(task, (progress) => port.postMessage(progress))));

@@ -1,7 +1,9 @@
 /**
  * Faults of clients: they send a burst of messages, or disconnect and reconnect later, alone or many at once (a storm).
- * A client that has restarted in between has reconnected by itself, and is left alone. Each method lists the suffixes
- * of its random decisions' IDs, in which `lasts` is the duration. Shrinking resets decisions to their default.
+ * A client that has restarted in between has reconnected by itself, and is left alone.
+ *
+ * Each random decision has an ID, by which shrinking can reset it to its default. The ID is the fault's `decisionId`
+ * plus a suffix, such as `target` (which clients) or `lasts` (how long).
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -18,7 +20,7 @@ export type SendMessage = (client: NodeId) => void;
 export class ClientInjector {
   readonly #context: FaultContext;
   readonly #sendMessage: SendMessage;
-  /** Clients disconnected by a fault, with the incarnation that was disconnected. */
+  /** Clients disconnected by a fault, each with its incarnation (boot count) at that time. */
   readonly #disconnected = new Map<NodeId, number>();
   readonly injectors: Injectors<ClientAction | StormAction | BurstAction> = {
     burst: (action, decisionId) => this.#burst(action, decisionId),
@@ -35,7 +37,7 @@ export class ClientInjector {
     return [...this.#disconnected.keys()].filter((id) => this.#isDisconnected(this.#context.node(id)));
   }
 
-  /** Decision IDs: `target`, and `lasts`, or `lasts c1` for each node of a group. */
+  /** Decides `target` and `lasts`. In a group, each client has its own duration: `lasts c1`. */
   #disconnectTargets(action: ClientAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node));
@@ -50,8 +52,8 @@ export class ClientInjector {
   }
 
   /**
-   * Decision IDs: `target` and `lasts`; for each client `joins c1` (default 0: it stays connected)
-   * and `connect c1`.
+   * Decides `target` and `lasts`, and for each client whether it disconnects (`joins c1`, default: no) and how much
+   * later than `lasts` it reconnects (`connect c1`).
    */
   #storm(action: StormAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
@@ -74,7 +76,7 @@ export class ClientInjector {
     return true;
   }
 
-  /** Decision IDs: `target` and `lasts`; for each message `c1 sends 3` (default 0), so that shrinking can remove it. */
+  /** Decides `target` and `lasts`. Each message has a decision too (`c1 sends 3`), so that shrinking can remove it. */
   #burst({ target, messages, durationUs }: BurstAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const isClient = ({ spec, state }: FaultTarget) => spec.role === 'client' && state === 'up';

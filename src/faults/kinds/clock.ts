@@ -21,8 +21,9 @@ export class ClockInjector {
   }
 
   /**
-   * The IDs of its random decisions end with `target`, `by` (the amount), `direction` (0 is back or slow) and
-   * `lasts` (the duration). If the fault can hit several nodes, all but `target` end with the name of the node.
+   * Each random decision has an ID, by which a replay can set its value. Here the IDs are `decisionId` plus `target`,
+   * `by` (the amount), `direction` (0 is back or slow) or `lasts` (the duration). If the fault can hit several nodes,
+   * all but `target` end with the name of the node.
    */
   #inject(action: ClockAction, decisionId: string): boolean {
     const { targets } = this.#context;

@@ -1,6 +1,7 @@
 /**
  * Helpers for all kinds of faults: resolves targets (such as `leader`) to nodes, draws durations, and schedules the end
- * of a fault. Each random choice is a decision with an ID, by which a replay can fix its value.
+ * of a fault. Each random choice is a decision with an ID, by which a replay can fix its value. In a run without a
+ * seed, such as a shrunk failure, all other decisions take their default values.
  */
 
 import type { NodeId, Operation } from '../../contract/index.ts';
@@ -299,7 +300,7 @@ class TargetResolver {
     while (chosen.length < count && pool.some(isFree)) {
       const nodeDecisionId = chosen.length === 0 ? decisionId : `${decisionId} ${chosen.length + 1}`;
       const first = pool.find((node) => node.id === preferred?.id && isFree(node));
-      // The node that the cluster state selects is a separate decision, so that the draw depends only on its ID.
+      // The preferred node has its own decision ID, so the random draw below never depends on the cluster's state.
       const replayed =
         preferred === undefined ? 0 : this.#fromStateOrReplay(`${nodeDecisionId} ${preferred.reason}`, first?.id ?? 0);
       const draw = (word: number) => (pool[uniformBelow(word, pool.length)] as FaultTarget).id;

@@ -1,7 +1,7 @@
 /**
  * Faults of disks: stalls, full disks, bit rot, and rolled-back files. The option `spares` says which data bit rot
- * avoids: `nothing`, `last-batch` (the data of the latest sync), or `budget` (also any damage beyond what the protocol
- * claims to tolerate).
+ * avoids: `nothing`, `last-batch` (the data of the latest sync), or `budget` (also every file whose corruption would
+ * exceed the faults that the protocol claims to tolerate).
  *
  * An *action* is a fault as the scenario states it, and its `verb` is the kind. Each random choice is a *decision* with
  * an ID, by which a replay can fix its value.
@@ -39,9 +39,8 @@ export class DiskInjector {
   }
 
   /**
-   * The ID of each decision is `decisionId` and a suffix: `target` (which nodes) or `lasts` (the duration); for rot
-   * `file`, `place` (which byte) and `bits`; for a rollback `file` and `age`. If the target is a group, the node's name
-   * precedes each suffix but `target`.
+   * Each decision appends a word to `decisionId`, as in `<decisionId> file`. If the target is a group, each node has
+   * its own decisions: `<decisionId> <node name> file`.
    */
   #inject(action: DiskAction, decisionId: string): boolean {
     const { targets } = this.#context;

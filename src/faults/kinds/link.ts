@@ -1,7 +1,8 @@
 /**
  * Faults of links between nodes: partitions, clogs (packets are held), flapping, grey (slow and lossy) and half-open
  * links. Faults may overlap, and each ends on its own. Each random choice is a *decision* with an ID, by which a replay
- * can fix its value. It is drawn from a random 32-bit `word`, or has a default value in a run without a seed.
+ * can fix its value. It is drawn from a random 32-bit `word`, or has a default value in a run without a seed. A
+ * `target` selects the nodes that a fault hits: by name, by role, or at random.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -273,8 +274,8 @@ class PartitionShapes {
   }
 
   /**
-   * All nodes except the bridge are split into halves, separately for each role. If a half is full, the node goes to
-   * the other.
+   * Jepsen's bridge: two halves that cannot reach each other, while the target reaches both. Each role is halved
+   * separately. A node that draws a full half goes to the other.
    */
   #bridge(target: Target, decisionId: string): readonly OneWayLinks[] {
     const bridge = this.#side(target, `${decisionId} target`, new Set());

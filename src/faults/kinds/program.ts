@@ -24,8 +24,8 @@ export class ProgramInjector {
   }
 
   /**
-   * The IDs of its random decisions end with `target`, and `lasts` (the time until the restart), or `lasts <node>` for
-   * each node of a group.
+   * `decisionId` is the prefix of the keys under which random choices are recorded for replay. `lasts` is the time
+   * until the restart.
    */
   #signal(action: SignalAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
@@ -37,9 +37,7 @@ export class ProgramInjector {
     return targetIds.length > 0;
   }
 
-  /**
-   * The IDs of its random decisions end with `target`, `grace` and `lasts`. The name of a program means all its copies.
-   */
+  /** Restarts the target's nodes one at a time. The name of a program means all its copies. */
   #deploy(action: DeployAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     // For other faults, a `copy` target is one random node of the program.

@@ -1,6 +1,7 @@
 /**
- * Runs a Linux program, with all its threads and child processes, as the guest of a simulated machine. A step handles
- * one event of the machine, and runs the threads until all wait or time must advance.
+ * Runs a Linux program, with all its threads and child processes, on a simulated machine. The running program is the
+ * machine's *guest*, and its *image* is its binary, arguments and environment. A step handles one event of the machine,
+ * and runs the threads until all wait or time must advance.
  */
 import { constants } from 'node:os';
 import type { ClockReadings, Guest, GuestState, MachineCalls, MachineEvent, ProcessImage } from '../machine/guest.ts';
@@ -53,6 +54,7 @@ export class LinuxGuest implements Guest {
     const clock = new Clock(this.#sandbox.pages.clockWords);
     this.#kernel = new MachineKernel(image, calls, clock);
     this.#processes = this.#kernel.get(ProcessTable);
+    // `noteTimer` records the program's timeouts, from which tutti derives the durations of faults.
     const context = { table: callTable, clock, hooks: this.#processes.hooks, noteTimer: calls.process.noteTimer };
     // `threads` names the random stream that decides the order of threads.
     this.#scheduler = new Scheduler(context, () => calls.process.random('threads'));

@@ -45,7 +45,7 @@ export const callTables: readonly CallTable[] = [
   socketCalls,
 ];
 
-/** Hooks are called in this order. */
+/** The kernel notifies the subsystems of an event, such as the exit of a process, in this order. */
 export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   Signals,
   ProcessTree,

@@ -147,7 +147,7 @@ export const sharedCode = {
     offset: 0x40,
     bytes: code(
       '83ff07 7719', // if edi <= CLOCK_BOOTTIME
-      'b9 0c000000 0fa3f9 720f', // and is no clock of processor time:
+      'b9 0c000000 0fa3f9 720f', // and is not a CPU-time clock:
       'e8 acffffff', //   call now
       '488906 48895608 31c0 c3', //   mov [rsi], rax; mov [rsi + 8], rdx; return 0
       'b8 e4000000 0f05 c3', // syscall clock_gettime; ret

@@ -47,7 +47,7 @@ export class RequestQueue {
     this.#release();
   }
 
-  /** The release waits for the end of the current event, in which the process may add more listeners. */
+  /** Delivers held requests only after the current event, in which the process may add more listeners. */
   onListener(kind: string): void {
     this.#listened.add(kind);
     if (requiredListeners.has(kind)) this.#diagnostics.warnings.delete(describeMissingListener(kind));

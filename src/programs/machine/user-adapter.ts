@@ -20,14 +20,14 @@ export class UserAdapter {
   /** The first text of each room's latest page of history, the answer to a `read`. */
   readonly #pageStarts = new Map<RoomId, string | undefined>();
   /**
-   * Set only for a spare, the extra client that reads each room at the end of a run: its deliveries are the result of
-   * that read.
+   * Set only for a final reader, the extra client that reads each room at the end of a run: its deliveries are the
+   * result of that read.
    */
   readonly #finalDeliveries: Map<RoomId, Message[]> | undefined;
 
-  constructor(diagnostics: Diagnostics, isSpare: boolean) {
+  constructor(diagnostics: Diagnostics, isFinalReader: boolean) {
     this.#diagnostics = diagnostics;
-    this.#finalDeliveries = isSpare ? new Map() : undefined;
+    this.#finalDeliveries = isFinalReader ? new Map() : undefined;
   }
 
   /** Returns the request for the program, unless the operation is already answered. */

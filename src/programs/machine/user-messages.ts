@@ -24,8 +24,8 @@ export type UserRequest =
 
 /**
  * A call of `tutti/user`. `listens` subscribes to a kind of request. `accepted`, `refused` and `unknown` are the
- * outcomes of a `broadcast`. `returned` answers the request with the id `read`. `sometimes` marks rare code that some
- * runs should reach.
+ * outcomes of a `broadcast`. `returned` answers a `read` request, and repeats its id. `sometimes` marks rare code that
+ * some runs should reach.
  */
 export type UserReport =
   | { readonly type: 'listens'; readonly kind: string }

@@ -6,7 +6,7 @@ import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ClockReadings, GuestState, MachineEvent, SystemCalls } from '../machine/guest.ts';
 import type { ModuleCalls } from './modules/calls.ts';
 
-// Captured early: the simulator later bans these in code on its own thread, and programs get a virtual `wait`.
+// Saved before they are patched: on the simulator's thread to detect nondeterminism, on the worker to simulate time.
 const { load, notify, store, wait } = Atomics;
 const receive = receiveMessageOnPort;
 

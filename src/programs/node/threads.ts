@@ -25,7 +25,10 @@ const filename = fileURLToPath(new URL('./thread/main.cjs', import.meta.url));
 let source: string | undefined;
 let code: BundleCode | undefined;
 
-/** Keeps V8's code cache of the bundle for later threads. It covers more if its process had handled more `events`. */
+/**
+ * Keeps V8's code cache of the bundle for later threads. V8 compiles lazily, so the process that has handled the most
+ * `events` (packets, timers, …) has the fullest cache.
+ */
 export function saveBundleCode(saved: BundleCode): void {
   if (saved.events > (code?.events ?? 0)) code = saved;
 }
@@ -56,7 +59,7 @@ function startThread(): Thread {
     resourceLimits: { maxOldGenerationSizeMb: memoryMb },
   });
   worker.unref();
-  // This event comes only after the run. By then the watchdog, which checks silent threads, has reported the death.
+  // A run blocks the event loop, so `error` fires only afterwards. By then the watchdog has reported the dead thread.
   worker.on('error', () => undefined);
   return { worker, channel: new Channel({ port: port1, shared }, 'simulator') };
 }

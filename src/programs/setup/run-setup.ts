@@ -54,8 +54,7 @@ export function runSetup({ program, image, diskImage, createGuest }: Setup): Sav
     // Serves `tutti/user`, the API of client programs. Every machine needs one.
     user: new UserAdapter(diagnostics, true),
     restartUs: undefined,
-    // Like a spare (the extra client that reads all messages at the end of a run), the command may exit without
-    // failing the run. The exit code is checked below.
+    // For the machine, `isSpare` only means that any exit is allowed. The exit code is checked below.
     isSpare: true,
     createGuest(_, calls) {
       machineCalls = calls;
@@ -78,6 +77,7 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
   const node: ProgramNodeSpec<Packet> = {
     name: image.hostName,
     role: 'server',
+    // For the simulator, a spare is an extra client that boots only at the end of a run.
     isSpare: false,
     program: diagnostics,
     after: [],

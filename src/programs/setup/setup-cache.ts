@@ -30,7 +30,7 @@ let codeHash: string | undefined;
 /** The root of the file tree after the command has run. @throws SetupFailure */
 export function cachedSetupResult(setup: Setup): SavedNode {
   codeHash ??= hashOfCode();
-  // `image` describes the process: its binary, arguments and environment.
+  // `image` describes the process: its binary, arguments and environment. `diskImage` describes its initial files.
   const key = hashOf(JSON.stringify([codeHash, setup.image, setup.diskImage]));
   const isValid = ({ inputs }: Entry) =>
     inputs.every(([access, path, known]) => fingerprintOf(setup, access, path) === known);

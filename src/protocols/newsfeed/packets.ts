@@ -1,4 +1,7 @@
-/** The packets of the newsfeed, and their binary format. */
+/**
+ * The packets of the newsfeed, an example protocol, and their binary format. A gateway is a server that clients connect
+ * to.
+ */
 
 import { byteString, flag, text, type ValueOf, variants } from '../../bytes/format.ts';
 import { ByteReader, ByteWriter, messageIdOf } from '../../bytes/index.ts';

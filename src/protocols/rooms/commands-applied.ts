@@ -201,7 +201,7 @@ class CommandsApplied implements Property {
     return getOrCreate(this.#placements, room, () => new Register(`in shard ${shardOf(room, this.#replicas.size)}`));
   }
 
-  /** Reads the disks first: the voters are those at the newest log end that a majority of them has on disk. */
+  /** Updates the register from the disks: it takes the voters of the newest log whose last entry is on a majority. */
   #votersOf(shard: number): Register {
     const replicas = this.#replicas.get(shard)!;
     const describe = (sets: readonly (readonly NodeId[])[] = []) =>

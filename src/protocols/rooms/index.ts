@@ -199,7 +199,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'requestVoteResponse',
     ],
     properties: [commandsApplied],
-    // The damage that the protocol must survive: one corrupted copy of each entry, and the loss of a minority.
+    // Each shard must survive one corrupted copy of each log entry, and the permanent loss of a minority of its voters.
     // The hard state is Raft's term and vote, which two files hold.
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
     // The commands of operators. `drain` moves clients or leadership away from a node, `serve` accepts clients again,

@@ -1,6 +1,8 @@
 /**
  * Mutants: variants of the protocol with a known bug, most of them from other systems. Each replaces a rule (a function
- * with a part of the safety logic), or wraps the processes of a role. The summaries cite the original reports.
+ * with a part of the safety logic), or wraps the processes of a role. The summaries cite the original reports. The
+ * roles are Raft replicas, clients, and gateways, which hold the clients' connections and send them *pages*: packets of
+ * consecutive messages.
  */
 import {
   type Disk,
@@ -32,7 +34,7 @@ type Boot = NodeSpec<Packet>['boot'];
 
 interface MutantEntry extends Pick<Mutant<Packet>, 'summary' | 'canary'> {
   /**
-   * The properties of which the bug must violate at least one. Default: `lossProperties`. `contract` covers the rules
+   * The bug must violate at least one of these guarantees. Default: `lossProperties`. `contract` covers the rules
    * for all protocol code, such as that it stops when there is nothing to do.
    */
   readonly breaks?: readonly string[];
@@ -176,7 +178,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'fetch-before-subscribe': {
     summary: 'Messages that arrive during a client’s membership lookup are lost (Rocket.Chat.ReactNative#7547).',
     breaks: ['all-or-nothing'],
-    // Effects are changes to rooms, such as new messages.
+    // Drops the changes to rooms (effects) that happened during the lookup.
     rules: { effectsSince: () => [] },
   },
   'resume-from-newest': {
@@ -337,10 +339,7 @@ export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly
   return Object.fromEntries(Object.entries(table).map(([name, entry]) => [name, asMutant(entry)]));
 }
 
-/**
- * A client that accepts pages (packets of consecutive messages) of its former connections as the next messages,
- * whatever they contain.
- */
+/** A client that accepts pages of its former connections as the next messages, whatever they contain. */
 function acceptsStaleConnection(boot: Boot): Boot {
   return (host) => {
     const heads = new Map<RoomId, number>();

@@ -90,12 +90,13 @@ export class Connections {
     const deliveries = ofClient
       .slice(ofClient.indexOf(delivery))
       .filter((each) => isDelivery(each) && messageOf(each).id === id);
-    // A client may read late. Each delivery then has the latest copy that is older than the copy of the next delivery.
+    // Several segments may carry the message, and a client may read them late. So match backwards: each delivery takes
+    // the latest segment that arrived before the segment of the next delivery.
     return deliveries.reduceRight<TraceEntry | undefined>((next, { event }) => {
       const arrived = copies.filter((copy) => copy.event <= event);
       if (arrived.at(-1)?.event === event) return arrived.at(-1);
-      const isFree = (copy: TraceEntry) => copy.event < (next?.event ?? event) && !this.#isConfirmation(copy);
-      return arrived.findLast(isFree) ?? arrived.at(-1);
+      const canMatch = (copy: TraceEntry) => copy.event < (next?.event ?? event) && !this.#isConfirmation(copy);
+      return arrived.findLast(canMatch) ?? arrived.at(-1);
     }, undefined);
   }
 

@@ -9,7 +9,7 @@ import type { Connections } from './connections.ts';
 import { exitNotes } from './output-lines.ts';
 import { affectedNodesOf, type Line, type TracedFailure, waitsForWorker } from './types.ts';
 
-/** Up to this many faults are all shown, even if they seem unrelated to the finding. */
+/** Up to this many faults are all shown, even if they seem unrelated to the failure. */
 const fewFaults = 6;
 
 export function isFault({ what, name, detail }: TraceEntry): boolean {
@@ -34,7 +34,7 @@ export function faultLines(
   involved: ReadonlySet<NodeId>,
   connections: Connections,
 ): readonly Line[] {
-  // `damage` describes, by event, what a disk has lost unnoticed.
+  // `damage` describes silent data loss or corruption on a disk, by event number.
   const { entries, damage, showsAllFaults, isClient } = failure;
   const faults = entries.filter(
     (entry) => (isFault(entry) && !isLostToOutage(entry)) || (entry.what === 'disk' && damage.has(entry.event)),
@@ -64,6 +64,7 @@ export function faultLines(
     else if (what === 'perform' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
       add('recovery');
     else if (mustReconnect.has(node) && isTcpAccept(entry) && !connections.startsWithMessageUpload(entry)) {
+      // A connection for an HTTP request that uploads a message does not count as a reconnect.
       mustReconnect.delete(node);
       add('recovery');
     }

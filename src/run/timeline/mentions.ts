@@ -50,7 +50,7 @@ export function isSegment(value: unknown): value is Segment {
   return connection !== undefined && sequence !== undefined && bytes instanceof Uint8Array;
 }
 
-/** Returns a function that lists the messages in some bytes, in order. It knows the messages that the trace sends. */
+/** Returns a function that lists the messages in some bytes, in order. It finds only those sent in `entries`. */
 export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Array) => readonly Message[] {
   const messages = new Map<MessageId, Message>();
   for (const { what, detail } of entries) {

@@ -1,7 +1,8 @@
 /**
  * Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads.
  * In a trace, `perform` is a request of the workload to a client, and `observe` is a *report* of a node to the checker.
- * The `finding` is the violation. *Probes* are test messages after all faults have ended (`heal`).
+ * An `event` is the number of a simulation step, which may have several entries. The `finding` is the violation.
+ * *Probes* are test messages after all faults have ended (`heal`).
  */
 import {
   isProbe,
@@ -60,8 +61,8 @@ function affectedClientsOf(about: readonly TraceEntry[], failure: TracedFailure)
 }
 
 /**
- * For a second message that only exposes the violation, such as the one that overtook a missing message: its report in
- * the violating event.
+ * A second message may expose the violation, for example by overtaking a missing message. It gets only one line: its
+ * report at the moment of the violation.
  */
 export function relatedMessageLines(messageId: MessageId, failure: TracedFailure): readonly Line[] {
   const { entries, finding } = failure;

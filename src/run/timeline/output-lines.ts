@@ -12,7 +12,7 @@ const maxPrinted = 3;
 
 export function latestOutput(failure: TracedFailure, involved: ReadonlySet<NodeId>): readonly TraceEntry[] {
   const { entries, finding } = failure;
-  // If an exit is the violation, the violation's line has its reason.
+  // If the violation is an exit, its description already gives the reason, so the note would repeat it.
   const last = entries.filter(({ event }) => event === finding.event);
   const repeated = last.some(({ what }) => what === 'violation') ? last.filter(isNote) : [];
   const hidden = new Set([...startupOutput(failure), ...exitNotes(entries).values(), ...repeated]);
@@ -70,7 +70,7 @@ function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntr
   });
 }
 
-/** An `observe` entry is a report of a node. For `printed`, its `detail` is the text, and then `note` for a note. */
+/** A line of output. Its `detail` is `[text]`, or `[text, 'note']` for a note. */
 function isOutput({ what, name }: TraceEntry): boolean {
   return what === 'observe' && name === 'printed';
 }

@@ -1,6 +1,7 @@
 /**
- * Shows where a later message overtook a missing one. A server that drops everything below its cursor loses the missing
- * message there. The later message is followed back from the affected client, so other servers add no lines.
+ * The lines of a failure's timeline that show where a later message overtook a missing one. A server that ignores
+ * messages older than the newest it has seen loses the missing message there. Only servers on the later message's path
+ * to the affected client are shown. The `finding` is the violation that the timeline explains.
  */
 import type { MessageId, Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -62,6 +63,7 @@ function precedenceOf(missing: Trail, later: Trail, failure: TracedFailure): Pre
   const since = missing.entries[0]?.event ?? 0;
   const delivery = firstOfBoth(isDelivery);
   if (delivery !== undefined) return { since, reason: `, which ${nameOf(delivery.node)} got first` };
+  // `perform`: the workload asks a client to send (`broadcast`) the message.
   const sending = firstOfBoth(({ what, detail }) => what === 'perform' && (detail as Operation).kind === 'broadcast');
   if (sending !== undefined) return { since, reason: ', which was sent first' };
   // `related` is the message that, according to the checker, overtook or replaced the missing one.
@@ -81,7 +83,10 @@ function serverReceiptsBefore(delivery: TraceEntry, message: Trail, { isClient }
   return path;
 }
 
-/** Undefined if the server had the missing message first, or has no reason to get it in the same way. */
+/**
+ * Undefined if the server received the missing message first. If it has not received that message at all, there is a
+ * line only if the sender is a server that had it.
+ */
 function overtakingLine(
   receipt: TraceEntry,
   missing: Trail,

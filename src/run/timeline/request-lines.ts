@@ -54,7 +54,7 @@ export class RequestLines {
     ];
   }
 
-  /** Adds the last delivery before the request: the cursor is usually its position (sequence number). */
+  /** `#poll`, and the client's last delivery before the request. Its position in the room is usually the cursor. */
   #pollWithCursor(delivery: TraceEntry): readonly Line[] {
     const { entries, nameOf } = this.#failure;
     const poll = this.#poll(delivery);
@@ -67,7 +67,7 @@ export class RequestLines {
     return [...(mayHaveSkipped ? this.#poll(previous) : []), line, ...poll];
   }
 
-  /** The requests that led to a delivery, and the response if the delivery is its first. */
+  /** The requests that led to a delivery, and the response, unless its earlier writes already carried a message. */
   #poll(delivery: TraceEntry): readonly Line[] {
     const segment = this.#connections.segmentCarrying(delivery);
     const { exchange, response } = (segment && this.#connections.responseWith(segment)) ?? {};

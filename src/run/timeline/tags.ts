@@ -1,6 +1,6 @@
 /**
- * The tags at the end of a timeline's lines, for clients on TCP: `[position 7, connection 2]`. A position is the
- * sequence number of a delivered message in its room.
+ * The tags at the end of each event line in a failure report, for clients on TCP: `[position 7, connection 2]`. A
+ * position is the sequence number of a delivered message in its room.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { type Connections, connectionOf } from './connections.ts';
@@ -8,9 +8,9 @@ import { isDelivery, positionOf } from './deliveries.ts';
 import type { Line } from './types.ts';
 
 /**
- * A connection is named only if the lines show another one of the same client. For clients other than the one that
- * the violation affects, only the packets that servers receive count: two connections explain why their messages
- * changed order.
+ * A line gets a connection tag only if the lines show several connections of its client. All lines of `affected`, the
+ * client that saw the failure, are considered. For other clients, only lines in which a server receives their packet
+ * are considered: two connections explain why their messages arrived out of order.
  */
 export function lineSuffixesOf(
   lines: readonly Line[],

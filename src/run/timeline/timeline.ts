@@ -26,27 +26,28 @@ const maxCauses = 8;
 export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
   const failure = withWorkers(withMissedMessage(given));
   const { entries, finding, nameOf } = failure;
-  const own = findingLines(failure);
-  const involved = new Set([...finding.nodes, ...own.map(({ entry }) => entry.node)]);
+  const ofFinding = findingLines(failure);
+  const involved = new Set([...finding.nodes, ...ofFinding.map(({ entry }) => entry.node)]);
   const connections = new Connections(failure);
   const faults = faultLines(failure, involved, connections);
   const context = [...latestOutput(failure, involved), ...outputAtReceipts(failure), ...contextOf(failure)].map(
     (entry) => plainLine(entry, failure),
   );
-  const last = violatingEntry(failure, own);
-  const requests = new RequestLines(failure, connections, own);
-  const asked = requests.explain([...faults, ...own], last);
-  // The later line of an entry wins: a lost packet names its message, and a faulty disk sync its damage.
+  const last = violatingEntry(failure, ofFinding);
+  const requests = new RequestLines(failure, connections, ofFinding);
+  const ofRequests = requests.explain([...faults, ...ofFinding], last);
+  // If several lines describe one entry, the last in this list wins. So a lost packet is shown with its message, and a
+  // faulty disk sync with the data that it lost.
   const byEntry = new Map(
     [
       ...context,
-      ...firstConnectionLines(failure, own),
-      ...faults.filter((line) => !isReplaced(line, asked)),
-      ...asked,
-      ...own,
+      ...firstConnectionLines(failure, ofFinding),
+      ...faults.filter((line) => !isReplaced(line, ofRequests)),
+      ...ofRequests,
+      ...ofFinding,
       ...overtakingLines(failure),
-      ...asked.filter(({ entry }) => entry.what === 'send'),
-      // `other` is the peer of a packet, so these faults are not about packets.
+      ...ofRequests.filter(({ entry }) => entry.what === 'send'),
+      // The faults that are not about a packet: only a packet has a peer in `other`.
       ...faults.filter(({ entry }) => entry.other === 0),
     ].map((line) => [line.entry, line]),
   );
@@ -71,13 +72,13 @@ function isReplaced({ entry }: Line, requests: readonly Line[]): boolean {
 }
 
 /** A server without history cannot pass a message to a client that has never connected. */
-function firstConnectionLines(failure: TracedFailure, own: readonly Line[]): readonly Line[] {
+function firstConnectionLines(failure: TracedFailure, ofFinding: readonly Line[]): readonly Line[] {
   const { entries, finding, nameOf } = failure;
   const entry = entries.find((each) => each.node === finding.nodes[0] && isTcpAccept(each));
   if (entry === undefined || !isMessageMissing(failure)) return [];
   // The client that reads the history at the end starts late on purpose.
   const bootEvent = entries.find(({ node, what }) => node === entry.node && what === 'boot')?.event ?? 0;
-  const sentEvent = Math.min(...own.map((line) => line.entry.event));
+  const sentEvent = Math.min(...ofFinding.map((line) => line.entry.event));
   if (sentEvent < bootEvent || sentEvent > entry.event) return [];
   return [{ entry, text: `${nameOf(entry.node)} connects to ${nameOf(entry.other)} for the first time` }];
 }

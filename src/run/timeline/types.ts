@@ -14,7 +14,7 @@ export interface TracedFailure {
   readonly damage: ReadonlyMap<number, string>;
   /** Whether every fault is shown. True if the run replays a list of faults, as a shrunk failure does. */
   readonly showsAllFaults: boolean;
-  /** Whether any one client may get a message, as a worker gets a job. */
+  /** Whether the system is a work queue: each message is a job for one client, whichever takes it. */
   readonly isQueue?: boolean;
   readonly nameOf: NameOf;
   isClient(node: NodeId): boolean;

@@ -1,5 +1,5 @@
 /**
- * A job of a queue is owed to no client in particular. This file chooses the workers to show in a timeline: the events
+ * Chooses which workers of a job queue a timeline shows, since any worker may take a job. A timeline lists the events
  * that led to a finding (a violation, or a stuck run).
  */
 import { isProbe, type NodeId, type Operation } from '../../contract/index.ts';

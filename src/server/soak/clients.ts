@@ -27,7 +27,7 @@ export class SoakClients {
     this.#config = config;
     this.#history = history;
     this.#protocol = protocol;
-    // Every user is a member from the start. So the checker expects even a late user to get all messages.
+    // Every user is a member from the start. So even a user who connects late must get all messages.
     for (const node of Object.keys(config.users))
       for (const room of config.topology.rooms) history.write({ event: 'joined', node, room });
   }

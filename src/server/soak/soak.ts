@@ -197,7 +197,7 @@ class Soak {
 
   /**
    * Merges all histories, because the checker verifies real-time order only within one file. The servers' lines come
-   * last: a delivery that is recorded too late cannot cause a false violation.
+   * last. They record each applied message as a delivery, and a delivery that is listed late causes no false violation.
    */
   *#allLines(): Generator<string> {
     for (const file of [this.#config.pathOf('clients.jsonl'), ...this.#cluster.histories.filter(exists)])

@@ -14,8 +14,9 @@ export type ClockChange =
 
 /**
  * Injects clock faults, and records each as an event. Clocks belong to the node and survive a crash. Timers follow the
- * monotonic clock. Only a frozen monotonic clock marks the node as degraded, because a protocol must not depend on the
- * wall clock. A call that would change nothing is ignored.
+ * monotonic clock. While that clock is frozen, the node is *degraded*: the checker expects no progress from it. A
+ * frozen wall clock is no such excuse, because a protocol must not depend on it. A call that would change nothing is
+ * ignored.
  */
 export class ClockControl {
   readonly #queue: EventQueue;

@@ -9,7 +9,7 @@ type LinkEnds = readonly [from: readonly NodeId[], to: readonly NodeId[]];
 
 /**
  * Injects link faults, and records each as an event. A fault applies from a set of senders to a set of receivers, and
- * is reported to the checker as an outage.
+ * is reported to the checker of guarantees as an outage.
  */
 export class LinkControl {
   readonly #log: EventLog;

@@ -25,6 +25,7 @@ type Ending = 'exit' | 'SIGKILL';
  */
 export class NodeControl {
   readonly #nodes: SimNodes;
+  /** The backlog of a paused or slow node: unread packets (`inbox`), and events that it has yet to handle (`work`). */
   readonly #serviceQueues: ServiceQueues;
   readonly #hostParts: HostParts;
   readonly #log: EventLog;
@@ -183,9 +184,7 @@ export class NodeControl {
     this.#serviceQueues.resume(node, 'work');
   }
 
-  /**
-   * `costUs` is the time for one handler (the queue `work`), or for reading one packet (the queue `inbox`); at least 1.
-   */
+  /** `costUs` is the time to handle one event (`work`), or to read one packet (`inbox`); at least 1. */
   slowDown(id: NodeId, slowdown: Slowdown, costUs = 1): void {
     const node = this.#node(id);
     if (node.state === 'down' || isSlowed(node, slowdown)) return;

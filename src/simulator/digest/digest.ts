@@ -81,8 +81,9 @@ export class RunDigest {
   }
 
   /**
-   * Adds a detail of the last event, as 32-bit integers. `tag` identifies the kind of detail, and is greater than any
-   * event kind's number. `number` depends on the tag: for example the position of a delivered message.
+   * Adds a detail: something that happened during the last event, such as a delivery or a violated guarantee. All
+   * arguments are 32-bit integers. `tag` identifies the kind of detail, and is greater than any event kind's number.
+   * `number` depends on the tag: for example the sequence number of a delivered message.
    */
   addDetail(tag: number, node: number, number: number, contentHash: number): void {
     this.#mix(0, 0, tag, node, number, contentHash);

@@ -75,9 +75,9 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
     this.#log = log;
   }
 
-  /** With an `operationId`, the completion may be reordered among the events of its microsecond. */
+  /** With an `operationId`, a random choice named after it may reorder the completion within its microsecond. */
   schedule(node: NodeId, delayUs: number, completion: DiskCompletion, operationId?: string): void {
-    // Each deferral moves the completion behind the other events of its microsecond.
+    // How many times the completion moves behind the other events of its microsecond.
     const deferrals = operationId === undefined ? 0 : this.#queue.decideDeferrals(operationId);
     this.#log.digest.addDetail(DigestTag.disk, node, 0, completion.requestHash);
     // In Node 20 each `{ ...completion, cause }` gets a hidden class of its own, which took 3% of a run.

@@ -49,7 +49,7 @@ export class DiskDirectory {
     return this.#durable;
   }
 
-  /** The ids of the random decisions about unsynced names at a power loss. */
+  /** One id for each unsynced change. It names the random decision whether a power loss keeps that change. */
   get powerLossDecisions(): readonly string[] {
     return this.#changes.map(({ operationId }) => `${operationId} name kept`);
   }

@@ -62,7 +62,7 @@ export interface PowerLossDecisions {
  * The ids of its random decisions, here for a node `s2`. Values are 1 or 0 unless stated otherwise:
  *
  * - `write s2 log-# #17 latency`: how long the 17th write to a `log-#` file takes, in microseconds
- * - `write s2 log-# #17 order`: how often its completion is deferred within its microsecond
+ * - `write s2 log-# #17 order`: how many times its completion is requeued behind other events of the same microsecond
  * - `write s2 log-# #17 landed`: whether the write took effect when a crash came first
  * - `write s2 log-# #17 sector 2 kept`: whether the second of its sectors survives a power loss
  * - `truncate s2 log-# #3 kept`: whether the truncation survives
@@ -84,7 +84,7 @@ export class SimDisk {
   /** Whether all data is permanently lost. */
   isWiped = false;
 
-  /** `initial` is durable, and is reported to the `DurableChangeListener` at once. */
+  /** `initial` is durable, and is reported to the listener `context.durableChanges` at once. */
   constructor(options: {
     readonly node: DiskOwner;
     readonly model: DiskModel;
@@ -134,7 +134,7 @@ export class SimDisk {
     changeFeed.renamed(names);
   }
 
-  /** Removes all data, and all operations in flight. The `DurableChangeListener` is not notified. */
+  /** Removes all data, and all operations in flight. The listener `context.durableChanges` is not notified. */
   wipe(): void {
     this.#created?.operations.discardAll();
     this.#created = undefined;

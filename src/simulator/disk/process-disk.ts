@@ -19,7 +19,10 @@ export interface DiskParts {
   readonly names: FileNames;
   readonly changeFeed: DurableChangeFeed;
   readonly faultInjector: DiskFaultInjector;
-  /** By file class (the name with its numbers masked, `log-#`): the sectors that the last sync made durable. */
+  /**
+   * By file class (the name with its numbers masked, `log-#`): the last *batch*, the sectors that one sync made
+   * durable. Injected bit rot can spare them.
+   */
   readonly lastBatches: Map<string, LastBatch>;
   /** While full, no file grows, and none is created. */
   isFull: boolean;

@@ -1,4 +1,4 @@
-/** The interface between a simulated disk and a file system on it. Without one, a disk has only a single directory. */
+/** The interface between a simulated disk and a file system on it. A disk without a file system has one directory. */
 import type { PowerLoss } from './context.ts';
 import type { DiskFaultInjector, DiskOperations } from './operations.ts';
 
@@ -7,11 +7,11 @@ export interface StoredFile {
   readonly size: number;
   readonly digest: number;
   readonly unsyncedSectors: number;
-  /** The ids of the random decisions about unsynced data at a power loss. */
+  /** A power loss keeps or drops each unsynced sector and truncation at random. These ids name those choices. */
   readonly powerLossDecisions: readonly string[];
   cachedBytes(): Uint8Array;
   durableBytes(): Uint8Array;
-  /** The bytes as reported to the checker: the durable bytes without silent corruption. */
+  /** The durable bytes for checking the guarantees: without injected corruption, if the file keeps a clean copy. */
   uncorruptedBytes(): Uint8Array;
   /** The byte ranges of the durable sectors, ascending. */
   durableSectors(): readonly { readonly from: number; readonly length: number }[];
@@ -25,7 +25,7 @@ export interface StoredFile {
 export interface StoredFiles {
   cached(): ReadonlyMap<string, StoredFile>;
   durable(): ReadonlyMap<string, StoredFile>;
-  /** The ids of the random decisions about unsynced directory entries at a power loss. */
+  /** As in `StoredFile`, for unsynced directory entries. */
   readonly powerLossDecisions: readonly string[];
 }
 

@@ -66,7 +66,7 @@ export class EventLog {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, what, other, detail, name });
   }
 
-  /** Reports that protocol code has broken one of the rules for it, for example by calling `Date.now`. */
+  /** Reports that the code under test did something that the simulator forbids, such as reading the real clock. */
   recordContractViolation(node: NodeId, violation: ContractViolation): void {
     this.trace('violation', node, 0, this.event, violation);
     this.digest.addDetail(DigestTag.violation, node, 0, hashText(violation.clause));

@@ -22,7 +22,7 @@ export class TimingWheel {
   /** How many events are pending. */
   size = 0;
 
-  /** Four words per event: next index in its list, low 30 bits of its time, `a`, `b`. Index 0 means none. */
+  /** One record of four words per event: next index in its list (0 for none), low 30 bits of its time, `a`, `b`. */
   #events = new Int32Array(4 * 1024);
   /** Head of the list of unused records. */
   #free = 0;
@@ -41,8 +41,9 @@ export class TimingWheel {
   /** The position of the wheels, in microseconds after `#baseUs`. Equals now between calls. */
   #low = 0;
 
-  /** The overflow list: events beyond this rotation of the wheels, in insertion order. Record, and time / 2^30. */
+  /** The overflow list: events beyond this rotation of the wheels, in insertion order, as record indexes. */
   readonly #overflowEvents: number[] = [];
+  /** The rotation (time / 2^30) of each event in that list. */
   readonly #overflowRotations: number[] = [];
 
   /**

@@ -83,7 +83,7 @@ export const eventKinds = byName({
   straggler: duringEvent('straggler', { fault: 'packet' }),
   /** A process reports to the checker, for example a delivery. */
   observe: duringEvent('observe'),
-  /** Protocol code breaks one of the rules for it, for example by calling `Date.now`. */
+  /** Code written against tutti's own API breaks a rule of that API, for example by calling `Date.now`. */
   violation: duringEvent('violation'),
 });
 

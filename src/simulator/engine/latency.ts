@@ -13,7 +13,7 @@ export interface Quantiles {
 }
 
 export interface LatencyDistribution {
-  /** The median. A run without a seed uses it for every sample. */
+  /** The latency of every sample when randomness is turned off. */
   readonly medianUs: number;
   /** Turns a random unsigned 32-bit word into a latency in integer microseconds. A larger word never gives less. */
   draw(word: number): number;

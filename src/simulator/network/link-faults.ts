@@ -33,7 +33,7 @@ export interface HeldPacket {
   readonly slot: number;
   /** When it would have arrived without the clog. */
   readonly arrivalUs: number;
-  /** How often it moves behind the other events of the microsecond in which it arrives. */
+  /** How many times it is requeued on arrival, behind simultaneous events. This randomizes the order of ties. */
   readonly deferrals: number;
 }
 

@@ -109,7 +109,7 @@ export class Network {
   readonly #stragglerUs: NetworkModel['stragglerUs'];
   /**
    * `begin` selects the packet. `resolve(aspect, default, drawn)` returns the drawn value, unless a replay fixes
-   * another one. A run without a seed gets the default.
+   * another one. A replay may also use the fault-free defaults in place of a seed.
    */
   readonly #decisions: PacketDecisions;
   readonly #counters: Counters;
@@ -354,23 +354,23 @@ const roleRanks: Readonly<Record<Role, number>> = { server: 0, replica: 0, gatew
 
 export class LinkTable {
   readonly hasBandwidthLimit: boolean;
-  /** By node: its region (from 1; 0 is none) times the number of classes, plus the rank of its role. */
-  readonly #kinds: Int32Array;
-  readonly #kindCount: number;
-  /** By the kinds of the two ends. */
+  /** The group of each node: its region (from 1; 0 is none) times the number of classes, plus the rank of its role. */
+  readonly #groups: Int32Array;
+  readonly #groupCount: number;
+  /** By the groups of the two ends. */
   readonly #models: readonly LinkModel[];
 
   constructor(roles: readonly (Role | undefined)[], model: NetworkModel) {
     const { regions } = model;
     const between = regions?.between ?? [];
     const rankOf = (node: number) => roleRanks[roles[node] ?? 'replica'];
-    this.#kinds = Int32Array.from(roles, (_, node) => {
+    this.#groups = Int32Array.from(roles, (_, node) => {
       return ((regions?.regionOf[node] ?? -1) + 1) * linkClasses.length + rankOf(node);
     });
-    const kinds = [undefined, ...between.keys()].flatMap((region) => linkClasses.map((_, rank) => ({ region, rank })));
-    this.#kindCount = kinds.length;
-    this.#models = kinds.flatMap((a) =>
-      kinds.map((b) => {
+    const groups = [undefined, ...between.keys()].flatMap((region) => linkClasses.map((_, rank) => ({ region, rank })));
+    this.#groupCount = groups.length;
+    this.#models = groups.flatMap((a) =>
+      groups.map((b) => {
         const ofClass = model[linkClasses[Math.max(a.rank, b.rank)] ?? 'replica-replica'];
         const latency = a.region === undefined || b.region === undefined ? undefined : between[a.region]?.[b.region];
         return latency === undefined ? ofClass : { ...ofClass, latency };
@@ -380,6 +380,6 @@ export class LinkTable {
   }
 
   modelOf(from: NodeId, to: NodeId): LinkModel {
-    return this.#models[(this.#kinds[from] as number) * this.#kindCount + (this.#kinds[to] as number)] as LinkModel;
+    return this.#models[(this.#groups[from] as number) * this.#groupCount + (this.#groups[to] as number)] as LinkModel;
   }
 }

@@ -8,7 +8,7 @@
  * | network/transport.ts | `send`: takes the packet through the steps below |
  * | digest/seal.ts | `seal`: freezes the packet and hashes its content |
  * | network/packet-fate.ts | `decide`: when the packet arrives, how often, or why it is lost |
- * | random/packet-decisions.ts | `word`, `resolve`: the random decisions about this packet |
+ * | random/packet-decisions.ts | `word`, `resolve`: 32 random bits, and the decision made from them |
  * | engine/event-queue.ts | `enqueue`: the packet waits for its time |
  * | dispatcher.ts | `handleNext`: takes the packet from the queue and records the event |
  * | nodes/handler-runner.ts | `receive`: runs the handler of the receiving process |
@@ -336,7 +336,7 @@ class Wire {
         );
       read = decoded;
     });
-    // The kernel of a `machine` receives packets even while its program is down.
+    // A node that runs a program has a kernel (`machine`), which receives packets even while the program is down.
     return node.state === 'up' || node.machine !== undefined ? read : undefined;
   }
 }

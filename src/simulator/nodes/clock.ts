@@ -109,7 +109,7 @@ class LinearClock {
   }
 }
 
-/** A random integer in [-bound, bound]; 0 in a run that uses defaults in place of random values. */
+/** A random integer in [-bound, bound]; a run without a seed, such as a shrunk failure, defaults to 0. */
 function drawOffset(decisionId: string, bound: number, decisions: Decisions): number {
   return bound === 0 ? 0 : decisions.decide(decisionId, 0, (random) => uniformBelow(random, 2 * bound + 1) - bound);
 }

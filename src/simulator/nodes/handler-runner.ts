@@ -120,7 +120,7 @@ export class HandlerRunner {
     machine?.runQueue.clear();
     if (machine === undefined) this.#detach(node);
     else this.run(node, 'kill', '', () => machine.kernel.killProcess());
-    // The checker counts each reason why a node may not serve. The end of the process ends these reasons.
+    // Each of these states was reported as `degraded`. They end with the process, so each needs a `recovered`.
     const degradations =
       slowdowns.filter((slowdown) => isSlowed(node, slowdown)).length +
       Number(node.hasDiskFailure) +
@@ -128,7 +128,7 @@ export class HandlerRunner {
     node.state = 'down';
     node.hasDiskFailure = false;
     node.isTerminating = false;
-    // The service queues: `inbox` holds unread packets, and `work` the events of a paused or slow process.
+    // `inbox` holds unread packets, and `work` the events of a paused or slow process.
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;
     node.work = undefined;

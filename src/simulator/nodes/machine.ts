@@ -23,7 +23,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   readonly device: Pick<SimDisk, 'mount'>;
   /**
    * A random value that depends on the seed, the name, and how often the name was used since the process started.
-   * `draw` turns a random 32-bit word into the value. A run with defaults in place of a seed gets 0.
+   * `draw` turns a random 32-bit word into the value. A run without a seed, such as a shrunk failure, gets 0
+   * unless it has a recorded value.
    */
   decide(name: string, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */

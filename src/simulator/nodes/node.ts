@@ -7,7 +7,10 @@ import type { RunQueue } from './run-queue.ts';
 import type { ServiceQueue } from './service-queue.ts';
 import type { ProcessTimers } from './timers.ts';
 
-/** A simulated computer with its clocks and its disk. It survives crashes; its process does not. */
+/**
+ * A simulated computer with its clocks and its disk. It survives crashes; its process does not. It runs either code
+ * written against tutti's API, or a *program*: an unchanged service on a simulated kernel.
+ */
 export class SimNode {
   // Hot fields come first: with 100,000 nodes, loading a second cache line costs more than the read.
   readonly id: NodeId;

@@ -41,7 +41,7 @@ export interface HostParts {
 
 /**
  * The `Host` of one process. It also takes the observations itself, so that a delivery costs no extra object. Every
- * call is rejected unless a handler of this process is running.
+ * call is rejected unless this process is handling an event, such as a packet or a timer.
  *
  * Protocols may destructure its methods. The hot ones (those of `Host`, `delivered` and `applied`) are arrow functions,
  * which cost no time but 650 bytes per process: 5% of a client of the built-in `rooms` protocol. The others are
@@ -59,7 +59,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   readonly #node: SimNode;
   readonly #timers: ProcessTimers;
   readonly #drawCounts = new Map<string, number>();
-  /** The boot of the node that `#drawCounts` belongs to. The host of a program's kernel outlives its processes. */
+  /** The boot that `#drawCounts` belongs to. A node that runs a program keeps its host when the program restarts. */
   #drawIncarnation = 0;
   /** Created on first use: most clients never touch their disk. */
   #disk?: Disk;

@@ -25,7 +25,7 @@ export class RunQueue {
   #waiting: { readonly task: ProcessTask; readonly cause: number }[] = [];
   #wakeUs = Number.POSITIVE_INFINITY;
 
-  /** `runEvent` runs an empty kernel handler; like every kernel handler, it ends by calling `drain`. */
+  /** `runEvent` runs an empty event on the node. Every event that the node handles ends by calling `drain`. */
   constructor(node: NodeQueues, queue: EventQueue, log: EventLog, runEvent: (cause: number) => void) {
     this.#node = node;
     this.#queue = queue;
@@ -54,7 +54,7 @@ export class RunQueue {
     }
   }
 
-  /** Schedules an event for the next task. Called after each handler, and when a pause or a slowdown ends. */
+  /** Schedules an event for the next task. Called after each event of the node, and when a pause or slowdown ends. */
   scheduleNextTask(): void {
     const atUs = this.#waiting.reduce((us, { task }) => Math.min(us, this.#readyUs(task)), this.#wakeUs);
     if (atUs === this.#wakeUs) return;

@@ -1,8 +1,9 @@
 /**
  * Events for a paused or slow node wait in two queues. `inbox` holds packets that the process has not read yet, and
  * feeds `work`, which holds all events that the process has to handle. When the fault ends, the events are served at
- * once, in order. The queues end with the process. Only protocol nodes queue events here: a node that runs a program
- * has a `machine` with its own run queue. An event's `slot` is the index of its details in the table for its kind.
+ * once, in order. The queues end with the process. Only nodes written against tutti's own API queue events here: a node
+ * that runs an unchanged program has a `machine` with its own run queue. An event's `slot` is the handle of its packet,
+ * timer or disk operation.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';

@@ -29,8 +29,8 @@ export class Timer {
   /** Events in the queue that refer to it, stale ones included. */
   queuedEntries = 0;
   /**
-   * How often it will still move behind the other events of its microsecond, if their order is random; -1 until that is
-   * decided.
+   * To shuffle simultaneous events, a due timer goes back in the queue, behind the others, a random number of times.
+   * This is the remaining number; -1 until it is chosen.
    */
   deferrals = -1;
 

@@ -1,5 +1,5 @@
 /**
- * Reverts changes that protocol code makes to global state: built-in functions such as `Array.prototype.push`,
+ * Reverts changes that the code under test makes to global state: built-in functions such as `Array.prototype.push`,
  * listeners of `process`, the exit code. New functions, such as polyfills, stay. Left out: properties that are not
  * functions, and modules such as `node:fs`.
  */
@@ -27,7 +27,7 @@ const constructors = [
   'Uint8Array',
 ];
 
-// Saved before protocol code can replace them.
+// Saved before the code under test can replace them.
 const { defineProperty, deleteProperty, get, getOwnPropertyDescriptor, ownKeys } = Reflect;
 const { keys: enumerableKeys } = Object;
 const { rawListeners: listenersOf, removeListener } = process;
@@ -62,7 +62,7 @@ function listBuiltins(): readonly Builtin[] {
 /** Events by which listeners could change how the program ends. */
 const processEvents = ['exit', 'beforeExit', 'uncaughtException', 'unhandledRejection', 'SIGINT', 'SIGTERM'];
 
-/** Takes a snapshot. Call the result after the protocol code: it reverts all changes and returns their names. */
+/** Takes a snapshot. Call the result after the code under test: it reverts all changes and returns their names. */
 export function watchBuiltins(): () => readonly string[] {
   builtins ??= listBuiltins();
   const functions = builtins;

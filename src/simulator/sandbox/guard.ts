@@ -1,7 +1,8 @@
 /**
- * The guard stops protocol code from calling sources of nondeterminism: the time of day, randomness, timers, promises,
- * files, sockets, the locale. Each banned function is replaced once by a trap, which checks a flag and records a
- * contract violation (a broken rule for protocol code). Calls by Node itself, module loaders and test runners pass.
+ * The guard stops protocol code (a system written against tutti's own API, the *contract*) from calling sources of
+ * nondeterminism: the time of day, randomness, timers, promises, files, sockets, the locale. Each banned function is
+ * replaced once by a trap, which checks a flag and records a contract violation. Calls by Node itself, module loaders
+ * and test runners pass.
  * Left out: calls through a reference that was taken before the traps were installed.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';

@@ -1,7 +1,7 @@
 /**
  * Finds the location in user code that an error comes from, and describes thrown values in one line. It parses the text
- * of the stack trace, because test runners and `--enable-source-maps` translate only the text. Built-in protocols count
- * as user code. The rest of this package, Node and module loaders do not.
+ * of the stack trace, because test runners and `--enable-source-maps` translate only the text. The systems under test
+ * in `src/protocols` count as user code. The rest of this package, Node and module loaders do not.
  */
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';

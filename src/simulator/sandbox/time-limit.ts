@@ -43,8 +43,8 @@ const minTimeoutFactor = 1.25;
 let timeoutFactor = minTimeoutFactor;
 
 /**
- * A batch reads the clock only once per this many events, because a read costs half an event. After a timeout that
- * several events shared, it reads the clock after each event, to find the slow handler.
+ * A batch reads the clock only once per this many events, because a read takes half as long as an event. If a batch
+ * of several events times out, the retry reads the clock after each event, to find the slow handler.
  */
 let clockInterval = 64;
 
@@ -113,6 +113,7 @@ export function handlerLimitMs(): number {
  * `isOver()` is true. Its errors are rethrown, and the guard is off afterwards. Costs about 50 microseconds. Must not
  * be nested. With `enforcesOwnLimit` there is no timeout: the handlers wait for other threads, and limit those.
  *
+ * @returns `endless` if a handler exceeded its limit and was aborted.
  * @throws Starved if a timeout cannot be attributed to one handler: call this within `retryOnSpuriousTimeout`.
  */
 export function runWithTimeLimit(

@@ -45,7 +45,7 @@ function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<
       }
     }, limitMs);
   } finally {
-    // No contract violation: packages install polyfills when they load.
+    // Changes to built-ins are undone but not reported, because packages install polyfills when they load.
     undoChanges();
   }
   return { ended, value, thrown, contractViolations: guard.contractViolations.splice(0) };

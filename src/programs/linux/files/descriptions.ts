@@ -77,6 +77,7 @@ export class InodeDescription extends PathDescription {
   }
 
   override write(call: Call, bytes: Uint8Array, offset?: number): MaybeBlocking<number> {
+    // Files live in memory, so the run ends if they grow too large.
     call.kernel.get(WriteLimit).beforeWrite(bytes.length);
     // fcntl(2) may have changed O_APPEND.
     this.#opened.flags = this.flags;

@@ -37,7 +37,7 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
   if (flags & O_TMPFILE) fail('EOPNOTSUPP');
   const { kernel, process } = call;
   const add = (description: OpenDescription) => descriptorsOf(process).add(description, flags);
-  if (flags & O_PATH || isSynthetic(path)) return add(openTarget(call, path, flags));
+  if (flags & O_PATH || isSynthetic(path)) return add(openExisting(call, path, flags));
   const file = yield* awaitDisk(call, kernel.machine.files.open(path, flags, mode & ~pathContextOf(process).umask));
   const { node } = kernel.machine.inodes.opened(file);
   kernel.machine.files.close(file);
@@ -55,11 +55,14 @@ function openDevice(call: Call, device: Inode, flags: number): OpenDescription {
   const stream = standardStreams.indexOf(device.name);
   return stream < 0
     ? new InodeDescription(call.kernel, device, statusFlags(flags))
-    : openTarget(call, `/dev/fd/${stream}`, flags);
+    : openExisting(call, `/dev/fd/${stream}`, flags);
 }
 
-/** Opens a file without changing it. A pipe or socket shares its description. */
-function openTarget({ kernel, process }: Call, path: string, flags: number): OpenDescription {
+/**
+ * Opens a file without creating or truncating it. For a pipe or socket behind a path such as /dev/fd/1, returns the
+ * existing description, as dup(2) would.
+ */
+function openExisting({ kernel, process }: Call, path: string, flags: number): OpenDescription {
   const target = lookUp(process, path, !(flags & O_NOFOLLOW));
   if (flags & O_DIRECTORY) asDirectory(target);
   if (target instanceof OpenDescription) return target;

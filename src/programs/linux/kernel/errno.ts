@@ -109,7 +109,7 @@ export function orFail<Value>(result: Value | Failure): Value {
 
 /**
  * The program did something unsupported (`banned`), or exceeded a limit (`endless`). This fails the run. The message
- * follows the program's name: "calls ioctl with request 0x5412".
+ * is printed after the program's name: "calls ioctl with request 0x5412".
  */
 export class ProgramViolation extends Error {
   readonly kind: 'banned' | 'endless';

@@ -19,7 +19,7 @@ export interface Kernel {
   readonly processes: ReadonlyMap<number, Process>;
   /** Derived from the seed of the run. */
   randomBytes(length: number): Buffer;
-  /** Ends a process. The caller's own process ends after the handler of its system call has returned or yielded. */
+  /** Ends a process. The caller's own process ends after the handler of its system call has returned or blocked. */
   terminate(process: Process, status: ExitStatus): void;
   /** This machine's instance of a subsystem. Subsystems with hooks are listed in `subsystems.ts`. */
   get<Instance extends object>(subsystem: new (kernel: Kernel) => Instance): Instance;

@@ -7,7 +7,7 @@ const PATH_MAX = 4096;
 export const MAX_RW_COUNT = 0x7ffff000;
 
 export abstract class Memory {
-  /** The caller may keep the bytes. */
+  /** Returns a copy. */
   abstract read(address: number, length: number): Buffer;
   abstract write(address: number, bytes: Uint8Array): void;
 

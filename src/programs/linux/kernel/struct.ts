@@ -50,7 +50,7 @@ export const i64 = scalar(
     bytes.writeInt32LE(Math.floor(value / 2 ** 32) | 0, at + 4);
   },
 );
-/** All 64 bits: masks, and data of the program. */
+/** For values that need all 64 bits, such as signal masks and the user data of an epoll event. */
 export const u64 = scalar(
   8,
   (bytes, at) => bytes.readBigUInt64LE(at),

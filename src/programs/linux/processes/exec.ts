@@ -12,8 +12,8 @@ import { ProcessTable } from './process-table.ts';
 const AT_EMPTY_PATH = 0x1000;
 const MAX_ARG_STRLEN = 2 ** 17;
 
-/** Strings in the program's memory are passed by address, because they need not be UTF-8. */
-type Words = readonly (string | number)[];
+/** argv or envp. Strings in the program's memory are passed by address, because they need not be UTF-8. */
+type ExecStrings = readonly (string | number)[];
 
 export const execCalls: CallTable = {
   execve: (call) =>
@@ -43,11 +43,11 @@ export function startProgram(call: Call): Result {
   }
 }
 
-function execute(call: Call, path: string, givenArgs: Words, env: Words): Result {
+function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStrings): Result {
   const { kernel, process, thread, memory } = call;
   const { file, firstArgs } = findExecutable(process, path);
   const args = firstArgs.length === 0 ? givenArgs : [...firstArgs, ...givenArgs.slice(1)];
-  const texts = args.map((word) => (typeof word === 'string' ? word : memory.string(word, MAX_ARG_STRLEN)));
+  const texts = args.map((arg) => (typeof arg === 'string' ? arg : memory.string(arg, MAX_ARG_STRLEN)));
   const realPath = sandboxPathOf(kernel, file);
   // `inject` makes the thread run a call in the real kernel, which cannot see files on the simulated disk.
   const result =
@@ -62,7 +62,7 @@ function execute(call: Call, path: string, givenArgs: Words, env: Words): Result
   return 0;
 }
 
-function executeCopy(call: Call, descriptor: number, args: Words, env: Words): Result {
+function executeCopy(call: Call, descriptor: number, args: ExecStrings, env: ExecStrings): Result {
   const result = call.inject('execveat', descriptor, '', args, env, AT_EMPTY_PATH);
   if (result < 0) call.inject('close', descriptor);
   return result;

@@ -1,7 +1,7 @@
 /**
  * Chooses the thread that runs next. Threads switch only at ptrace stops. One random number seeds all thread switches
- * of a program, so shrinking has little to remove. If that number is 0, threads run in wakeup order with the longest
- * time slice.
+ * of a program, so the shrinker has one random choice to simplify, not one per switch. If that number is 0, threads run
+ * in wakeup order with the longest time slice.
  */
 import { mix32 } from '../../../random/hash.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';

@@ -14,7 +14,7 @@ export interface TaskContext {
   readonly table: CallTable;
   readonly hooks: Hooks;
   readonly clock: Clock;
-  /** Records the duration of a timeout. The simulator derives the durations of faults from these. */
+  /** Records the duration of a timeout. Some generated faults last about as long, to race with the timeout. */
   noteTimer(durationUs: number): void;
   /** In the order in which the tasks became runnable. */
   readonly runnable: Set<Task>;

@@ -1,6 +1,7 @@
 /**
- * The signals of one process: actions, masks and pending signals. The real kernel only builds signal frames. Its masks
- * stay empty, because it drops the handler of a blocked SIGSEGV when `rdtsc` traps.
+ * Emulates the signals of one process: actions, masks and pending signals. The host's kernel only builds signal frames,
+ * and no signal is blocked there. The reason: tutti makes `rdtsc` raise SIGSEGV in order to emulate it, and if SIGSEGV
+ * were blocked, the kernel would reset the program's handler for it.
  */
 import type { Process, Thread } from '../kernel/kernel.ts';
 import type { ValueOf } from '../kernel/struct.ts';

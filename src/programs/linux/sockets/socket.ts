@@ -20,7 +20,7 @@ export interface Message {
   readonly bytes: Uint8Array;
   /** The destination of a sent message, or the source of a received one. */
   readonly name?: Buffer | undefined;
-  /** `SCM_RIGHTS`. The receiver of a message releases them. */
+  /** The open files that the message passes (`SCM_RIGHTS`). The receiver must release its references to them. */
   readonly rights?: readonly OpenDescription[] | undefined;
   /** The sender, for `SCM_CREDENTIALS`. */
   readonly pid?: number | undefined;

@@ -172,7 +172,10 @@ export class TcpSocket extends Socket {
     return output | (isReadable && this.#isInputVisible ? POLLIN : 0);
   }
 
-  /** A loopback change is visible before its event. The first poll that sees it causes the only epoll edge. */
+  /**
+   * On loopback, a poll can see new data or free buffer space before the machine calls `onReady`. Only the first poll
+   * that sees the change notifies waiters, so edge-triggered epoll(7) reports the change once.
+   */
   #notifyEdges(events: number): void {
     const { progress, isWritable } = this.#status;
     const seen = this.#seen;

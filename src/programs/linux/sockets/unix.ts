@@ -1,4 +1,7 @@
-/** Unix domain sockets of all three types, as in unix(7). Left out: the limit of a listener's backlog. */
+/**
+ * Unix domain sockets of all three types, as in unix(7). A message's `rights` are the descriptors that it passes
+ * (`SCM_RIGHTS`). Left out: the limit of a listener's backlog.
+ */
 
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../descriptors/description.ts';
 import { absolutePath } from '../files/paths.ts';
@@ -44,7 +47,7 @@ function keyOf(call: Call, path: string): number | string {
   return orFail(call.kernel.machine.files.stat({ path: absolutePath(call.process, path), follows: true })).ino;
 }
 
-/** Binds a temporary socket of the simulated machine, whose file stays after the close. */
+/** Creates only the file, by binding and closing a socket in the machine's own socket layer. No data goes there. */
 function createSocketFile(call: Call, path: string): void {
   const { sockets } = call.kernel.machine;
   const address = { path: absolutePath(call.process, path) };

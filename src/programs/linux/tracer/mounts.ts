@@ -1,4 +1,7 @@
-/** The read-only folders of a sandbox. The real kernel needs them only to map and execute files. */
+/**
+ * The read-only mounts of a program's sandbox. File system calls are emulated, so the host's kernel needs these mounts
+ * only to map and execute files.
+ */
 import { lstatSync, readlinkSync } from 'node:fs';
 import type { ProcessImage } from '../../machine/guest.ts';
 import { systemMounts } from '../files/system-layer.ts';

@@ -40,7 +40,7 @@ const waitOptions = 0x4000_0000 | 0x2000_0000;
 const stoppedStatus = 0x7f;
 const status = new Int32Array(new ArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
-/** `endless` is the kind of violation for any exceeded limit. */
+/** A traced thread has vanished, perhaps through the OOM killer. This counts as an exceeded limit (`endless`). */
 export function killedFromOutside(): ProgramViolation {
   return new ProgramViolation('endless', 'is killed by the real machine, which may be out of memory');
 }

@@ -84,7 +84,7 @@ export class Sandbox {
   /** Returns when all processes are gone. */
   kill(): void {
     if (this.#group !== undefined) {
-      // bubblewrap stays, to wait for process 1.
+      // Kills only process 1, if it exists, so that bubblewrap can still reap it.
       libc().kill(this.#initId ?? -this.#group.id, SIGKILL);
       while (this.#group.next() !== undefined);
     }

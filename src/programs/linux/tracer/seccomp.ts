@@ -36,11 +36,11 @@ function when(code: number, operand: number, ...steps: readonly Buffer[]): Buffe
   return Buffer.concat([encode(sockFilter, { code, operand, skipIfFalse: body.length / sockFilter.size }), body]);
 }
 
-/** An entry is a handler that emulates the call, `passed`, an errno name, or `bits` in an `argument` that pass it. */
 function verdictOf(entry: CallTable[string]): readonly Buffer[] {
   if (typeof entry === 'function') return [];
   if (typeof entry === 'string')
     return [end(entry === 'passed' ? SECCOMP_RET_ALLOW : SECCOMP_RET_ERRNO | errno[entry])];
+  // The real kernel runs the call if the argument has one of `bits` set. Otherwise the call is emulated.
   return [
     load(data.arguments + entry.argument * i64.size),
     when(BPF_JSET, entry.bits, end(SECCOMP_RET_ALLOW)),

@@ -68,7 +68,7 @@ export class Tracee {
   }
 
   set(register: number, value: number): void {
-    // Skips an equal value, because a number may be a rounded 64-bit register, such as the result of sigreturn(2).
+    // `get` rounds values beyond 2^53, such as a result of sigreturn(2). Writing one back would corrupt the register.
     if (value !== this.get(register)) i64.encodeInto(this.registers, register, value);
   }
 

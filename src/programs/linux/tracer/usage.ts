@@ -1,4 +1,7 @@
-/** Measures a program's cost for the benchmark. getrusage(2) misses it, because no real parent waits for it. */
+/**
+ * Measures the real CPU time and memory of a program, for `test/bench/linux.ts`. getrusage(2) does not count the
+ * program's processes, because no real parent waits for them.
+ */
 import { channel } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';

@@ -1,7 +1,7 @@
 /**
- * Ends a program that computes or allocates without end, with the violation `endless`. The tracer is blocked while a
- * thread runs, so each process has a real timer on its CPU time. At each tick the timer sends SIGSTOP, which no program
- * can block, and the tracer discards it.
+ * Ends a program that computes or allocates without end, with the violation `endless`. The tracer (tutti's thread that
+ * calls ptrace(2)) is blocked while a thread of the program runs, so each process has a real timer on its CPU time. At
+ * each tick the timer sends SIGSTOP, which no program can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
 import { processorClock } from '../../../simulator/sandbox/processor-time.ts';
@@ -56,7 +56,7 @@ export class Watchdog {
    * processes exit before their first tick.
    */
   onManyCalls(): void {
-    // `tolerance` is above 1 if the clock also counts other threads.
+    // Without a per-thread CPU clock, the reading includes other threads. Dividing by `tolerance` discounts them.
     const nowMs = tracerClock.read() / tracerClock.tolerance;
     this.#charge(nowMs - (this.#checkedMs ?? nowMs));
     this.#checkedMs = nowMs;

@@ -80,6 +80,7 @@ export class FileSystem {
     rename: (from, to) => this.#byName(() => this.#directories.rename(from, to)),
     watch: (path) => this.#withNode({ path, follows: true }, (node) => this.#changes.watch(node)),
     unwatch: (watch) => this.#changes.unwatch(watch),
+    // The paths that may differ from the read-only folder. The set only grows, so the caller skips those that it has.
     changedPaths: (knownCount) => [...this.#overlay.changedPaths].slice(knownCount),
   };
 

@@ -30,13 +30,13 @@ export interface InodeCalls {
   syncfs(): Answer<0>;
   /** The calling thread has died. The call has no further effect, and is still answered. */
   cancel(pending: number): void;
-  /** The memory that the changed files take in the simulator. */
+  /** The simulator's memory that holds the data written to files. */
   writtenBytes(): number;
   /** Fills `memory`, and keeps it coherent with the file until `unmapAll`. */
   map(file: Inode, memory: MappedMemory): void;
   /** Stores to the memory of a mapped file change the file from now on. */
   allowStores(file: Inode): void;
   unmapAll(): void;
-  /** A snapshot of all changed files, including unsynced data. */
+  /** A snapshot of all files that differ from the read-only base file system, including unsynced data. */
   save(): SavedNode;
 }

@@ -1,4 +1,4 @@
-/** A file, directory, symbolic link or device, as in inode(7). Modes, owners and times are durable at once. */
+/** A file, directory, symbolic link or device, as in inode(7). Modes, owners and times are durable without a sync. */
 import type { FileKind, FileStatus } from './calls.ts';
 import type { FileContent } from './file-content.ts';
 import { childPath, isTmpfsPath, type SourceNode } from './source-tree.ts';

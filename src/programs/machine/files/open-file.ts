@@ -137,7 +137,7 @@ export class OpenFile {
       return this.node.failedSyncs === knownFailures ? result : { errno: 'EIO' };
     });
     work.fail = (variant) => {
-      // The disk chooses the variant of the failure. With 2, the dirty pages are also evicted.
+      // The disk draws the variant. Both mark the dirty pages as clean: 1 keeps them in the cache, 2 evicts them.
       content.failSync(snapshot, variant === 2);
       this.#reportedFailures = ++this.node.failedSyncs;
     };

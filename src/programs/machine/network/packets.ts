@@ -33,8 +33,8 @@ export type Syn = Extract<Packet, { readonly kind: 'syn' }>;
 
 export const codec: Codec<Packet> = {
   ...framed(packetFormat),
-  // A replay finds the packet to drop or delay by this key and a count. A byte offset would change with each earlier
-  // message.
+  // A replay finds the packet to drop or delay as the nth of its kind on its connection. A byte offset would change
+  // with each earlier message.
   key: (packet) => packet.connection,
 };
 

@@ -76,7 +76,7 @@ export class NetworkStack {
 
   receive(from: NodeId, packet: Packet): void {
     if (packet.kind === 'syn-ack') this.#options.hosts.recordSuccessfulConnect(this.#options.host.id);
-    // `link` is this machine's connection to the network. If `silent` it drops packets, if `down` it sends resets.
+    // A fault can take the machine offline. Then it drops packets (`silent`), or answers them with resets (`down`).
     if (this.#table.link === 'silent' || this.#table.deliver(packet) || packet.kind === 'rst') return;
     if (packet.kind !== 'syn' || !this.#acceptSyn(from, packet)) this.#options.host.send(from, resetFor(packet));
   }

@@ -129,7 +129,7 @@ export class TcpConnection {
     if (this.state === 'closed' || this.#sender.isShutDown) return this.takeError() ?? { errno: 'EPIPE' };
     if (this.state !== 'established') return { errno: 'EAGAIN' };
     const count = this.#sender.write(bytes);
-    // Writes within microseconds reach the reader together if it is slower, or if the kernel corks them.
+    // On Linux, back-to-back writes may arrive in one read: the reader may lag, or the kernel may cork them.
     this.#coalescesWrites ??= this.#environment.decide('join', (word) => word & 1) !== 0;
     if (!this.#coalescesWrites) this.#transmit();
     return count === 0 && bytes.length > 0 ? { errno: 'EAGAIN' } : count;

@@ -1,4 +1,7 @@
-/** Calls from a process's module loader to the simulator's thread, which caches results across processes. */
+/**
+ * Each simulated process is a worker thread. Its module loader makes these calls to the simulator's thread, which
+ * caches results across processes.
+ */
 
 export type ModuleFormat = 'module' | 'commonjs';
 
@@ -18,13 +21,16 @@ export interface CompileError {
 export interface CachedCode {
   /** A checksum of the source. V8 itself compares only the length. */
   readonly checksum: number;
-  /** Events handled before the save. V8 compiles a function at its first call, so a later save covers more code. */
+  /**
+   * How many events (packets, timers, …) the process had handled when it saved this cache. V8 compiles lazily, so a
+   * later cache covers more code.
+   */
   readonly events: number;
   /** In shared memory. */
   readonly bytes: Uint8Array;
 }
 
-/** V8's code cache of tutti's own code in the thread (`main.cjs`), saved after `events` events. */
+/** V8's code cache of `main.cjs`, the part of tutti that runs in each process. `events` is as in `CachedCode`. */
 export interface BundleCode {
   readonly events: number;
   readonly bytes: Uint8Array;

@@ -2,7 +2,7 @@
  * libuv's event loop on virtual time, under Node's own timers: timers, poll, check, close (docs.libuv.org, "Design
  * overview"). A turn is one iteration, and it is busy if it does not wait. It runs within one callback of the real
  * loop, so no real I/O callback can run in between. Events from the simulator wait in the `inbox`. `spendTime` lets
- * virtual time pass, and `block` waits for an event or a deadline.
+ * virtual time pass, and `block` waits for an event or a deadline. `system` and `systemNoReply` call the simulator.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { MachineEvent } from '../../machine/guest.ts';
@@ -124,7 +124,7 @@ export function runCatching(task: Task): boolean {
   }
 }
 
-/** Runs a macrotask now, and then all ticks and microtasks. Only for listeners that make several callbacks. */
+/** Runs a macrotask now, and then all ticks and microtasks. For code that runs several macrotasks in a row. */
 export function runTask(task: Task): void {
   runCatching(task);
   drainTicks();
@@ -159,7 +159,7 @@ function isAlive(): boolean {
   return referenced.size + pending.length + closing.length + timers.timeoutInfo[0] > 0 || hasImmediates();
 }
 
-/** A loop that reads the clock lets virtual time pass, so the CPU time limit of one event never ends it. */
+/** Warns of a loop that spins on the clock. Each read advances virtual time, so the watchdog sees no hang. */
 export function countClockRead(): void {
   if (++clockReadCount !== maxClockReads) return;
   const [location = 'an unknown line'] = /(?<=[( ]|file:\/\/)\/.*:\d+/.exec(String(new Error().stack)) ?? [];

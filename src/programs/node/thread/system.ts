@@ -32,7 +32,7 @@ export function binding<Exports = Internal>(name: string): Exports {
   return name === 'internal_only_v8' ? ({} as Exports) : internalBinding(name);
 }
 
-/** Calls `patch` before the next module gets this binding. For bindings that many modules use. */
+/** Calls `patch` once, just before the next module gets this binding, whichever module that is. */
 export function beforeBinding(name: string, patch: () => void): void {
   bindingPatches.set(name, [...(bindingPatches.get(name) ?? []), patch]);
 }

@@ -64,6 +64,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     this.#rooms = new ClientRooms({
       observe: host.observe,
       rules,
+      // The most unacknowledged messages in flight to the client, per room.
       window: settings.window,
       connection: this.#connection,
     });
@@ -187,7 +188,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     }
   }
 
-  /** Pages that the `helloResponse` does not cover belong to an earlier connection. */
+  /** Drops pages sent before the gateway accepted this connection: they belong to an earlier one. */
   #takeEarlyPages(): void {
     if (this.#earlyPages === noPages) return;
     const early = this.#earlyPages;

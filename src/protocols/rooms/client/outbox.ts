@@ -160,7 +160,7 @@ export class Outbox {
 
   /**
    * Learns the state of the session from a linearizable read. `isExact`: no request after `through` was applied.
-   * `isComplete`: at least no message was.
+   * `isComplete` is weaker: no message after `through` was applied, but a join or leave may have been.
    */
   onSessionStatus(packet: PacketOf<'sessionStatusResponse'>): void {
     const { session, isOpen, isExact, isComplete, through, joinRequest } = packet;

@@ -19,7 +19,7 @@ interface RoomCursor {
   delivered: number;
   /** The cursor last reported to the gateway (the server that the client is connected to). */
   reported: number;
-  /** The newest position that the client knows of. */
+  /** The newest position (sequence number of a message in the room) that the client knows of. */
   head: number;
   /** The value of `received` at the last check for missing messages. */
   receivedAtCheck: number;
@@ -47,7 +47,8 @@ export interface ClientRoomsOptions {
 }
 
 /**
- * The most requests without an answer: the room may be deleted. If not, the next keep-alive triggers retransmission.
+ * The client stops asking for missing messages after this many unanswered requests, because the room may have been
+ * deleted. If the room still exists, the client's next keep-alive triggers retransmission.
  */
 const maxRequests = 4;
 

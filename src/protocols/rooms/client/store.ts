@@ -1,8 +1,9 @@
 /**
- * The disk of a durable client: delivered messages with their positions. A message is delivered when it is durable
- * here, and acknowledged after that. So a restarted client counts everything in the store as delivered. Batches are
- * appended to one file. A restarted client rewrites the file, and a file that grows too large is compacted to its
- * cursors (the last delivered position in each room). After a disk error nothing more is delivered until a restart.
+ * Stores a client's delivered messages on its disk, with their positions (sequence numbers in a room). A message is
+ * delivered when it is durable here, and acknowledged after that. So a restarted client counts everything in the store
+ * as delivered. Batches are appended to one file. A restarted client rewrites the file, and a file that grows too large
+ * is compacted to its cursors (the last delivered position in each room). After a disk error nothing more is delivered
+ * until a restart.
  */
 import { ByteReader, ByteWriter, digest, FileImage, messageIdOf, readFrame, writeFrame } from '../../../bytes/index.ts';
 import type {

@@ -58,7 +58,7 @@ export class GatewayShard {
     this.#tick();
   }
 
-  /** Sends to the leader. If a new leader answers first, the packet is repeated there. */
+  /** Sends to the leader. If the next effects come from a new leader, the packet is resent to that leader. */
   send(packet: Packet): void {
     const { cache: maxKept } = this.#options.settings;
     if (this.#unanswered.length < maxKept) this.#unanswered.push(packet);

@@ -67,7 +67,8 @@ export class Admission {
     const digestAt = (number: number) => (number === applied.last ? applied.digest : (proposed?.digest ?? 0));
     const through = rules.committedThrough(applied.last, proposed?.number ?? 0);
     if (through >= first) {
-      // The session's requests are committed up to `through`, and its messages have positions above `floor`.
+      // The session's requests are committed up to `through`. `floor` is the sequence number of the room's newest
+      // message when the session was opened.
       const progress = { room, session, floor: applied.floor, through, digest: digestAt(through) };
       host.send(gateway, { kind: 'submitResponse', client, nonce, progress });
     }

@@ -80,8 +80,9 @@ export class Candidate implements Role {
 
   /**
    * Counts a vote, and returns whether the votes are a majority. The candidate counts its own vote first, and then
-   * requests the others. It requests them again once the votes prove that its log has every committed entry. A replica
-   * that has lost entries to disk corruption cannot compare logs, and waits for this proof.
+   * requests the others. Once the votes so far intersect every quorum, its log has every committed entry, and it asks
+   * again with `isLogComplete`. A voter that has lost entries to disk corruption cannot compare logs, and relies on
+   * that flag.
    */
   #countVote(votes: Set<NodeId>, voter: NodeId, request: { term: number; isPreVote: boolean }): boolean {
     if (votes.has(voter)) return false;

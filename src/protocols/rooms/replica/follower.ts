@@ -109,7 +109,7 @@ export class Follower implements Role {
     this.#commitThrough(leaderCommit, verified);
     this.#reads.answerReady();
     log.flush();
-    // Otherwise `onSynced` acknowledges them.
+    // Entries that are not durable yet are acknowledged later, by `onSynced`.
     if (entries.length === 0 || log.durable >= verified) this.#acknowledge();
   }
 

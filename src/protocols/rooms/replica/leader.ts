@@ -64,7 +64,7 @@ export class Leader implements Role {
     host.observe.becameLeader(replica.options.shard, this.#term);
     log.onSynced = () => this.#advance();
     const inherited = log.last;
-    // No commit relies on this disk's copy of later entries yet, so their corruption needs no repair.
+    // No commit relies on this disk's copy of this term's uncommitted entries, so their corruption needs no repair.
     log.lastIndexReliedOn = () => Math.max(inherited, replica.commitIndex);
     log.propose(this.#term, { kind: 'no-op' });
     log.flush();
@@ -349,8 +349,8 @@ class Reconfiguration {
   }
 
   /**
-   * The first step of an operator's change; undefined if it is not the next in number, or another step is
-   * uncommitted.
+   * The first step of an operator's change. Changes are numbered consecutively. Undefined if `number` is not the next
+   * one, or another step is uncommitted.
    */
   start(number: number, voters: readonly NodeId[]): Configuration | undefined {
     const { current } = this.#replica.log.configurations;
@@ -382,10 +382,10 @@ class Reconfiguration {
     return options.rules.mayChangeVoters(isSettled, log.termAt(commitIndex) ?? 0, hardState.term);
   }
 
-  /** Whether the learner has its own configuration entry, and lacks at most one packet of entries. */
-  #hasCaughtUp(learner: NodeId, since: number): boolean {
+  /** Whether the learner has the current configuration's entry, and lacks at most one packet of entries. */
+  #hasCaughtUp(learner: NodeId, configurationIndex: number): boolean {
     const { log, options } = this.#replica;
-    return this.#progress.matches(learner, Math.max(since, log.last - options.settings.append));
+    return this.#progress.matches(learner, Math.max(configurationIndex, log.last - options.settings.append));
   }
 
   /** Returns `wanted`, or an empty list if exactly these nodes are the voters already. */

@@ -140,6 +140,7 @@ class Replica {
     const { log, options } = this.#replica;
     if (isLogComplete && log.isDamaged) return true;
     const isCoveredBySnapshot = log.last === log.base.index;
+    // `acknowledgedThrough` is the end of the log, including entries that were lost to corruption.
     const ownEnd = options.rules.voterLogEnd(log.acknowledgedThrough, isCoveredBySnapshot);
     return options.rules.isUpToDate({ index: lastLogIndex, term: lastLogTerm }, ownEnd);
   }
@@ -216,7 +217,10 @@ interface ReconfigureRequest {
   /** Distinguishes answers to this request from those to earlier ones. */
   readonly requestId: number;
   readonly voters: readonly NodeId[];
-  /** One above the number of committed changes of voters; 0 until the leader has reported that number. */
+  /**
+   * Makes retries idempotent: the leader starts the change only if this is one above the number of changes of voters so
+   * far. 0 until the leader has reported the number of committed changes.
+   */
   changeNumber: number;
 }
 
@@ -272,7 +276,7 @@ class OperatorCommands {
 
   #reconfigure(voters: readonly NodeId[]): void {
     if (voters.length === 0) return;
-    // A numbered request may be in the log already. A new one would get the same number, and wrongly count as done.
+    // The pending change may be in the log. A new request would get the same `changeNumber`, and wrongly count as done.
     if (this.#pending !== undefined && this.#pending.changeNumber > 0) {
       this.#queued = this.#replica.options.rules.queuedChange(voters);
       return;

@@ -97,7 +97,7 @@ export class ConfigurationHistory {
   }
 }
 
-/** The replicas with these numbers (`1 2 4`), as in node names. Empty if one does not exist. */
+/** The replicas with these numbers (`1 2 4`), counted from 1. Empty if one does not exist. */
 export function replicasNumbered(replicas: readonly NodeId[], numbers: string): readonly NodeId[] {
   const named = numbers.split(/[\s,]+/).map((number) => replicas[Number(number) - 1] ?? 0);
   return named.includes(0) ? [] : [...new Set(named)];

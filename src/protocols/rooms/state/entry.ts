@@ -134,7 +134,7 @@ export function configurationOf({ body }: Entry): Configuration | undefined {
 }
 
 export const memberFormat = record({
-  /** The number of the join in the room; 0 for initial members. */
+  /** Identifies the membership: a room numbers its joins from 1. Initial members have 0. */
   joinNumber: u53,
   /** The room's last position before the join. */
   since: u53,
@@ -166,7 +166,7 @@ export const effectFormat = record({
   index: u53,
   room: text,
   /**
-   * The sender's request `number` is now applied; `number` is 0 if its session was opened. Undefined if no client asked
+   * Identifies the request that made the change; for `sessionOpened` its `number` is 0. Undefined if no client asked
    * for the change.
    */
   sender: optional(senderFormat),

@@ -121,8 +121,8 @@ export class Sessions {
   #uses: number;
   /** Keyed by client and nonce, least recently used first. */
   readonly #sessions = new Map<number, Session>();
-  /** Expired sessions, keyed by session number, oldest first. */
-  readonly #endedSessions: Map<number, LastRequest>;
+  /** Keyed by session number, oldest first. */
+  readonly #expiredSessions: Map<number, LastRequest>;
 
   /** `sessions` is ordered from least to most recently used. `ends` are the expired sessions, by number. */
   constructor(
@@ -134,7 +134,7 @@ export class Sessions {
       ends = [] as readonly (readonly [number, LastRequest])[],
     } = {},
   ) {
-    this.#endedSessions = new Map(ends);
+    this.#expiredSessions = new Map(ends);
     this.#expiryUses = expiryUses;
     this.#opened = opened;
     this.#uses = uses;
@@ -153,13 +153,13 @@ export class Sessions {
 
   /** Expired sessions by number, oldest first. */
   get endedSessions(): readonly (readonly [number, LastRequest])[] {
-    return [...this.#endedSessions];
+    return [...this.#expiredSessions];
   }
 
   /** The last applied request of an open or expired session; undefined if the room no longer remembers it. */
   lastRequestOf(client: NodeId, nonce: number, number: number): Readonly<LastRequest> | undefined {
     const session = this.find(client, nonce);
-    return session?.number === number ? session : this.#endedSessions.get(number);
+    return session?.number === number ? session : this.#expiredSessions.get(number);
   }
 
   [Symbol.iterator](): Iterator<Session> {
@@ -196,10 +196,10 @@ export class Sessions {
 
   #expire(session: Session): void {
     this.#sessions.delete(sessionKey(session));
-    this.#endedSessions.set(session.number, { last: session.last, digest: session.digest });
-    for (const number of this.#endedSessions.keys()) {
-      if (this.#endedSessions.size <= expiredSessionsFactor * this.#expiryUses) break;
-      this.#endedSessions.delete(number);
+    this.#expiredSessions.set(session.number, { last: session.last, digest: session.digest });
+    for (const number of this.#expiredSessions.keys()) {
+      if (this.#expiredSessions.size <= expiredSessionsFactor * this.#expiryUses) break;
+      this.#expiredSessions.delete(number);
     }
   }
 }

@@ -8,7 +8,10 @@ import type { DiskError, NodeId } from '../../../contract/index.ts';
 import type { ConfigurationHistory, VoterSets } from './configuration.ts';
 import type { Effect } from './entry.ts';
 
-/** Rules for sessions (which number a client's requests, so that each is applied once) and for delivery to clients. */
+/**
+ * Rules for sessions (which number a client's requests, so that each is applied once) and for delivery to clients. A
+ * position here is the sequence number of a message in its room.
+ */
 export interface DeliveryRules {
   /** Whether to apply request `number` after request `last`: each once, in order (thesis, section 6.3). */
   isNext(number: number, last: number): boolean;
@@ -21,7 +24,7 @@ export interface DeliveryRules {
   committedThrough(applied: number, proposed: number): number;
   /** Whether two running hashes of a session's requests match. */
   isSameDigest(known: number, own: number): boolean;
-  /** A session's last request as restored from a snapshot. Clients may repeat any request, so it must be `last`. */
+  /** A session's last applied request after a snapshot is restored: the saved one, so that retries are recognized. */
   lastRequestInSnapshot(last: number): number;
   /**
    * Whether a client may replace its session with this many requests unanswered. Request numbers belong to a
@@ -31,8 +34,8 @@ export interface DeliveryRules {
   /** The session that follows an expired one; 0 to request a new one. */
   sessionAfter(expired: number): number;
   /**
-   * The effects (changes to rooms) to apply to a client's memberships after looking them up. `effects` happened during
-   * the lookup.
+   * The effects (changes to rooms, such as new messages) that a gateway applies after it has looked up a client's
+   * rooms: all that arrived during the lookup.
    */
   effectsSince(effects: readonly Effect[]): readonly Effect[];
   /** The position after which a client resumes: the last that it delivered, not the newest that it received. */
@@ -104,8 +107,8 @@ export interface Rules extends DeliveryRules {
   /** The voter sets that commit the entry at `index`: those of the configuration at that index (Raft, section 6). */
   votersAt(configurations: ConfigurationHistory, index: number): VoterSets;
   /**
-   * Whether every majority, since the last configuration known to be committed, includes one of these nodes. If
-   * they are a candidate and its voters, its log has every committed entry (Raft, sections 5.4.3 and 6).
+   * Whether `nodes` intersect every quorum since the last configuration known to be committed. If so, a candidate that
+   * got the votes of `nodes` has every committed entry (Raft, sections 5.4.3 and 6).
    */
   isInEveryQuorum(configurations: readonly VoterSets[], nodes: ReadonlySet<NodeId>): boolean;
   /**
@@ -143,7 +146,7 @@ export interface Rules extends DeliveryRules {
    * committed (Ongaro on raft-dev, 2015).
    */
   mayChangeVoters(isLastCommitted: boolean, commitTerm: number, term: number): boolean;
-  /** The voters that a replica requests once its pending change is done: those that an operator named last. */
+  /** The target voters to queue when an operator requests a change while another is in progress: the new `voters`. */
   queuedChange(voters: readonly NodeId[]): readonly NodeId[];
   /** Whether a change of voters continues: only until exactly the target replicas vote. */
   continuesChange(isReached: boolean): boolean;

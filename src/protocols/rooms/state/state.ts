@@ -159,8 +159,9 @@ function performRequest(room: Room, index: number, client: NodeId, request: Requ
     return { kind: 'message', position, bytes };
   }
   if (request.kind === 'join') {
-    // `joinNumber` identifies the membership, which begins after position `since`. `request.request` is an id.
+    // `joinNumber` identifies the membership, which begins after position `since`.
     const { joinNumber, since } = members.get(client) ?? { joinNumber: ++room.joinCount, since: head };
+    // `request.request` is the id of this join request.
     const member = { joinNumber, since, request: request.request };
     members.set(client, member);
     observe.memberJoined(request.room, client, request.request, head);

@@ -41,8 +41,9 @@ export class Log {
   /** Called when more entries are durable. */
   onSynced: () => void = () => {};
   /**
-   * Returns the highest index at which a commit may rely on this replica's log. Damage after it needs no repair. Only
-   * a leader can give a limit: nobody else counts its copy of the entries that it has appended itself.
+   * Returns the highest index at which a commit may rely on this replica's log. Damage after it needs no repair. A
+   * follower has no such limit, because the leader may have counted any entry that it acknowledged. A leader knows
+   * which entries of its own term are still uncommitted.
    */
   lastIndexReliedOn: () => number = () => Number.POSITIVE_INFINITY;
   /** Called when durable entries were found damaged. The log now ends before them. */
@@ -100,7 +101,7 @@ export class Log {
     return this.#sizeBytes;
   }
 
-  /** The log end that votes are compared with: as far as this replica may ever have acknowledged. */
+  /** The end of the log, including entries lost to damage. A candidate's log is compared with this position. */
   get acknowledgedThrough(): LogPosition {
     return this.isDamaged ? this.#damagedThrough : this.lastPosition;
   }

@@ -11,8 +11,9 @@
  * needs of a voter.
  *
  * The damaged entries may never have been committed, and may exist nowhere else. With two voters, the other one would
- * then wait for this vote for ever. So a damaged replica also votes for a candidate whose log is known to be complete:
- * every majority includes the candidate or one of the replicas that voted for it.
+ * then wait for this vote for ever. So a damaged replica also votes for a candidate that provably has every committed
+ * entry. The proof is the candidate's votes so far, its own included: if those voters intersect every majority, one of
+ * them has each committed entry, and found the candidate's log at least as up to date as its own.
  */
 
 import { initialChecksum } from './batch.ts';
@@ -49,7 +50,7 @@ export function initialFiles(): ReadonlyMap<string, Uint8Array> {
   ]);
 }
 
-/** `rules` holds the safety decisions, as functions that a test can replace with buggy ones. */
+/** `DiskOptions.rules` holds the safety decisions, as functions that a test can replace with buggy ones. */
 export type RecoveryOptions = DiskOptions & Pick<LogOptions, 'segmentBytes' | 'cache' | 'voters'>;
 
 export interface RecoveredReplica {

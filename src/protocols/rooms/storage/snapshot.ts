@@ -1,7 +1,7 @@
 /**
  * Snapshots (Raft, section 7). A file is a series of checksummed frames: a header, the state, the log entries whose
- * messages are still kept, and a checksum over all of it. All replicas write the same bytes for the same index, so a
- * snapshot can come from any of them.
+ * messages the chat rooms still retain, and a checksum over all of it. All replicas write the same bytes for the same
+ * index, so a snapshot can come from any of them.
  */
 import { list, record, u53 } from '../../../bytes/format.ts';
 import { ByteReader, ByteWriter, continueCrc32c, readFrame, writeFrame } from '../../../bytes/index.ts';

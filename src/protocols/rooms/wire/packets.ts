@@ -34,10 +34,10 @@ const message: Format<Message> = {
   read: (reader) => messageOf(reader.bytes()),
 };
 
-/** How far a client has delivered messages within one membership. */
+/** How far a client has delivered messages within one membership: its time in a room from a join to a leave. */
 const cursor = record({
   room: text,
-  /** The number of the join in the room; 0 for initial members. */
+  /** Identifies the membership: a room numbers its joins from 1. Initial members have 0. */
   joinNumber: u53,
   position: u53,
 });
@@ -239,8 +239,8 @@ const directPackets = {
   sessionStatus: { ...processId, room: text, session: u53, floor: u53 },
   /**
    * The answer, a linearizable read. `isOpen`: the session is still in use. Otherwise the requests up to `through` were
-   * applied. `isExact`: no others were. `isComplete`: no messages after them were, because the room still keeps all
-   * messages since `floor`.
+   * applied. `isExact`: no later request was applied. `isComplete` is weaker: no later message was applied, but a join
+   * or leave may have been. If the room has forgotten the session, `isComplete` needs all messages since `floor`.
    */
   sessionStatusResponse: {
     ...processId,
@@ -251,7 +251,7 @@ const directPackets = {
     isComplete: flag,
     through: u53,
     digest: u32,
-    /** The client's join request; undefined if it is not a member. */
+    /** The id of the client's join request; undefined if it is not a member. */
     joinRequest: optional(text),
   },
   /** Client to replica: reads a room's history. */

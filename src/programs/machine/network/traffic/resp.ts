@@ -8,7 +8,7 @@ const simpleValue = /^(?:[+-]([A-Z][ -~]*)|[:,(](-?[\d.]+)|#([tf])|_|[$*]-1)\r\n
 const header = /^([$=!*~>%])(\d+)\r\n/;
 const commandStart = /^\*\d+\r\n\$\d+\r\n[A-Za-z][A-Za-z._]+\r\n/;
 
-/** A reply that is a list of words looks like a command, so words keep their case. */
+/** Does not convert a command's name to upper case: a reply that is a list of words looks just like a command. */
 export const decodeResp: Decoder = (bytes) => {
   const value = readValue(bytes, 0);
   return value && commandStart.test(bytes) ? { text: value.text.slice(1, -1), length: value.length } : value;

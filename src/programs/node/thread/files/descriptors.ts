@@ -29,8 +29,8 @@ const devices = new Map(['stdin', 'stdout', 'stderr'].entries());
 const tables = [machineFiles, sourceFiles, devices];
 
 /**
- * Makes a system call that may change paths. First reopens each `SourceFile` on the machine, so that its descriptor
- * sees the change.
+ * Makes a system call that may create, change or remove files. First reopens each `SourceFile` on the machine, so that
+ * its descriptor sees the change.
  */
 export function* mutatingCall<Value>(call: () => Answer<Value>): FsCoroutine<Value | Failure> {
   for (const fd of sourceFiles.keys()) machineFile(fd);

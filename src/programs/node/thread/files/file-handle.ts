@@ -1,4 +1,4 @@
-/** The native handle of a `FileHandle`. Garbage collection is nondeterministic, so it never closes the file. */
+/** The native handle of a `FileHandle`. The file is not closed on garbage collection, which is nondeterministic. */
 import { binding, type Internal } from '../system.ts';
 import { close, read } from './descriptors.ts';
 import { runAsPromise, runInPool, withoutDiskWait } from './work.ts';

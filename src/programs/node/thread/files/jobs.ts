@@ -29,9 +29,9 @@ export const poolJobClasses = {
 };
 
 /**
- * `node:fs` keeps references to the native `ReadFileJob` and `WriteFileJob`, whose instances hide their arguments. A
- * second instance of the module sees the replacements, and supplies `readFile` and `writeFile`. Call this after the
- * binding is replaced.
+ * `node:fs` keeps references to the native `ReadFileJob` and `WriteFileJob`. Patching their `run` is not enough,
+ * because it cannot read the arguments of the native constructor. So this loads `node:fs` again, with the replaced
+ * classes, and takes `readFile` and `writeFile` from that copy. Call this after the binding is replaced.
  */
 export function rebindPoolJobClasses(): void {
   if (binding('fs').ReadFileJob === undefined) return;

@@ -1,6 +1,7 @@
 /**
  * The functions of the `fs` binding that read and set the attributes of files. `system` makes the system calls of the
- * simulated machine, which has its own ids for open files (`machineFile`).
+ * simulated machine, which has its own ids for open files (`machineFile`). The functions return generators
+ * (`FsCoroutine`) that yield while they wait for the disk, so one body serves synchronous and asynchronous calls.
  */
 
 import { isFailure } from '../../../machine/failure.ts';

@@ -15,6 +15,7 @@ let workingDirectory = '/';
 let creationMask = 0o022;
 
 export function installWorkingDirectory(): void {
+  // `image` holds the parameters that the process was started with.
   workingDirectory = image.cwd;
   replace(process, { cwd: () => workingDirectory, chdir, umask });
 }

@@ -58,8 +58,8 @@ function refresh(): void {
 }
 
 /**
- * The paths that may differ from the project on the real disk. Each covers everything below it, unless it ends in a
- * slash.
+ * The paths that may differ from the project on the real disk. A path with a final slash covers only that directory
+ * itself. Any other path also covers everything below it.
  */
 export function listChangedPaths(): readonly string[] {
   if (isStale || changesInFlight > 0) refresh();

@@ -37,6 +37,7 @@ function checkAddon(name: string): void {
   const advice = doesIo
     ? `it uses the real disk or network; ${execAdvice()}`
     : `if it only computes, add \`addons: [${base.startsWith('@') ? `'${base}'` : base}]\` to the program`;
+  // The scenario allows an addon that does I/O: `refuse` reports a violation, and throws.
   if (isListed) refuse(`the native addon of ${name}`, advice);
   systemNoReply.process.warn(`may not load the native addon of ${name}; ${advice}`);
   failToLoad(`the native addon of ${name} is not allowed; ${advice}`);
@@ -62,7 +63,10 @@ function wrapMethods(owner: object): void {
 
 const { async_id_fields: asyncIds, constants } = binding('async_wrap');
 
-/** Work on real threads completes after a seeded delay. A call that starts such work takes a new asynchronous id. */
+/**
+ * Work on real threads completes after a seeded delay. A call has started such work if it returns a promise, or if it
+ * takes a callback and advances Node's counter of async ids.
+ */
 function callAddon(call: Internal, receiver: unknown, args: Internal[]): unknown {
   let callback = args.at(-1);
   const hasCallback = typeof callback === 'function';

@@ -1,7 +1,7 @@
 /**
  * The built-in modules and native bindings that a program may use: they do no I/O, or they are simulated. Any other,
  * such as one that a later Node adds, loads as usual and refuses every call. This stops accidents, not attacks. To
- * *refuse* a call is to report a violation, and to throw.
+ * *refuse* a call is to report it as a failure of the run, and to throw.
  */
 import { loadBuiltin, resetBuiltin } from '../builtins.ts';
 import { BuiltinModule, binding, execAdvice, type Internal, internal, refuse, replace, whenLoaded } from '../system.ts';
@@ -97,7 +97,7 @@ export function restrictBindings(): void {
 }
 
 export function restrictModules(): void {
-  // In a thread this module would throw when it loads.
+  // In a worker thread `trace_events` would throw when it loads.
   const asMainThread = (id: string) => (id === 'internal/worker' ? { ownsProcessState: true } : internal(id));
   // Its next use evaluates it again, with this `require`.
   resetBuiltin('trace_events', { require: asMainThread, binding });

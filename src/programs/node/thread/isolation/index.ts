@@ -65,7 +65,7 @@ const changedGlobals = [
   'String',
 ];
 
-/** Each context of `vm` has globals of its own. `vm` has copied `makeContext`, so it loads again. */
+/** Each context of `vm` has its own globals. The loaded `vm` holds the original `makeContext`, so it is reloaded. */
 function isolateContexts(): void {
   const contextify = binding('contextify');
   const { makeContext } = contextify;

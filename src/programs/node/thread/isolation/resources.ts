@@ -119,7 +119,10 @@ function replaceHeapStatistics(): void {
   });
 }
 
-/** Packages read a report to choose the addon for the real C library. The settings would apply to all threads. */
+/**
+ * Packages read `process.report` to choose the addon for the real C library. Its settings, such as `reportOnSignal`,
+ * become plain properties, because the real setters would affect all threads.
+ */
 function replaceReport(report: Internal): void {
   const { getReport } = binding('report');
   replace(report, { ...report });

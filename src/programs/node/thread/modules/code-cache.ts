@@ -78,7 +78,7 @@ export function compileCommonJs(source: string, name: string, ...options: unknow
   return { function: runScriptInThisContext(script, true, false), sourceMapURL: script.sourceMapURL };
 }
 
-/** Node takes cached code in place of the module's link to its loader, which `import.meta` needs. */
+/** `ModuleWrap` takes either cached code or the id by which Node finds the loader. `import.meta` needs that id. */
 const needsLoader = /\bimport\s*\.\s*meta\b/;
 
 function compileEsModule(args: Internal[]): object {
@@ -102,10 +102,10 @@ function compileEsModule(args: Internal[]): object {
 
 export const moduleWrapBinding = {
   ModuleWrap: new Proxy(ModuleWrap, { construct: (_target, args) => compileEsModule(keepDefaultExport(args)) }),
-  // Cached code may have lost the link to its loader. The last argument names the importer.
+  // Cached code may lack the id of its loader (V8's host-defined option). The last argument names the importer.
   setImportModuleDynamicallyCallback(load: (...args: unknown[]) => unknown) {
-    setImportModuleDynamicallyCallback((link: unknown, ...args: string[]) =>
-      load(cache.has(args.at(-1)!) ? defaultImport : link, ...args),
+    setImportModuleDynamicallyCallback((loaderId: unknown, ...args: string[]) =>
+      load(cache.has(args.at(-1)!) ? defaultImport : loaderId, ...args),
     );
   },
 };

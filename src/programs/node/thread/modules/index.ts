@@ -59,7 +59,10 @@ function usesTypeScriptResolution(specifier: string, importer: string | undefine
   return importer?.[0] === '/' && importsLikeTypeScript(importer) && !BuiltinModule.isBuiltin(specifier);
 }
 
-/** Absolute specifiers are not cached: a package uses them to load files of the program. */
+/**
+ * The cache outlives the process, so it may only hold results that depend on installed packages alone. Absolute
+ * specifiers bypass it: a package uses them to load files of the program.
+ */
 function memoizeImport<Found>(verb: string, specifier: string, importer: string | undefined, find: () => Found): Found {
   return importer && !/^(?:\/|file:)/.test(specifier) ? memoize(importer, `${verb} ${specifier}`, find) : find();
 }

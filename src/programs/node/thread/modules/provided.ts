@@ -12,7 +12,8 @@ interface ProvidedModule {
 /** By specifier, and by path. */
 export const providedModules = new Map<string, ProvidedModule>();
 
-// `tutti/user` is the API by which a program talks to the simulator. Loggers use the package `thread-stream`.
+// `tutti/user` is the API by which a program talks to the simulator.
+// `thread-stream` replaces the npm package that loggers use, so that they write without a worker thread.
 for (const [specifier, exports] of Object.entries({ 'tutti/user': { ...user }, 'thread-stream': ThreadStream })) {
   const path = `/usr/lib/node_modules/${specifier}.cjs`;
   const module = { path, source: `module.exports = { ${Object.keys(exports)} };`, exports };

@@ -11,7 +11,7 @@ const compiled = new Map<string, CompiledSource>();
 
 export const isTypeScript = (path: string): boolean => /\.(?:[cm]?ts|[tj]sx)$/.test(path);
 
-/** If the main file (`image.file`) is TypeScript, the program's JavaScript follows its rules too. Packages do not. */
+/** If the main file (`image.file`) is TypeScript, JavaScript outside `node_modules` also imports as under `tsx`. */
 export function importsLikeTypeScript(importer: string): boolean {
   return isTypeScript(importer) || (isTypeScript(image.file) && !importer.includes('/node_modules/'));
 }

@@ -31,7 +31,7 @@ class ConnectionsList {
     return this.all().filter((parser) => this.requests.get(parser)?.hasExpired === false);
   }
 
-  /** Returns each connection once. A timeout of 0 is none. */
+  /** The connections whose request has timed out since the last call. A timeout of 0 means no limit. */
   expired(headersMs: number, requestMs: number): object[] {
     if (requestMs > 0 && headersMs > requestMs) return this.expired(requestMs, headersMs);
     return this.active().filter((parser) => {

@@ -95,7 +95,7 @@ class TLSWrap extends StreamHandle {
     return this.#name ?? false;
   }
 
-  /** Each name follows its length (RFC 7301, 3.1). */
+  /** Each name is prefixed with its length (RFC 7301, 3.1). */
   setALPNProtocols(list: Buffer): void {
     const protocols = [];
     for (let at = 0; at < list.length; at += 1 + list[at]!) {
