@@ -64,8 +64,7 @@ export function scenarios(constraints: ScenarioConstraints): fc.Arbitrary<Scenar
   const clusters = smallClusters(protocol);
   return fc
     .record({
-      // The order of events in the same microsecond: first in, first out (`entry`), or random (`drawn`).
-      order: fc.constantFrom('entry', 'drawn'),
+      order: fc.constantFrom('fifo', 'random'),
       topology: fc.constantFrom(...clusters.map(({ topology }) => topology)),
       clients: fc.integer({ min: 2, max: Math.max(2, maxClients) }),
       rooms: fc.integer({ min: 1, max: 2 }),
@@ -85,7 +84,7 @@ export function scenarios(constraints: ScenarioConstraints): fc.Arbitrary<Scenar
       atLeast: withoutMinimums({ ...network, ...disk }),
       // Slow links and failing disks can make an election outlast the default deadlines.
       deadlines: { response: '20s', delivery: '20s' },
-      ...(order === 'drawn' && { order }),
+      ...(order === 'random' && { order }),
       topology: { ...topology, clients, rooms },
     }));
 }
@@ -179,8 +178,7 @@ function faultRules(roles: readonly ('replica' | 'gateway')[], within: FaultLimi
   const storageNodes = fc.constant(roles.includes('replica') ? 'replica' : 'server');
   const beyondBudget = [
     faultRule({ 'roll-back': storageNodes }, { restart: durations }),
-    // Bit rot. `spares` names the data that stays intact: that of the last sync, or none.
-    faultRule({ rot: storageNodes }, { spares: fc.constantFrom('last-batch', 'nothing') }),
+    faultRule({ rot: storageNodes }, { exempt: fc.constantFrom('last-batch', 'nothing') }),
     faultRule({ wipe: storageNodes }, {}),
   ];
   return fc.oneof({ withCrossShrink: true }, ...withinBudget, ...(within === 'anything' ? beyondBudget : []));

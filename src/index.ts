@@ -51,7 +51,7 @@ export {
 } from './random/index.ts';
 export type { Colors } from './report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from './report/index.ts';
-export type { Batch, BatchProblem, SeedOrSync } from './run/batch.ts';
+export type { Batch, BatchProblem, BatchUnit } from './run/batch.ts';
 export type {
   CopiesBeforeLoss,
   Percentiles,

@@ -3,7 +3,7 @@ name: late-retries
 summary: Answers get lost, and clients retry after the room has forgotten their session; no message may appear twice.
 protocol: rooms
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 1 }
-settings: { sessions: 10, flight: 3 }
+settings: { sessions: 10, requestsPerPacket: 3 }
 network: { latency: zone, loss: 1%, duplicate: 2% }
 workload: { broadcasts: 400, every: 4ms..10ms, reads: 10 }
 

@@ -10,7 +10,7 @@ workload: { broadcasts: 20, every: 20ms..40ms, senders: [c1], size: 1KiB..2KiB }
 
 faults:
   # Right after the first message, while the last write is most of the disk.
-  - { after: { observed: delivered }, rot: replica, spares: nothing, atLeast: 1 }
+  - { after: { observed: delivered }, rot: replica, exempt: nothing, atLeast: 1 }
   - { after: { observed: delivered }, wait: 5ms, power-loss: replica, restart: 20ms, atLeast: 1 }
 
 atLeast: { rot-of-last-batch: { count: 1, of: 50% } }

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
-import { createFolder, writeWhole } from '../files/write.ts';
+import { createFolder, writeAtomically } from '../files/write.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../loader/prepare.ts';
 import { registry } from '../loader/registry.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../shrink/index.ts';
@@ -77,7 +77,7 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
 export function writeFailureFile(failure: Failure, { folder, protocol, as = failure }: WriteFailureOptions): string {
   const file = join(folder, failureFileName(as, protocol));
   createFolder(dirname(file));
-  writeWhole(file, [failureText(failure)]);
+  writeAtomically(file, [failureText(failure)]);
   return file.replaceAll('\\', '/');
 }
 

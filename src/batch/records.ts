@@ -46,7 +46,7 @@ export interface CaughtFailure {
   /** The name of the violated rule: a guarantee and one of its clauses, as in `persisted/accepted-lost`. */
   readonly signature: string;
   /** Equal for failures with the same subject, signature and cell in the table that `explore` prints. */
-  readonly group: string;
+  readonly groupKey: string;
   /** Number of events up to the first violation. */
   readonly events: number;
   readonly failure: Failure;

@@ -25,12 +25,12 @@ export interface SeedWorkers {
   run(task: SeedTask, worker: number): Promise<SeedReply>;
 }
 
-/** An unexpected failure. The caller gives similar failures the same `group`, and they count as one. */
+/** An unexpected failure. The caller gives similar failures the same `groupKey`, and they count as one. */
 export interface FailedRun {
   readonly ran: RunRecord;
   /** The name of the violated rule: `property/clause`. */
   readonly signature: string;
-  readonly group: string;
+  readonly groupKey: string;
 }
 
 export interface SeedListener {
@@ -177,15 +177,15 @@ export class SeedLoop {
       if ((isRegression && !result.asExpected) || ran.selfCheck?.divergence !== undefined) this.#stopAt(ran);
       for (const failed of this.#options.failuresOf(ran)) {
         this.#stopAt(ran);
-        if (!this.#knownGroups.has(failed.group)) this.#toRecord.push([failed, reply.checkpoints]);
-        this.#knownGroups.add(failed.group);
+        if (!this.#knownGroups.has(failed.groupKey)) this.#toRecord.push([failed, reply.checkpoints]);
+        this.#knownGroups.add(failed.groupKey);
       }
     }
   }
 
   async #record(
     worker: number,
-    { ran, signature, group }: FailedRun,
+    { ran, signature, groupKey }: FailedRun,
     checkpoints: CompactCheckpoints | undefined,
   ): Promise<void> {
     const { subject, seedIndex } = ran;
@@ -200,7 +200,7 @@ export class SeedLoop {
     if (reply.kind !== 'recorded') return;
     const { failure, report, selfCheck } = reply;
     const events = eventsToFailure(ran);
-    if (failure !== undefined) this.store({ subject, seedIndex, seed, signature, group, events, failure, report });
+    if (failure !== undefined) this.store({ subject, seedIndex, seed, signature, groupKey, events, failure, report });
     if (selfCheck === undefined) return;
     this.#runs = this.#runs.map((each) => {
       // An existing self-check is more precise: it compared with the original run, and found the range of events

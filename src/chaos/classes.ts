@@ -5,7 +5,7 @@
  */
 import { hashText } from '../random/index.ts';
 import { type FaultClass, faultClasses } from '../scenario/index.ts';
-import { Draws } from './draws.ts';
+import { RandomStream } from './random-stream.ts';
 
 /**
  * The faults of each class, by their names in scenario files and reports. A `straggler` is a late copy of a packet.
@@ -83,17 +83,18 @@ export function classesOfSeed(seed: string): SeedClasses {
   const name = roundPlan[slot]!;
   const countIn = (slots: typeof roundPlan) => slots.filter((each) => each === name).length;
   const seedsBefore = roundIndex * countIn(roundPlan) + countIn(roundPlan.slice(0, slot));
-  const classes = name === 'none' ? [] : name === 'mixed' ? mixOf(seedsBefore, Draws.ofSeed(seed).fork('mix')) : [name];
+  const classes =
+    name === 'none' ? [] : name === 'mixed' ? mixOf(seedsBefore, RandomStream.ofSeed(seed).fork('mix')) : [name];
   return { classes, round: roundIndex, seedsBefore };
 }
 
 /** Three of four mixes are pairs of related classes. The fourth is random. */
-function mixOf(seedsBefore: number, draws: Draws): readonly FaultClass[] {
+function mixOf(seedsBefore: number, random: RandomStream): readonly FaultClass[] {
   const chosen = new Set(
     seedsBefore % 4 === 3 ? [] : relatedClasses[(seedsBefore - Math.floor(seedsBefore / 4)) % relatedClasses.length],
   );
-  const size = chosen.size || draws.oneOf([2, 2, 2, 3, 3, 4, faultClasses.length]);
-  while (chosen.size < size) chosen.add(draws.oneOf(faultClasses));
+  const size = chosen.size || random.oneOf([2, 2, 2, 3, 3, 4, faultClasses.length]);
+  while (chosen.size < size) chosen.add(random.oneOf(faultClasses));
   return faultClasses.filter((name) => chosen.has(name));
 }
 
@@ -104,5 +105,5 @@ export function allowedClassesOfSeed(seed: string, allowed: readonly FaultClass[
   const own = classesOfSeed(seed);
   const classes = own.classes.filter((name) => allowed.includes(name));
   const needsSubstitute = classes.length === 0 && own.classes.length > 0 && allowed.length > 0;
-  return { ...own, classes: needsSubstitute ? [Draws.ofSeed(seed).fork('class').oneOf(allowed)] : classes };
+  return { ...own, classes: needsSubstitute ? [RandomStream.ofSeed(seed).fork('class').oneOf(allowed)] : classes };
 }

@@ -219,7 +219,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
       const due = property.pending?.();
       if (due !== undefined) return due;
     }
-    return this.checksByPosition ? undefined : this.messages?.owed()?.description;
+    return this.checksByPosition ? undefined : this.messages?.pendingFinding()?.description;
   }
 
   /** The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. */

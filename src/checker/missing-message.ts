@@ -56,7 +56,7 @@ export class MissingMessage {
     if (node !== nodes[0] || room !== this.#detected.room || this.isDecided) return;
     const messageId = messageIdOf(message.bytes);
     // `behind`: the client delivers a position that it had skipped.
-    if (missing === undefined ? history.report?.step !== 'behind' : messageId !== missing) return;
+    if (missing === undefined ? history.analysis?.placement !== 'behind' : messageId !== missing) return;
     this.#hasArrived = true;
     // If two clients differ at a position, the other client may be the one that skipped a message.
     if (clause !== 'gap') return;

@@ -100,8 +100,8 @@ export class ClusterStatus {
    * The sets of voters that the shard may need: those at the newest slot that a quorum has stored, and those of newer
    * logs.
    */
-  decidingVoterSets(shard: number): readonly (readonly NodeId[])[] {
-    const agreed = this.#history.durability.agreementOf(shard);
+  requiredVoterSets(shard: number): readonly (readonly NodeId[])[] {
+    const agreed = this.#history.durability.quorumSlotOf(shard);
     if (agreed === undefined) return this.#voterSetsOfLogs(shard);
     const newer = this.#logsOf(shard).filter(({ head }) => isAfter(head, agreed.slot));
     return [...agreed.voterSets, ...newer.flatMap(({ disk, head }) => disk.votersAt(head))];

@@ -1,5 +1,5 @@
 /** `--history`: executes a run again, and writes its messages and faults as a log for `tutti check`. */
-import { writeWhole } from '../files/write.ts';
+import { writeAtomically } from '../files/write.ts';
 import { exportHistory } from '../history-files/export.ts';
 import type { Execution } from '../run/execution.ts';
 import { type RunOptions, runWithDetails } from '../run/index.ts';
@@ -28,6 +28,6 @@ export function historyLines({ checker, scenario, phases, simulator, budget }: E
 
 export function writeHistory(options: RunOptions, file: string, terminal: Terminal): void {
   terminal.progress(`${file}  exporting`);
-  writeWhole(file, historyLines(runWithDetails(options, {}).execution));
+  writeAtomically(file, historyLines(runWithDetails(options, {}).execution));
   terminal.log(`wrote ${file}`);
 }

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
-import { asFound, type Failure, failureFileName, failureOfSeed, originOf } from '../failures/failure.ts';
+import { asFound, type Failure, failureFileName, failureOfSeed, fileNamePartsOf } from '../failures/failure.ts';
 import {
   type FailureFile,
   failureText,
@@ -269,7 +269,7 @@ function writeFailure(failure: Failure, prepared: PreparedScenario): string {
   const output = new OutputFolder(defaultFolder, (problem) => {
     throw new InputError([problem]);
   });
-  const name = failureFileName(failure, prepared.protocol.name, originOf(prepared));
+  const name = failureFileName(failure, prepared.protocol.name, fileNamePartsOf(prepared));
   saveFailure(output, name, failure);
   return output.pathOf(name);
 }

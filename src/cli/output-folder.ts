@@ -9,7 +9,7 @@ import type { Failure } from '../failures/failure.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { FileError } from '../files/file-error.ts';
 import { readText } from '../files/read.ts';
-import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeWhole } from '../files/write.ts';
+import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../files/write.ts';
 import { pathInFolder } from '../report/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { fileProblem, usageError } from './errors.ts';
@@ -51,19 +51,19 @@ export class OutputFolder {
   /** Writes the complete file or nothing. */
   write(name: string, text: string): void {
     if (this.#written.get(name) === text) return;
-    if (this.#attempt(name, (path) => writeWhole(path, [text]))) this.#written.set(name, text);
+    if (this.#attempt(name, (path) => writeAtomically(path, [text]))) this.#written.set(name, text);
   }
 
   /** Writes the complete file or nothing. Adds a line end to each chunk. */
   writeChunks(name: string, chunks: Iterable<string>): void {
-    this.#attempt(name, (path) => writeWhole(path, withLineEnds(chunks)));
+    this.#attempt(name, (path) => writeAtomically(path, withLineEnds(chunks)));
   }
 
   /** Appends a line. The first call empties the file. */
   append(name: string, line: string): void {
     if (this.failedFiles.has(name)) return;
     this.#attempt(name, (path) => {
-      if (!this.#appended.has(name)) writeWhole(path, []);
+      if (!this.#appended.has(name)) writeAtomically(path, []);
       this.#appended.add(name);
       appendText(path, `${line}\n`);
     });
@@ -173,7 +173,7 @@ function reproductionKey({ scenario, protocol, mutant, fingerprint, schedule, vi
 /** Writes the complete file or nothing. Returns the error, so that the result can still be printed. */
 export function tryWrite(out: string, text: string): ScenarioError | undefined {
   try {
-    writeWhole(out, [text]);
+    writeAtomically(out, [text]);
     return undefined;
   } catch (error) {
     return fileProblem(error, 'give another file: --out FILE');

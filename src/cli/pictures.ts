@@ -3,7 +3,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Failure } from '../failures/failure.ts';
-import { requireWritable, writeWhole } from '../files/write.ts';
+import { requireWritable, writeAtomically } from '../files/write.ts';
 import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { perfettoChunks, shivizChunks } from '../visualize/exports.ts';
@@ -94,7 +94,7 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
     terminal.progress(`${file}  drawing`);
     const pictured = recorded.get(limits) ?? record(run, limits);
     recorded.set(limits, pictured);
-    writeWhole(file, chunksOf(pictured));
+    writeAtomically(file, chunksOf(pictured));
     terminal.log([`wrote ${file}`, ...pictured.timeline.omitted].join('\n  '));
   }
 }

@@ -6,7 +6,7 @@
  */
 import { InputError } from '../api/inputs.ts';
 import { isMissed } from '../explore/canary.ts';
-import { type Findings, type Shard, unsharded } from '../explore/findings.ts';
+import { type ExplorationResults, type Shard, unsharded } from '../explore/results.ts';
 import { blobLines, blobName } from '../explore/shards.ts';
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
@@ -69,14 +69,14 @@ export interface ReportRequest {
 /** Returns the exit code. */
 export function writeReports(exploration: ExplorationSummary, request: ReportRequest): ExitCode {
   const { output, terminal, json, knownErrors = [], environment } = request;
-  const { findings, failures, batches } = exploration;
+  const { results, failures, batches } = exploration;
   const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
   output.removeWrittenExcept(names);
   // `caught` is the recording of a failed run.
   for (const { file } of failures) if (file !== undefined) saveFailure(output, file.name, file.caught.failure);
-  // `findings.bug` is a bug in tutti itself.
-  const bug = findings.bug === undefined ? [] : [usageError('tutti', bugReport(findings.bug))];
-  const errors = () => [...knownErrors, ...[...findings.errors, ...output.problems, ...bug].map(errorJson)];
+  // `results.bug` is a bug in tutti itself.
+  const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
+  const errors = () => [...knownErrors, ...[...results.errors, ...output.problems, ...bug].map(errorJson)];
   const report = () => explorationReport(exploration, { exitCode: exitCode(), errors: errors(), out: output.path });
   const exitCode = () => explorationExitCode(exploration, knownErrors.length + output.problems.length);
   writeFiles(exploration, request, () => reportChunks(report()), errors);
@@ -88,24 +88,24 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
   } else {
     const { colors } = terminal;
     // Without any run, the summary is still useful, unless an error explains it.
-    if (batches.length > 0 || (findings.errors.length === 0 && findings.bug === undefined)) {
+    if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
       terminal.print(explorationText(exploration, { colors, out: output.path, unwritten: output.failedFiles }));
       terminal.print(
         batchesSummary(
           batches.map(({ batch }) => batch),
-          findings.timing.wallMs,
+          results.timing.wallMs,
           colors,
         ),
       );
     }
-    if (isOutOfTime(findings)) terminal.print('time ran out before each scenario had a result; raise --for');
-    if (findings.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
+    if (isOutOfTime(results)) terminal.print('time ran out before each scenario had a result; raise --for');
+    if (results.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
     for (const line of annotationLines) terminal.print(line);
     for (const survival of exploration.survival) terminal.print(`\n${survivalText(survival, output.path, colors)}`);
-    for (const error of findings.errors) terminal.log(formatError(error));
-    if (findings.bug !== undefined) terminal.log(bugReport(findings.bug));
+    for (const error of results.errors) terminal.log(formatError(error));
+    if (results.bug !== undefined) terminal.log(bugReport(results.bug));
   }
-  const page = reportFileName('report', 'html', findings.shard);
+  const page = reportFileName('report', 'html', results.shard);
   if (request.reporters.has('html') && !output.failedFiles.has(page)) terminal.log(`wrote ${output.pathOf(page)}`);
   const summary = environment.GITHUB_STEP_SUMMARY ?? '';
   if (request.reporters.has('github') && summary !== '') {
@@ -120,9 +120,9 @@ function writeFiles(
   json: () => Iterable<string>,
   errors: () => readonly ErrorJson[],
 ): void {
-  const { findings } = exploration;
-  const { shard } = findings;
-  if (wanted.has('blob')) output.writeChunks(blobName(shard ?? unsharded), joinLines(blobLines(findings)));
+  const { results } = exploration;
+  const { shard } = results;
+  if (wanted.has('blob')) output.writeChunks(blobName(shard ?? unsharded), joinLines(blobLines(results)));
   if (wanted.has('ndjson')) output.writeChunks(runsFileName(shard), joinLines(runLines(exploration)));
   if (wanted.has('junit'))
     output.write(reportFileName('junit', 'xml', shard), junitText(exploration, errors(), output.path));
@@ -135,16 +135,16 @@ function writeFiles(
 
 /** `out` is the folder of failure files. */
 function explorationPage(
-  { batches, failures, findings, survival }: ExplorationSummary,
+  { batches, failures, results, survival }: ExplorationSummary,
   errors: readonly ErrorJson[],
   out: string,
 ): string {
   const notes = [
-    ...(findings.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
+    ...(results.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
     ...errors.map(({ file, message }) => `${file}: ${message}`),
     // `lost` runs are those whose worker died.
-    ...findings.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
-    ...findings.canaries
+    ...results.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
+    ...results.canaries
       .filter(isMissed)
       .map(({ mutant, description }) => `The known bug ${mutant} was not found: ${description}`),
   ];
@@ -166,8 +166,8 @@ function explorationPage(
   return reportPage(runs, { batches: batches.map(({ batch }) => batch), notes, tables: { survival, out } });
 }
 
-function* runLines({ findings }: ExplorationSummary): Generator<string> {
-  for (const { result } of findings.runs) yield runLine(result);
+function* runLines({ results }: ExplorationSummary): Generator<string> {
+  for (const { result } of results.runs) yield runLine(result);
 }
 
 /** The file with one line for each run. Lines are in order once the exploration is done. */
@@ -189,15 +189,15 @@ function appendSummary(path: string, text: string, terminal: Terminal): void {
 }
 
 /** A scenario without any run has not passed. */
-function isOutOfTime({ seeds, ended, subjects, runs, lost, errors, bug, canaries }: Findings): boolean {
+function isOutOfTime({ seeds, ended, subjects, runs, lost, errors, bug, canaries }: ExplorationResults): boolean {
   if (seeds !== undefined || ended !== 'done' || errors.length > 0 || bug !== undefined || canaries.some(isMissed))
     return false;
   const finished = new Set([...runs, ...lost].map(({ subject }) => subject));
   return subjects.some(({ isRegression }, index) => !isRegression && !finished.has(index));
 }
 
-function explorationExitCode({ findings, batches, coverage }: ExplorationSummary, problems: number): ExitCode {
-  const { errors, bug, ended, lost, canaries, wantsCoverage } = findings;
+function explorationExitCode({ results, batches, coverage }: ExplorationSummary, problems: number): ExitCode {
+  const { errors, bug, ended, lost, canaries, wantsCoverage } = results;
   // `never` lists the coverage points that no run reached.
   const hasCoverageGaps = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
   return mostSevere([
@@ -205,7 +205,7 @@ function explorationExitCode({ findings, batches, coverage }: ExplorationSummary
     problems > 0 ? ExitCode.usage : ExitCode.asExpected,
     lost.length > 0 || canaries.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
     // Vacuous: too little happened to prove anything.
-    (wantsCoverage && hasCoverageGaps) || isOutOfTime(findings) ? ExitCode.vacuous : ExitCode.asExpected,
+    (wantsCoverage && hasCoverageGaps) || isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
   ]);
 }
 

@@ -9,7 +9,7 @@ import {
 } from '../failures/sync-points.ts';
 import { type PreparedScenario, scenarioForSchedule } from '../loader/prepare.ts';
 import { scheduleOfSeed, seedLabelOf } from '../random/index.ts';
-import type { SeedOrSync } from '../run/index.ts';
+import type { BatchUnit } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
 import type { Plan } from './inputs.ts';
@@ -79,7 +79,7 @@ export function scenarioOf(prepared: PreparedScenario, { seed, syncPoint }: Plan
 }
 
 /** Whether the runs of a scenario (a batch) differ by seed or by sync point. */
-export function batchUnit([first]: readonly PlannedRun[]): SeedOrSync {
+export function batchUnit([first]: readonly PlannedRun[]): BatchUnit {
   return first?.syncPoint === undefined ? 'seed' : 'sync';
 }
 

@@ -11,7 +11,7 @@ import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { didYouMean } from '../scenario/wording.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
-import type { Canary } from './findings.ts';
+import type { Canary } from './results.ts';
 import type { SubjectSource } from './workers/tasks.ts';
 
 /** A subject is what an exploration runs: a scenario, or a saved failure. */

@@ -1,7 +1,7 @@
 /**
  * Runs scenarios with many seeds on all workers. Regressions (failure files of fixed bugs) run first, then canaries
  * (known bugs that the checks must catch), then all scenarios with the first seed, all with the second, and so on. At
- * the end, failures are recorded and shrunk. With a fixed number of seeds, the findings do not depend on the number of
+ * the end, failures are recorded and shrunk. With a fixed number of seeds, the results do not depend on the number of
  * workers.
  *
  * A *subject* is one scenario or regression. A *group* is the failures of a subject that violate the same rule; the
@@ -15,7 +15,15 @@ import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { fingerprintOf } from '../loader/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
 import { evaluateCanary, isMissed, type PlannedCanary, planCanaries } from './canary.ts';
-import { type Canary, type Findings, isInShard, type Shard, type Subject, subjectOf, unsharded } from './findings.ts';
+import {
+  type Canary,
+  type ExplorationResults,
+  isInShard,
+  type Shard,
+  type Subject,
+  subjectOf,
+  unsharded,
+} from './results.ts';
 import { batchEndAfter, SeedOrder } from './seed-order.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredSubjects } from './summary.ts';
@@ -46,7 +54,7 @@ export interface ExplorationOptions extends PoolOptions {
   readonly stopOnFirst: boolean;
   /** The most runs for shrinking one failure; 0 does not shrink. */
   readonly shrinkRuns: number;
-  /** Ends the exploration early and keeps its findings. */
+  /** Ends the exploration early and keeps its results. */
   readonly signal: AbortSignal | undefined;
   readonly listener: SeedListener & ShrinkListener & { onStart?(subjects: readonly Subject[]): void };
 }
@@ -69,8 +77,8 @@ const graceMs = 8_000;
 /** How long it takes to shrink most failures. */
 const shrinkMs = 60_000;
 
-/** Errors in scenarios and protocols are returned in the findings, not thrown. */
-export async function explore(plan: ExplorePlan, options: ExplorationOptions): Promise<Findings> {
+/** Errors in scenarios and protocols are returned in the results, not thrown. */
+export async function explore(plan: ExplorePlan, options: ExplorationOptions): Promise<ExplorationResults> {
   const startedMs = performance.now();
   const { shard = unsharded, signal, tool, forMs = Number.POSITIVE_INFINITY } = options;
   const endMs = startedMs + forMs;
@@ -284,7 +292,7 @@ async function recordFailures(
 
 function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number): readonly FailedRun[] {
   return groups.flatMap(({ key, signature, runs }) =>
-    runs.slice(from, to).map((ran) => ({ ran, signature, group: key })),
+    runs.slice(from, to).map((ran) => ({ ran, signature, groupKey: key })),
   );
 }
 

@@ -7,7 +7,7 @@
 import { classesOfSeed, seedsPerRound, singleClassSeeds } from '../chaos/index.ts';
 import type { RunResult } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import { isInShard, type Shard, type Subject } from './findings.ts';
+import { isInShard, type Shard, type Subject } from './results.ts';
 import { failedRuns, isEligibleSeed, rowOf, rowOfClasses } from './survival.ts';
 
 /** A row that has failed, or whose faults never happen, runs only one in this many of its seeds. */

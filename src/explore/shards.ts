@@ -1,5 +1,5 @@
 /**
- * Merges the findings of several machines, each of which has run one shard (part) of the seeds. Each machine writes a
+ * Merges the results of several machines, each of which has run one shard (part) of the seeds. Each machine writes a
  * blob: one line with everything but the runs, one line for each run, because all runs together may exceed the maximum
  * string length, and a checksum. Only the same version of tutti reads it. A *subject* is one scenario or saved failure.
  * A *canary* is a deliberate bug that the checks must catch.
@@ -10,15 +10,15 @@ import type { CaughtFailure, LostRun, RunRecord } from '../batch/records.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { Canary, Findings, Shard } from './findings.ts';
+import type { Canary, ExplorationResults, Shard } from './results.ts';
 import { maxPerGroup } from './summary.ts';
 
 export interface ShardFile {
   readonly file: string;
-  readonly findings: Findings;
+  readonly results: ExplorationResults;
 }
 
-/** A reason why the merged findings are incomplete. */
+/** A reason why the merged results are incomplete. */
 export interface ShardProblem {
   /** Undefined for a missing shard. */
   readonly file: string | undefined;
@@ -26,7 +26,7 @@ export interface ShardProblem {
 }
 
 export interface MergeResult {
-  readonly findings: Findings;
+  readonly results: ExplorationResults;
   readonly problems: readonly ShardProblem[];
 }
 
@@ -35,10 +35,10 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
   const reference = mostCommonExploration(files);
   const problems: ShardProblem[] = [];
   const byIndex = new Map<number, ShardFile>();
-  const { of } = reference.findings.shard ?? { of: 1 };
+  const { of } = reference.results.shard ?? { of: 1 };
   for (const one of files) {
-    const { file, findings } = one;
-    const { index } = findings.shard ?? { index: 1 };
+    const { file, results } = one;
+    const { index } = results.shard ?? { index: 1 };
     const other = byIndex.get(index);
     if (explorationKey(one) !== explorationKey(reference)) {
       problems.push({ file, description: `is from another exploration than ${reference.file}, and was ignored` });
@@ -49,15 +49,15 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
   for (let index = 1; index <= of; index++) {
     if (!byIndex.has(index)) problems.push({ file: undefined, description: `shard ${index} of ${of} is missing` });
   }
-  const all = [...byIndex].sort(([one], [another]) => one - another).map(([, { findings }]) => findings);
-  return { findings: joinFindings(all, reference.findings, byIndex.size < of), problems };
+  const all = [...byIndex].sort(([one], [another]) => one - another).map(([, { results }]) => results);
+  return { results: joinResults(all, reference.results, byIndex.size < of), problems };
 }
 
-function joinFindings(
-  all: readonly Findings[],
-  { subjects, tool, plan, seeds, wantsCoverage }: Findings,
+function joinResults(
+  all: readonly ExplorationResults[],
+  { subjects, tool, plan, seeds, wantsCoverage }: ExplorationResults,
   isPartial: boolean,
-): Findings {
+): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
   const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
   const bySubjectAndSeed = (one: RunRecord | LostRun, other: RunRecord | LostRun) =>
@@ -90,20 +90,20 @@ function joinFindings(
 /**
  * Of each group of equal failures, keeps those with the fewest events: as many as one machine would record. All
  * failures of programs (which have a `folder`) stay: their group depends on the classes of faults that are left after
- * shrinking, so `group` may be out of date.
+ * shrinking, so `groupKey` may be out of date.
  */
 function shortestFailures(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
   const sorted = [...caught].sort(
     (one, other) =>
       one.subject - other.subject ||
-      (one.group < other.group ? -1 : one.group > other.group ? 1 : 0) ||
+      (one.groupKey < other.groupKey ? -1 : one.groupKey > other.groupKey ? 1 : 0) ||
       one.events - other.events ||
       one.seedIndex - other.seedIndex,
   );
   const counts = new Map<string, number>();
-  return sorted.filter(({ group, failure }) => {
-    const count = (counts.get(group) ?? 0) + 1;
-    counts.set(group, count);
+  return sorted.filter(({ groupKey, failure }) => {
+    const count = (counts.get(groupKey) ?? 0) + 1;
+    counts.set(groupKey, count);
     return count <= maxPerGroup || failure.folder !== undefined;
   });
 }
@@ -115,7 +115,7 @@ function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): Sha
 }
 
 /** `tool` is the version of tutti, and `plan` a hash of scenarios, code and options. */
-function explorationKey({ findings: { plan, tool, shard } }: ShardFile): string {
+function explorationKey({ results: { plan, tool, shard } }: ShardFile): string {
   return `${tool} ${plan} ${shard?.of ?? 1}`;
 }
 
@@ -128,10 +128,10 @@ export function blobName({ index, of }: Shard): string {
 }
 
 /** Lines without line ends. */
-export function* blobLines({ runs, ...findings }: Findings): Generator<string> {
+export function* blobLines({ runs, ...results }: ExplorationResults): Generator<string> {
   const checksum = createHash('sha256');
-  const caught = findings.caught.map((one) => ({ ...one, failure: JSON.parse(failureText(one.failure)) as unknown }));
-  for (const part of [{ blob: blobFormat, ...findings, caught }, ...runs]) {
+  const caught = results.caught.map((one) => ({ ...one, failure: JSON.parse(failureText(one.failure)) as unknown }));
+  for (const part of [{ blob: blobFormat, ...results, caught }, ...runs]) {
     const line = JSON.stringify(part, mapToJson);
     checksum.update(line);
     yield line;
@@ -142,7 +142,7 @@ export function* blobLines({ runs, ...findings }: Findings): Generator<string> {
 /** The last line begins with this. */
 const checksumMark = 'sha256 ';
 
-export function readBlob(lines: Iterable<string>, file: string): Findings | ScenarioError {
+export function readBlob(lines: Iterable<string>, file: string): ExplorationResults | ScenarioError {
   const fileError = (message: string) => errorAt({ file, line: 0, column: 0 }, message, 'run this shard again');
   const checksum = createHash('sha256');
   const parts: unknown[] = [];
@@ -161,17 +161,17 @@ export function readBlob(lines: Iterable<string>, file: string): Findings | Scen
   const [header, ...runs] = parts as [BlobHeader | null, ...RunRecord[]];
   if (parts.length > 0 && header?.blob !== blobFormat) return fileError('was written by another version of tutti');
   if (header == null || last !== checksumMark + checksum.digest('hex')) return fileError('is incomplete or damaged');
-  const { blob: _, ...findings } = header;
+  const { blob: _, ...results } = header;
   const caught: CaughtFailure[] = [];
-  for (const one of findings.caught) {
+  for (const one of results.caught) {
     const failure = readFailure(JSON.stringify(one.failure), file);
     if (!('schedule' in failure)) return failure;
     caught.push({ ...one, failure });
   }
-  return { ...findings, caught, runs };
+  return { ...results, caught, runs };
 }
 
-type BlobHeader = Omit<Findings, 'runs'> & { readonly blob: number };
+type BlobHeader = Omit<ExplorationResults, 'runs'> & { readonly blob: number };
 
 /** JSON has no maps. */
 interface MapJson {

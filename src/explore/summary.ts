@@ -1,5 +1,5 @@
 /**
- * Summarizes the raw results of an exploration (`Findings`): results by scenario, distinct failures, and coverage.
+ * Summarizes the raw results of an exploration: results by scenario, distinct failures, and coverage.
  *
  * A *subject* is one scenario or regression (the failure file of a fixed bug), and a *batch* is all its runs. A
  * failure's *signature* is the name of the violated rule. It is *caught* once its seed has failed again and is
@@ -15,7 +15,7 @@ import { failureFileName } from '../failures/failure.ts';
 import { countedFaultNames } from '../faults/index.ts';
 import { type Batch, type FailureReport, signatureOf } from '../run/index.ts';
 import { elementsOf } from '../shrink/elements.ts';
-import type { Findings, Subject } from './findings.ts';
+import type { ExplorationResults, Subject } from './results.ts';
 import {
   alsoFailsWithoutFaults,
   type Cell,
@@ -47,7 +47,7 @@ export interface FoundFailure {
 }
 
 export interface ExplorationSummary {
-  readonly findings: Findings;
+  readonly results: ExplorationResults;
   /** One for each subject with at least one run. An aborted subject has not passed, and has one only if it failed. */
   readonly batches: readonly { readonly subject: Subject; readonly batch: Batch }[];
   readonly failures: readonly FoundFailure[];
@@ -57,8 +57,8 @@ export interface ExplorationSummary {
 }
 
 /** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
-export function summarize(findings: Findings): ExplorationSummary {
-  const { subjects, runs, ended, shard, aborted } = findings;
+export function summarize(results: ExplorationResults): ExplorationSummary {
+  const { subjects, runs, ended, shard, aborted } = results;
   const unfinished = ended !== 'done' || shard !== undefined;
   const batches = subjects.flatMap((subject, index) => {
     const own = runs.filter((ran) => ran.subject === index);
@@ -67,16 +67,16 @@ export function summarize(findings: Findings): ExplorationSummary {
     const batch = batchOf(subject, own, { unfinished: (unfinished || isAborted) && !subject.isRegression });
     return isAborted && batch.asExpected ? [] : [{ subject, batch }];
   });
-  const failures = markRepeats(failuresOf(findings));
+  const failures = markRepeats(failuresOf(results));
   const survival = batches.flatMap(({ subject, batch }) => {
     if (aborted.includes(subjects.indexOf(subject))) return [];
     const own = failures.filter((failure) => failure.subject === subject);
     const fileOf = ({ row, column }: Cell) =>
       own.find(({ cell, file }) => cell?.row === row && cell.column === column && file)?.file?.name;
-    const caught = findings.caught.filter((one) => subjects[one.subject] === subject);
+    const caught = results.caught.filter((one) => subjects[one.subject] === subject);
     return subject.faultClasses === null || subject.isRegression ? [] : survivalOf(subject, batch.runs, fileOf, caught);
   });
-  return { findings, batches, failures, coverage: coverageOf(findings), survival };
+  return { results, batches, failures, coverage: coverageOf(results), survival };
 }
 
 /** The name of the failure file. */
@@ -105,14 +105,14 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
   });
 }
 
-function failuresOf(findings: Findings): readonly UnmarkedFailure[] {
-  return groupFailures(findings).flatMap(({ subject: index, signature, runs }) => {
-    const subject = findings.subjects[index];
+function failuresOf(results: ExplorationResults): readonly UnmarkedFailure[] {
+  return groupFailures(results).flatMap(({ subject: index, signature, runs }) => {
+    const subject = results.subjects[index];
     const [shortest] = runs;
     if (subject === undefined || shortest === undefined) return [];
     const bySeed = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
     const seeds = bySeed.map(({ result }) => result.seed);
-    const ofSignature = findings.caught.filter((one) => one.subject === index && one.signature === signature);
+    const ofSignature = results.caught.filter((one) => one.subject === index && one.signature === signature);
     const caught = runs.flatMap(({ seedIndex }) => ofSignature.filter((one) => one.seedIndex === seedIndex));
     const cell = cellOf(shortest.result, subject);
     const found = distinctCounterexamples(caught).map(
@@ -164,7 +164,8 @@ export function groupFailures({
   subjects,
   runs,
   caught = [],
-}: Pick<Findings, 'subjects' | 'runs'> & Partial<Pick<Findings, 'caught'>>): readonly FailureGroup[] {
+}: Pick<ExplorationResults, 'subjects' | 'runs'> &
+  Partial<Pick<ExplorationResults, 'caught'>>): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup & { readonly runs: RunRecord[] }>();
   for (const { ran: found, signature } of runs.flatMap((each) => failedRunsOf(each, subjects[each.subject]))) {
     const own = caught.filter(({ subject }) => subject === found.subject);
@@ -181,7 +182,7 @@ export function failedRunsOf(record: RunRecord, subject: Subject | undefined): r
   return resultsByFinding(record.result, subject).flatMap((result) => {
     const ran = result === record.result ? record : { ...record, result };
     const signature = unexpectedSignature(ran, subject);
-    return signature === undefined ? [] : { ran, signature, group: groupKeyOf(ran, subject) };
+    return signature === undefined ? [] : { ran, signature, groupKey: groupKeyOf(ran, subject) };
   });
 }
 
@@ -241,7 +242,7 @@ interface Coverage {
 }
 
 /** Leaves out regressions. */
-export function coverageOf({ subjects, runs }: Pick<Findings, 'subjects' | 'runs'>): Coverage {
+export function coverageOf({ subjects, runs }: Pick<ExplorationResults, 'subjects' | 'runs'>): Coverage {
   const countsBySubject = subjects.map(() => new Map<string, number>());
   for (const { subject, result } of runs) {
     const counts = countsBySubject[subject];
@@ -268,13 +269,13 @@ export function coverageOf({ subjects, runs }: Pick<Findings, 'subjects' | 'runs
 }
 
 /** Subjects that may still reach something new. */
-export function uncoveredSubjects(findings: Pick<Findings, 'subjects' | 'runs'>): ReadonlySet<number> {
-  const { protocols, scenarios } = coverageOf(findings);
+export function uncoveredSubjects(results: Pick<ExplorationResults, 'subjects' | 'runs'>): ReadonlySet<number> {
+  const { protocols, scenarios } = coverageOf(results);
   const incompleteProtocols = new Set(
     protocols.filter(({ never }) => never.length > 0).map(({ protocol, mutant }) => `${protocol} ${mutant}`),
   );
   const incompleteSubjects = new Set(scenarios.map(({ subject }) => subject));
-  const uncovered = [...findings.subjects.entries()].filter(([index, { protocol, mutant, isRegression }]) => {
+  const uncovered = [...results.subjects.entries()].filter(([index, { protocol, mutant, isRegression }]) => {
     return !isRegression && (incompleteSubjects.has(index) || incompleteProtocols.has(`${protocol} ${mutant}`));
   });
   return new Set(uncovered.map(([index]) => index));

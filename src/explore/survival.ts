@@ -8,7 +8,7 @@ import { allowedClassesOfSeed, classesOfSeed, classOfFault } from '../chaos/inde
 import { findingKinds, type Guarantees } from '../contract/index.ts';
 import { type RunResult, withViolationKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import type { Subject } from './findings.ts';
+import type { Subject } from './results.ts';
 
 /** A subject is an explored scenario. `faultClasses` are those that its seeds may pick; null if it has no table. */
 type TableSubject = Pick<Subject, 'faultClasses'>;
@@ -130,7 +130,7 @@ export interface Survival {
   /** Classes that pass alone, and are left out of `passing` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
   /** Failures that also happen with fewer classes than their runs had. They count in the row `to`. */
-  readonly moved: readonly { readonly seed: string; readonly from: string; readonly to: string }[];
+  readonly reclassified: readonly { readonly seed: string; readonly from: string; readonly to: string }[];
   /** The number of power losses, if none of them lost or tore unsynced data. Otherwise 0. */
   readonly harmlessPowerLosses: number;
   /** The vacuous runs, by the row in which they would count. */
@@ -151,7 +151,7 @@ export function survivalOf(
   const asFound = failedRuns(results).flatMap((result) => resultsByFinding(result, subject));
   const failures = asFound.map((failed) => withFaultsLeft(failed, caught));
   const cells = failures.map((failed) => cellOf(failed, subject)!);
-  const moved = asFound
+  const reclassified = asFound
     .map((failed, at) => ({ seed: failed.seed, from: rowOf(failed, subject), to: cells[at]!.row }))
     .filter(({ from, to }) => from !== to);
   const counted = [...results.filter(({ verdict }) => verdict === 'held'), ...failures];
@@ -174,7 +174,7 @@ export function survivalOf(
   });
   const picked = new Set(results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
   const missing = (subject.faultClasses ?? []).filter(
-    (name) => !runRows.includes(name) && !moved.some(({ to }) => to === name),
+    (name) => !runRows.includes(name) && !reclassified.some(({ to }) => to === name),
   );
   const passing = passingSettings(subject, results, failures, rows);
   return {
@@ -183,7 +183,7 @@ export function survivalOf(
     rows,
     untried: missing.filter((name) => !picked.has(name)),
     unexercised: missing.filter((name) => picked.has(name)),
-    moved,
+    reclassified,
     harmlessPowerLosses: harmlessPowerLosses(results),
     vacuous,
     passing,

@@ -155,14 +155,13 @@ function failureOfRun(
 
 function nodeCountsOf({ nodes }: Simulator): NodeCounts {
   const counts: Partial<Record<Role, number>> = {};
-  // A spare is an extra client that only reads back what was persisted.
   for (const node of nodes)
-    if (node !== undefined && !node.spec.isSpare) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
+    if (node !== undefined && !node.spec.isFinalReader) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
   return counts;
 }
 
 /** The input that a shrunk failure was found with. */
-export interface FailureOrigin {
+export interface FileNameParts {
   readonly inputHash: string;
   /** For failures of `explore --exhaustive`, which uses no seeds, the violated clause. */
   readonly seed: string;
@@ -176,7 +175,7 @@ export function failureFileName(
     inputHash = inputHashOf(scenario, protocolSpecifier),
     // `base` supplies the random values that the schedule does not list: a seed, or fault-free defaults.
     seed = base === 'defaults' ? 'schedule' : base.seed,
-  }: Partial<FailureOrigin> = {},
+  }: Partial<FileNameParts> = {},
 ): string {
   const protocolLabel = mutant === undefined ? protocol : `${protocol}+${mutant}`;
   return `${String(scenario.name)}-${protocolLabel}-${violation.kind ?? violation.property}-${seedInFileName(seed)}-${inputHash}.json`;
@@ -186,7 +185,7 @@ export function failureFileName(
  * Hashes the scenario as written, without what `chaos` generates for each seed. `tutti explore` does the same, so it
  * and `tutti run` give the failure of a seed the same file name.
  */
-export function originOf({ scenario, data, protocolSpecifier }: PreparedScenario): Partial<FailureOrigin> {
+export function fileNamePartsOf({ scenario, data, protocolSpecifier }: PreparedScenario): Partial<FileNameParts> {
   return scenario.chaos === undefined ? {} : { inputHash: inputHashOf(data, protocolSpecifier) };
 }
 

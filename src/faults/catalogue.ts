@@ -261,21 +261,20 @@ const diskFaults = entriesOf('disk', [
     scenario: 'disk-errors',
   },
   {
-    // `spares` exempts data from rot. `last-batch` exempts the data of the last sync. `budget` also exempts all data
-    // whose loss the protocol does not claim to survive.
+    // `last-batch` exempts the data of the last sync. `budget` also exempts all data whose loss the protocol does not
+    // claim to survive.
     name: 'rot',
     summary: 'Bits of one stored byte flip, in any file.',
-    setting: 'faults: [{ every: 1s..2s, rot: replica, spares: last-batch }]',
-    default: 'no rule; spares: budget',
+    setting: 'faults: [{ every: 1s..2s, rot: replica, exempt: last-batch }]',
+    default: 'no rule; exempt: budget',
     decisionId: 'fault rot-TARGET #n happens, … gap, … target, … file, … place, … bits',
     budget: 'bad-copy',
     scenario: 'rot',
   },
   {
-    // The files of a class differ only in the numbers in their names.
     name: 'rot-of-last-batch',
-    summary: 'Rot hits the latest sync of a class of files. Exceeds every fault budget.',
-    setting: 'faults: [{ every: 1s..2s, rot: replica, spares: nothing }]',
+    summary: 'Rot hits the latest sync of files such as log-#. Exceeds every fault budget.',
+    setting: 'faults: [{ every: 1s..2s, rot: replica, exempt: nothing }]',
     decisionId: 'fault rot-TARGET #n place',
     budget: 'beyond',
     scenario: 'rot-of-last-batch',
@@ -452,11 +451,10 @@ const linkFaults = entriesOf('network', [
 
 const nodeFaults = entriesOf('node', [
   {
-    // `drawn` is random order; `entry` is first in, first out.
     name: 'order',
     summary: 'Events that are due in the same microsecond happen in a random order.',
-    setting: 'order: drawn',
-    default: 'entry',
+    setting: 'order: random',
+    default: 'fifo',
     decisionId:
       'send FROM>TO KIND [KEY] #n order, … copy 2 order; OPERATION NODE FILES #n order; timer NODE/BOOT NAME #n order',
     isCounted: false,

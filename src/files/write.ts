@@ -51,7 +51,7 @@ export function requireWritableFolder(path: string): void {
 }
 
 /** Writes the complete file or nothing. Without `mode`, a replaced file keeps its permissions. @throws FileError */
-export function writeWhole(path: string, chunks: Iterable<string>, mode?: number): void {
+export function writeAtomically(path: string, chunks: Iterable<string>, mode?: number): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);
     if (target === undefined) return writeChunks(path, chunks);
@@ -66,7 +66,7 @@ export function writeWhole(path: string, chunks: Iterable<string>, mode?: number
   });
 }
 
-/** Changes nothing. @throws FileError if {@link writeWhole} cannot write this file. */
+/** Changes nothing. @throws FileError if {@link writeAtomically} cannot write this file. */
 export function requireWritable(path: string): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);

@@ -182,8 +182,8 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
 }
 
 /**
- * The scenario that a schedule runs in. With `chaos` it is generated (*drawn*) from the seed; any other scenario stays
- * as it is. A mutant gets the same scenario as its protocol.
+ * The scenario that a schedule runs in. With `chaos` it is generated from the seed; any other scenario stays as it is.
+ * A mutant gets the same scenario as its protocol.
  *
  * @throws SetupError if the scenario does not fit its protocol.
  */
@@ -300,9 +300,9 @@ export function runPrepared(
   // Generating a scenario for programs takes one fault-free run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, given.scenario.programs && extraOptions.onProgress);
   const { ignored, protocol } = prepared;
-  const drawn = prepared.isGenerated ? prepared.data : null;
+  const generatedScenario = prepared.isGenerated ? prepared.data : null;
   const unused = ignored.map((name) => `${protocol.name} ignores ${name}`);
-  const withNotes = (result: RunResult) => ({ ...result, drawn, notes: [...result.notes, ...unused] });
+  const withNotes = (result: RunResult) => ({ ...result, generatedScenario, notes: [...result.notes, ...unused] });
   const onResult = extraOptions.onResult && ((result: RunResult) => extraOptions.onResult?.(withNotes(result)));
   return withNotes(
     run({ ...runOptionsOf(prepared, schedule), ...extraOptions, onResult, stopwatch: () => performance.now() }),

@@ -7,14 +7,14 @@ import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { binariesOf, commandsOf } from './binaries.ts';
-import type { ProcessImage } from './machine/guest.ts';
+import type { ProcessSpec } from './machine/guest.ts';
 
 /** Fixed, so that a run does not depend on the folder of the project. */
 const mountPoint = '/app';
 
 const systemPath = ['/usr/local/bin', '/usr/bin', '/bin'];
 
-export interface ProgramPaths extends Pick<ProcessImage, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint'> {
+export interface ProgramPaths extends Pick<ProcessSpec, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint'> {
   /** The binary of `setup`, a command that prepares the program's disk before the run. */
   readonly setupFile?: string | undefined;
   /** The binaries outside of the project. The program sees them at their real paths. */

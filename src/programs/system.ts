@@ -26,7 +26,7 @@ interface Copy {
   readonly name: string;
   readonly program: Program;
   /** An extra client that starts only at the end of a run, to read what was persisted. */
-  readonly isSpare: boolean;
+  readonly isFinalReader: boolean;
   /** The files that the `setup` command has left. */
   readonly saved?: DiskImage['saved'];
 }
@@ -41,7 +41,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     topologyOptions: [],
     codec,
     // A program calls `sometimes(name)` to report that it reached a situation. The names are not known before the run.
-    hasUnknownSometimes: true,
+    hasDynamicCoveragePoints: true,
     // Services poll and write logs, so they never become idle.
     neverQuiescent: true,
     // The optional events that programs may report to the checker.
@@ -57,32 +57,32 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
   };
 }
 
-/** The servers, the first `clientCount` clients, and one spare per client program. */
+/** The servers, the first `clientCount` clients, and one final reader per client program. */
 function copiesOf(programs: readonly Program[], clientCount: number): readonly Copy[] {
-  const all = programs.flatMap((program) => program.nodes.map((name) => ({ name, program, isSpare: false })));
+  const all = programs.flatMap((program) => program.nodes.map((name) => ({ name, program, isFinalReader: false })));
   const servers = all.filter(({ program }) => program.role === 'server');
   const clients = all.filter(({ program }) => program.role === 'client');
   const active = clients.slice(0, clientCount);
-  const spares = [...new Set(active.map(({ program }) => program))].map((program, index) => ({
+  const finalReaders = [...new Set(active.map(({ program }) => program))].map((program, index) => ({
     name: `c${clients.length + index + 1}`,
     program,
-    isSpare: true,
+    isFinalReader: true,
   }));
-  return [...servers, ...active, ...spares].map((copy, index) => ({ ...copy, id: index + 1 }));
+  return [...servers, ...active, ...finalReaders].map((copy, index) => ({ ...copy, id: index + 1 }));
 }
 
-function diskImageOf({ files, exec }: Program, image: MachineOptions['image']): DiskImage {
-  const { sourceRoot, mountPoint, cwd } = image;
+function diskImageOf({ files, exec }: Program, processSpec: MachineOptions['processSpec']): DiskImage {
+  const { sourceRoot, mountPoint, cwd } = processSpec;
   // `join` keeps the final slash of a directory.
   const initialFiles = files.map(
     ([path, text]) => [posix.join(posix.isAbsolute(path) ? '/' : cwd, path), text] as const,
   );
   // Only `exec` programs get the files of an operating system, such as /etc/passwd.
-  return { sourceRoot, mountPoint, initialFiles, system: exec && systemLayer(image) };
+  return { sourceRoot, mountPoint, initialFiles, system: exec && systemLayer(processSpec) };
 }
 
 /** The file, arguments and environment with which a copy starts. */
-function imageOf(program: Program, hostName: string, id: NodeId): MachineOptions['image'] {
+function processSpecOf(program: Program, hostName: string, id: NodeId): MachineOptions['processSpec'] {
   const { file, cwd, sourceRoot, mountPoint, binaries, searchPath } = program.paths;
   const args = [...(program.exec?.slice(1) ?? []), ...program.args].map((word) => withHostName(word, hostName));
   const env: Record<string, string> = { HOME: '/home/app', HOSTNAME: hostName, PATH: searchPath.join(':') };
@@ -104,49 +104,52 @@ function imageOf(program: Program, hostName: string, id: NodeId): MachineOptions
 
 /** A guest is a running program, as its simulated machine sees it. */
 function guestOf({ exec }: Program): MachineOptions['createGuest'] {
-  return (image, calls) => new (exec === undefined ? NodeGuest : LinuxGuest)(image, calls);
+  return (processSpec, calls) => new (exec === undefined ? NodeGuest : LinuxGuest)(processSpec, calls);
 }
 
 function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
   const { setup, paths } = program;
   if (setup === undefined) return undefined;
-  const image = { ...imageOf({ ...program, exec: setup, args: [] }, name, setupNodeId), file: paths.setupFile! };
+  const processSpec = {
+    ...processSpecOf({ ...program, exec: setup, args: [] }, name, setupNodeId),
+    file: paths.setupFile!,
+  };
   return cachedSetupResult({
     program: program.name,
-    image,
-    diskImage: diskImageOf(program, image),
+    processSpec,
+    diskImage: diskImageOf(program, processSpec),
     createGuest: guestOf(program),
   });
 }
 
 function nodeOf(
-  { id, name, program, isSpare, saved }: Copy,
+  { id, name, program, isFinalReader, saved }: Copy,
   copies: readonly Copy[],
   hosts: Hosts,
 ): ProgramNodeSpec<Packet> {
   const { role, restartUs, after } = program;
   const diagnostics = new Diagnostics(program.name, () => hosts.isListening(id));
-  const image = imageOf(program, name, id);
+  const processSpec = processSpecOf(program, name, id);
   const options: MachineOptions = {
-    image,
-    diskImage: { ...diskImageOf(program, image), saved },
+    processSpec,
+    diskImage: { ...diskImageOf(program, processSpec), saved },
     hosts,
     diagnostics,
     // Serves `tutti/user`, the API through which a client program takes requests and reports messages.
-    user: new UserAdapter(diagnostics, isSpare),
+    user: new UserAdapter(diagnostics, isFinalReader),
     restartUs,
-    isSpare,
+    mayExit: isFinalReader,
     createGuest: guestOf(program),
   };
   const idsOf = (other: string) => copies.filter((copy) => copy.program.name === other).map((copy) => copy.id);
   return {
     name,
     role,
-    isSpare,
+    isFinalReader,
     // Exempt from `chaos` and from random disk faults.
     isReliable: program.isReliable,
     program: diagnostics,
-    after: isSpare ? [] : after.map(idsOf),
+    after: isFinalReader ? [] : after.map(idsOf),
     powerOn: (host) => new ProgramMachine(host, options),
   };
 }

@@ -2,7 +2,7 @@
  * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. A *protocol* is
  * the system under test. A *mutant* is a protocol with a deliberate bug, and a *canary* is a mutant that the checks
  * must catch. A *batch* is the runs of one scenario (the *subject*). It is *vacuous* if too little happened to prove
- * anything. `findings` are the raw results of all runs.
+ * anything.
  */
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -33,7 +33,7 @@ export function annotations(
 
 /** Markdown for `$GITHUB_STEP_SUMMARY`. */
 export function jobSummary(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
-  const { batches, findings } = exploration;
+  const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
   const rows = batches.map(({ subject, batch }) => {
     const mark = batch.asExpected ? '✅' : '❌';
@@ -47,7 +47,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
     ];
     return `| ${cells.map(tableCell).join(' | ')} |`;
   });
-  const { shard } = findings;
+  const { shard } = results;
   const title = shard === undefined ? '## tutti' : `## tutti, shard ${shard.index} of ${shard.of}`;
   return [
     title,
@@ -112,7 +112,7 @@ interface TestCase {
  * expected; an `error` is a seed without a result. `out` is the folder of failure files.
  */
 export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
-  const { batches, findings } = exploration;
+  const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
   const of = (scenario: string, protocol: string) =>
     problems.filter((one) => one.scenario === scenario && one.protocol === protocol && one.title !== 'canary');
@@ -123,11 +123,11 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     problems: of(subject.name, protocolLabel(subject)),
   }));
   const ran = new Set(batches.map(({ subject }) => subject));
-  for (const subject of findings.subjects) {
+  for (const subject of results.subjects) {
     const all = ran.has(subject) ? [] : of(subject.name, protocolLabel(subject));
     if (all.length > 0) cases.push({ name: subject.name, classname: protocolLabel(subject), wallMs: 0, problems: all });
   }
-  for (const { protocol, mutant, scenario } of findings.canaries) {
+  for (const { protocol, mutant, scenario } of results.canaries) {
     // The protocol has no canary.
     if (mutant === null) continue;
     const classname = `${protocol}+${mutant}`;
@@ -138,7 +138,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     const problem = { file, scenario: file, protocol: 'tutti', title: 'no result', description: message, details: [] };
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
-  return documentOf(cases, findings.timing.wallMs);
+  return documentOf(cases, results.timing.wallMs);
 }
 
 function documentOf(cases: readonly TestCase[], wallMs: number): string {
@@ -212,7 +212,7 @@ function replayLine(file: string): string {
 
 /** In the order of the scenarios; canaries last. */
 function problemsOf(exploration: ExplorationSummary, out: string): readonly Problem[] {
-  const { batches, failures, findings } = exploration;
+  const { batches, failures, results } = exploration;
   const problems: Problem[] = [];
   for (const { subject, batch } of batches) {
     const { file, name } = subject;
@@ -241,13 +241,13 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
     }
   }
   // A run is lost if its worker died.
-  for (const { subject: index, seed, why } of findings.lost) {
-    const subject = findings.subjects[index];
+  for (const { subject: index, seed, why } of results.lost) {
+    const subject = results.subjects[index];
     if (subject === undefined) continue;
     const of = { file: subject.file, scenario: subject.name, protocol: protocolLabel(subject) };
     problems.push({ ...of, title: 'no result', description: `seed ${seed} has no result: ${why}`, details: [] });
   }
-  for (const { protocol, mutant, scenario, seed, isCaught, description } of findings.canaries) {
+  for (const { protocol, mutant, scenario, seed, isCaught, description } of results.canaries) {
     if (mutant === null || isCaught) continue;
     const of = { file: undefined, scenario: scenario ?? '', protocol: `${protocol}+${mutant}` };
     const text = `the canary was not caught in ${scenario} with seed ${seed}: ${description}`;

@@ -7,7 +7,7 @@
  */
 
 import type { CaughtFailure } from '../batch/records.ts';
-import type { Subject } from '../explore/findings.ts';
+import type { Subject } from '../explore/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
@@ -95,8 +95,8 @@ function failureLines(
 }
 
 function summaryLines(exploration: ExplorationSummary, colors: Colors): string[] {
-  const { findings, coverage, batches } = exploration;
-  const { runs, subjects, lost: runsWithoutResult, shard, seeds, wantsCoverage, ended } = findings;
+  const { results, coverage, batches } = exploration;
+  const { runs, subjects, lost: runsWithoutResult, shard, seeds, wantsCoverage, ended } = results;
   const { wallMs, workers, runsPerS, eventsPerS } = explorationTiming(exploration);
   const virtualUs = runs.reduce((total, { result }) => total + result.virtualUs, 0);
   const events = runs.reduce((total, { result }) => total + result.events, 0);
@@ -146,7 +146,7 @@ function someNames(all: readonly string[]): string {
   return [...shown, ...(all.length > maxNames ? [`and ${all.length - maxNames} more`] : [])].join(', ');
 }
 
-function describeSeedsPerScenario(seeds: number | undefined, shard: ExplorationSummary['findings']['shard']): string {
+function describeSeedsPerScenario(seeds: number | undefined, shard: ExplorationSummary['results']['shard']): string {
   const each = seeds === undefined ? '' : `, with ${pluralize(seeds, 'seed')} each`;
   return shard === undefined ? each : `${each}: shard ${shard.index} of ${shard.of}`;
 }
@@ -159,7 +159,7 @@ function selfCheckSummary(batches: ExplorationSummary['batches']): string[] {
   return [`${pluralize(checks.length, 'run was', 'runs were')} repeated, ${outcome}`];
 }
 
-function canaryLines({ findings: { canaries, shard, runs, subjects } }: ExplorationSummary): string[] {
+function canaryLines({ results: { canaries, shard, runs, subjects } }: ExplorationSummary): string[] {
   if (shard !== undefined && shard.index !== 1) return ['runs with shard 1'];
   const isMissed = canaries.some(({ mutant, isCaught }) => mutant !== null && !isCaught);
   const isUnexplored = isMissed && runs.every(({ subject }) => subjects[subject]?.isRegression === true);

@@ -34,4 +34,4 @@ export { changesSection, checkedText, type FailureFileChanges } from './sections
 export { survivalText } from './survival.ts';
 export { testSnippet } from './test-snippet.ts';
 export { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
-export { failureTitle, pathLines, violationLines } from './violation.ts';
+export { failureTitle, timelineLines, violationLines } from './violation.ts';

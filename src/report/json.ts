@@ -199,7 +199,7 @@ const runSchema = z.strictObject({
   asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
   violation: violationSchema.nullable().describe('the first violation'),
   otherViolations: z.array(violationSchema).describe('all other violations, in order'),
-  path: z
+  timeline: z
     .array(
       z.strictObject({
         atUs: countSchema,
@@ -210,7 +210,7 @@ const runSchema = z.strictObject({
       }),
     )
     .describe('the timeline of the failure'),
-  moment: copiesBeforeLossSchema.nullable().describe('where copies of the message were when it was lost'),
+  copiesBeforeLoss: copiesBeforeLossSchema.nullable().describe('where copies of the message were when it was lost'),
   digest: z.string().describe('identifies the run: 16 hex digits'),
   events: countSchema,
   virtualUs: countSchema,
@@ -226,7 +226,10 @@ const runSchema = z.strictObject({
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
   // Checks that were not possible, and why.
   notChecked: z.array(z.string()),
-  drawn: z.record(z.string(), z.unknown()).nullable().describe('the scenario that `chaos` drew for this seed'),
+  generatedScenario: z
+    .record(z.string(), z.unknown())
+    .nullable()
+    .describe('the scenario that `chaos` drew for this seed'),
   notes: z.array(z.string()),
   warnings: z.array(z.string()),
   clientPrograms: z
@@ -347,7 +350,7 @@ function runJson(result: RunResult): Report['runs'][number] {
     ...(clientPrograms.length > 0 && { clientPrograms: [...clientPrograms] }),
     violation,
     otherViolations,
-    path: result.path.map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
+    timeline: result.timeline.map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),
     sometimes: Object.fromEntries([...result.sometimes].sort()),
@@ -431,9 +434,8 @@ export interface ReportContext {
 }
 
 export function explorationReport(exploration: ExplorationSummary, { exitCode, errors, out }: ReportContext): Report {
-  // These `findings` are all raw results of the exploration, not only its violations.
-  const { findings, batches, failures, coverage } = exploration;
-  const { tool, ended, subjects, lost, canaries, shard } = findings;
+  const { results, batches, failures, coverage } = exploration;
+  const { tool, ended, subjects, lost, canaries, shard } = results;
   const scenarioFieldsOf = (subject: number) => {
     const { name = '', protocol = '', mutant = null } = subjects[subject] ?? {};
     return { scenario: name, protocol, mutant };
@@ -486,8 +488,8 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
 }
 
 /** Includes the time for canaries and shrinking. */
-export function explorationTiming({ findings }: ExplorationSummary): NonNullable<Report['measured']> {
-  const { timing, runs } = findings;
+export function explorationTiming({ results }: ExplorationSummary): NonNullable<Report['measured']> {
+  const { timing, runs } = results;
   const events = runs.reduce((total, { result }) => total + result.events, 0);
   const perS = (count: number) => (timing.wallMs === 0 ? 0 : Math.round((count * 10_000) / timing.wallMs) / 10);
   return {

@@ -1,8 +1,8 @@
 /**
  * Replays and shrunk failures as text. The *digest* is a hash of all events of a run, and *checkpoints* are its values
  * along the way. A run *holds* if it has no violation. A *decision* is a random choice that the failure file records.
- * The *signature* of a violation names the broken rule. The `path` of a result lists the events (steps) that led to the
- * violation. A `counterexample` lists the faults, operations and decisions that are left after shrinking.
+ * The *signature* of a violation names the broken rule. A `counterexample` lists the faults, operations and decisions
+ * that are left after shrinking.
  */
 import type { Replay } from '../failures/replay.ts';
 import type { TimelineStep } from '../run/index.ts';
@@ -32,7 +32,7 @@ export function replayText(
   { colors, file, protocol, found, tool, listing }: ReplayTextOptions,
 ): string {
   const { failure, result, violation } = replay;
-  const shownResult = listing === undefined ? result : { ...result, path: [] };
+  const shownResult = listing === undefined ? result : { ...result, timeline: [] };
   const lines = [replayHeadline(replay, colors), ''];
   if (violation !== undefined) lines.push(...violationLines(shownResult, colors), '');
   if (listing !== undefined && listing.length > 0) lines.push(...listingLines(listing, colors), '');

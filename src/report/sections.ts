@@ -51,7 +51,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
     ...section('never', wrapItems(never), colors.warn),
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.notChecked)) : [], colors.warn),
-    ...section('drawn', runs.length === 1 ? generatedLines(runs[0]?.drawn ?? {}) : [], colors.strong),
+    ...section('generated', runs.length === 1 ? generatedLines(runs[0]?.generatedScenario ?? {}) : [], colors.strong),
     ...section('warning', uniqueTexts(runs.flatMap(({ warnings }) => warnings)), colors.warn),
     ...section('note', uniqueTexts([...runs.flatMap(({ notes }) => notes), ...missedFaults(runs)]), colors.warn),
   ];
@@ -124,7 +124,7 @@ function missedFaults(runs: readonly RunResult[]): string[] {
 const generatedSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'workload', 'operations', 'faults'];
 
 /** The main sections of a scenario that `chaos` generated, as YAML. */
-function generatedLines(scenario: NonNullable<RunResult['drawn']>): string[] {
+function generatedLines(scenario: NonNullable<RunResult['generatedScenario']>): string[] {
   return generatedSections.flatMap((key) => {
     const value = key === 'workload' ? generatedWorkload(scenario[key]) : scenario[key];
     if (value === undefined) return [];

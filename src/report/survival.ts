@@ -34,14 +34,14 @@ export function survivalGrid({ columns, rows }: Survival, outFolder: string): re
 const minConvincingRuns = 20;
 
 export function survivalNotes(survival: Survival): readonly string[] {
-  const { rows, untried, unexercised, failsInMix, moved, harmlessPowerLosses, vacuous, weaker } = survival;
+  const { rows, untried, unexercised, failsInMix, reclassified, harmlessPowerLosses, vacuous, weaker } = survival;
   const hasFewRuns = rows.some(
     ({ faults, runs, findings }) => faults !== 'no faults' && findings.length === 0 && runs < minConvincingRuns,
   );
   const onlyVacuous = vacuous.map(({ faults }) => faults).filter((name) => !rows.some(({ faults }) => faults === name));
   const vacuousCounts = vacuous.map(({ faults, seeds }) => `${faults} (${pluralize(seeds.length, 'run')})`);
   const notes = [
-    ...movedNotes(moved),
+    ...reclassifiedNotes(reclassified),
     untried.length > 0 && `${untried.join(', ')}: not tried yet`,
     unexercised.length > 0 && `${unexercised.join(', ')}: drawn, but no such fault happened`,
     onlyVacuous.length > 0 && `${onlyVacuous.join(', ')}: not tested, because every run was vacuous`,
@@ -58,9 +58,9 @@ export function survivalNotes(survival: Survival): readonly string[] {
 }
 
 /** A failure moves to another row if it also happens with fewer classes of faults. One note for each pair of rows. */
-function movedNotes(moved: Survival['moved']): readonly string[] {
-  const notes = moved.map(({ from, to }) => {
-    const seeds = new Set(moved.filter((each) => each.from === from && each.to === to).map(({ seed }) => seed));
+function reclassifiedNotes(reclassified: Survival['reclassified']): readonly string[] {
+  const notes = reclassified.map(({ from, to }) => {
+    const seeds = new Set(reclassified.filter((each) => each.from === from && each.to === to).map(({ seed }) => seed));
     const faults = to === 'no faults' ? 'without faults' : `with ${to} alone`;
     return `${from}: the failure of seed ${[...seeds].join(', ')} also happens ${faults}, and counts in that row`;
   });

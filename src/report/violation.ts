@@ -18,7 +18,7 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
   const headline = violation === undefined ? stuckHeadline(run, colors) : findingHeadline(violation, colors);
   return [
     `  ${headline.replaceAll('\n', '\n    ')}`,
-    ...pathLines(run, colors),
+    ...timelineLines(run, colors),
     ...lastOutputLines(run, colors),
     ...copiesBeforeLossLines(run, colors),
     ...otherViolationLines(others, colors),
@@ -29,11 +29,14 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
 }
 
 /** `c1 and c2 run the program client; c4 runs the program worker`, for the clients that the report names. */
-function clientLegend({ clientPrograms, violations, reason, path, stuck }: FailureReport, colors: Colors): string[] {
+function clientLegend(
+  { clientPrograms, violations, reason, timeline, stuck }: FailureReport,
+  colors: Colors,
+): string[] {
   const texts = [
     reason,
     ...violations.map(({ description }) => description),
-    ...path.map(({ text }) => text),
+    ...timeline.map(({ text }) => text),
     ...(stuck?.output ?? []).map(({ node }) => node),
   ];
   const names = new Set(texts.join(' ').match(/\bc\d+\b/g));
@@ -115,7 +118,7 @@ function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
 }
 
 /** The timeline: the events that led to the violation. */
-export function pathLines({ path: steps }: FailureReport, colors: Colors): string[] {
+export function timelineLines({ timeline: steps }: FailureReport, colors: Colors): string[] {
   if (steps.length === 0) return [];
   const times = steps.map(({ atUs }) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`);
   const stepLines = steps.map(({ text, mark }, index) => {
@@ -128,8 +131,10 @@ export function pathLines({ path: steps }: FailureReport, colors: Colors): strin
 }
 
 /** Which nodes had a copy of the message when it was lost. */
-function copiesBeforeLossLines({ moment }: FailureReport, colors: Colors): string[] {
-  return moment === null ? [] : ['', ...section('on disk', describeMoment(moment), colors.warn)];
+function copiesBeforeLossLines({ copiesBeforeLoss }: FailureReport, colors: Colors): string[] {
+  return copiesBeforeLoss === null
+    ? []
+    : ['', ...section('on disk', describeCopiesBeforeLoss(copiesBeforeLoss), colors.warn)];
 }
 
 function otherViolationLines(others: FailureReport['violations'], colors: Colors): string[] {
@@ -155,7 +160,13 @@ type ReplicaState = CopiesBeforeLoss['replicas'][number];
 const maxNames = 5;
 
 /** Lists the nodes that had a copy of the message when it was lost: one to three lines. */
-export function describeMoment({ atUs, messageId, faults, affectedNodes, replicas }: CopiesBeforeLoss): string[] {
+export function describeCopiesBeforeLoss({
+  atUs,
+  messageId,
+  faults,
+  affectedNodes,
+  replicas,
+}: CopiesBeforeLoss): string[] {
   const when = faults.length === 0 ? 'at the violation' : `when ${joinWords(faults)}`;
   const onDisk = replicas.filter((replica) => replica.onDisk);
   const others = replicas.filter((replica) => !replica.onDisk);

@@ -119,15 +119,15 @@ function describeSlowdown({ what, name, detail }: TraceEntry, node: string): str
 
 function describeClockChange(change: ClockChange, node: string): string {
   switch (change.what) {
-    case 'steps': {
+    case 'step': {
       const way = change.byUs < 0 ? 'back' : 'forward';
       return `${node}'s wall clock is set ${way} by ${formatDuration(Math.abs(change.byUs))}`;
     }
-    case 'stands':
+    case 'freeze':
       return `${node}'s ${change.clock} clock stands still`;
-    case 'goes on':
+    case 'unfreeze':
       return `${node}'s ${change.clock} clock runs again`;
-    case 'hurries': {
+    case 'drift': {
       if (change.byPpm === 0) return `${node}'s clocks run at their normal rate`;
       return `${node}'s clocks run ${formatShare(Math.abs(change.byPpm))} ${change.byPpm < 0 ? 'slow' : 'fast'}`;
     }

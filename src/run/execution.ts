@@ -80,9 +80,7 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly onResult?: ((result: RunResult) => void) | undefined;
   /** If the run has several findings, the one of this kind comes first. Saved failures and timelines show it. */
   readonly leadingKind?: FindingKind | undefined;
-  /**
-   * Leaves the result's timeline (`path`) and disk states (`moment`) empty, and saves the executions that find them.
-   */
+  /** Leaves the result's `timeline` and `copiesBeforeLoss` empty, and saves the executions that find them. */
   readonly skipsTimeline?: boolean | undefined;
   /** A clock in milliseconds, which fills `wallMs`. Without one `wallMs` is 0. */
   readonly stopwatch?: (() => number) | undefined;
@@ -403,7 +401,7 @@ function createSimulator(
       positions: protocol.positions,
       observes: observationsOf(protocol),
       // The names of the protocol's coverage points.
-      sometimes: protocol.hasUnknownSometimes === true ? undefined : (protocol.sometimes ?? []),
+      sometimes: protocol.hasDynamicCoveragePoints === true ? undefined : (protocol.sometimes ?? []),
       decisions: plan.decisions,
       encodesPackets: scenario.network.wire === 'encoded',
       network: networkOf(scenario, plan.nodesByRegion),

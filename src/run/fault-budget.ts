@@ -29,7 +29,7 @@ const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
 ]);
 
 /** The deciding voter sets are all those whose majority a shard may still need: several during a reconfiguration. */
-type BudgetStatus = Pick<ClusterStatus, 'decidingVoterSets' | 'shardsOf'>;
+type BudgetStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;
 
 export class FaultBudgetTracker implements Property {
   readonly #badCopies: number;
@@ -106,7 +106,7 @@ export class FaultBudgetTracker implements Property {
     const shard = this.#shardOf(node);
     if (shard === undefined || this.#lostReplicas.has(node) || this.#lostNodes !== 'minority') return;
     const remains = (voter: NodeId) => voter !== node && !this.#lostReplicas.has(voter);
-    if (!this.#status.decidingVoterSets(shard).every((set) => set.filter(remains).length * 2 > set.length)) return;
+    if (!this.#status.requiredVoterSets(shard).every((set) => set.filter(remains).length * 2 > set.length)) return;
     this.#lostReplicas.add(node);
     this.#latestFaults.set(shard, 'retire');
   }
@@ -139,7 +139,7 @@ export class FaultBudgetTracker implements Property {
   }
 
   #votersSurvive(shard: number, bad: ReadonlySet<NodeId> = this.#badReplicas): boolean {
-    const sets = this.#status.decidingVoterSets(shard);
+    const sets = this.#status.requiredVoterSets(shard);
     if (new Set(sets.flat().filter((voter) => bad.has(voter))).size > this.#badCopies) return false;
     if (this.#lostNodes !== 'minority') return true;
     return sets.every((voters) => {

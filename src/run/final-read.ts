@@ -1,7 +1,7 @@
 /**
  * Tests persistence: reads every room once after all faults have ended (*heal*), from its oldest message. A member
- * reads if it can. Otherwise a spare client (one that has never run) boots, and the history that it receives counts as
- * the read.
+ * reads if it can. Otherwise a *final reader* (a client that has never run) boots, and the history that it receives
+ * counts as the read.
  */
 import type { Message, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
 import { finalReads, nextPage } from '../workload/index.ts';
@@ -15,7 +15,7 @@ const pageSize = 100;
 /** Final reads are numbered from here, above all reads of a workload. */
 const firstReadNumber = 1_000_000_000;
 
-/** The catch-up of a spare client counts as complete after this much silence. */
+/** The catch-up of a final reader counts as complete after this much silence. */
 const catchUpQuietUs = 30_000_000;
 
 export interface FinalReadPlan {
@@ -23,7 +23,7 @@ export interface FinalReadPlan {
   readonly readers: readonly { readonly node: NodeId; readonly room: RoomId }[];
 }
 
-/** A spare client that is receiving history. */
+/** A final reader that is receiving history. */
 interface CatchUp {
   readonly node: NodeId;
   deliveredCount: number;
@@ -63,31 +63,31 @@ export class FinalRead implements Property {
       firstRead: firstReadNumber,
       limit: pageSize,
     });
-    const spare = this.#chooseSpare();
-    if (spare === undefined) return members;
+    const finalReader = this.#chooseFinalReader();
+    if (finalReader === undefined) return members;
     const persistence = checker.messages?.checker.persistence;
     // A queue (`to: one`) keeps no history: its messages are persisted if they are delivered after the restart.
     // `not-exercised`: no server restarted after a message was committed (confirmed or delivered).
     if (guarantees.to === 'one' || persistence === 'not-claimed' || persistence === 'not-exercised') {
       return requests.performed.some(({ operation }) => operation.kind === 'read') ? members : [];
     }
-    return members.length > 0 ? members : roomMembers.rooms.map(({ name }) => ({ node: spare, room: name }));
+    return members.length > 0 ? members : roomMembers.rooms.map(({ name }) => ({ node: finalReader, room: name }));
   }
 
   start(readers: FinalReadPlan['readers'], isStuck: boolean): void {
     const { simulator } = this.#context;
     this.plan = { atUs: simulator.nowUs, readers };
     this.#isStuck = isStuck;
-    const spare = readers.find(({ node }) => simulator.node(node).spec.isSpare)?.node;
-    if (spare === undefined) {
+    const finalReader = readers.find(({ node }) => simulator.node(node).spec.isFinalReader)?.node;
+    if (finalReader === undefined) {
       this.#read(readers);
       return;
     }
-    simulator.nodeControl.restart(spare);
-    this.#catchUp = { node: spare, deliveredCount: 0, advancedUs: simulator.nowUs };
+    simulator.nodeControl.restart(finalReader);
+    this.#catchUp = { node: finalReader, deliveredCount: 0, advancedUs: simulator.nowUs };
   }
 
-  /** Returns whether a spare client was still receiving history. The time limit for the read starts after that. */
+  /** Returns whether a final reader was still receiving history. The time limit for the read starts after that. */
   pollCatchUp(): boolean {
     const catchUp = this.#catchUp;
     if (catchUp === undefined) return false;
@@ -174,11 +174,11 @@ export class FinalRead implements Property {
   }
 
   /** Prefers a program whose other copies have delivered messages. */
-  #chooseSpare(): NodeId | undefined {
+  #chooseFinalReader(): NodeId | undefined {
     const { nodes } = this.#context.simulator;
     const receiving = nodes.find((node) => node?.spec.program?.deliveredIds.size)?.spec.program?.name;
-    const spares = nodes.filter((node) => node?.spec.isSpare);
-    return (spares.find((node) => node?.spec.program?.name === receiving) ?? spares[0])?.id;
+    const finalReaders = nodes.filter((node) => node?.spec.isFinalReader);
+    return (finalReaders.find((node) => node?.spec.program?.name === receiving) ?? finalReaders[0])?.id;
   }
 
   #read(readers: FinalReadPlan['readers']): void {

@@ -5,9 +5,9 @@
 export {
   type Batch,
   type BatchProblem,
+  type BatchUnit,
   evaluateBatch,
   isFailure,
-  type SeedOrSync,
   violatedPropertiesOf,
 } from './batch.ts';
 export { topologyOf } from './config.ts';

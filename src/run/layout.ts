@@ -49,7 +49,7 @@ export interface Layout {
   /** By node: the initial files and the parser of the node's files (its disk reader), if the protocol has them. */
   readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
-  /** In order of client numbers. Without spare clients, which boot only to read the history at the end. */
+  /** In order of client numbers. Without the final readers. */
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
   /** Contract violations while the protocol's module loaded, or while it listed its nodes. */
@@ -84,7 +84,7 @@ export function layOut(
   for (const [index, node] of nodes.entries()) {
     if (ids.has(node.name)) throw new SetupError(`${protocol.name} lays out two nodes named "${node.name}"`);
     ids.set(node.name, index + 1);
-    if (node.role !== 'client' || node.isSpare) continue;
+    if (node.role !== 'client' || node.isFinalReader) continue;
     clients.push(index + 1);
     if (node.name !== `c${clients.length}`) {
       throw new SetupError(
@@ -136,7 +136,7 @@ export function checkCommands({ operations }: Scenario, layout: Layout, { comman
 function requireNode(layout: Layout, name: string, path: readonly (string | number)[]): NodeId {
   const id = layout.nodeId(name);
   if (id !== undefined) return id;
-  const known = layout.nodes.filter(({ isSpare }) => !isSpare).map((node) => node.name);
+  const known = layout.nodes.filter(({ isFinalReader }) => !isFinalReader).map((node) => node.name);
   const listed = known.length > 12 ? `${known.slice(0, 12).join(', ')}, …` : known.join(', ');
   throw new SetupError(`there is no node "${name}"; nodes are ${listed}`, path);
 }

@@ -39,7 +39,7 @@ export interface UnmetExpectation {
   readonly ofPpm: number;
 }
 
-/** One event that led to a violation: a line of its timeline (`path`). */
+/** One event that led to a violation: a line of its timeline. */
 export interface TimelineStep {
   readonly atUs: number;
   readonly event: number;
@@ -87,8 +87,8 @@ export type FailureReport = Pick<
   | 'reason'
   | 'stuck'
   | 'violations'
-  | 'path'
-  | 'moment'
+  | 'timeline'
+  | 'copiesBeforeLoss'
   | 'counts'
   | 'guarantees'
   | 'clientPrograms'
@@ -105,8 +105,9 @@ export function withViolationKindFirst<Finding extends Pick<Violation, 'kind'>>(
 }
 
 export function failureReportOf(result: RunResult): FailureReport {
-  const { verdict, reason, stuck, violations, path, moment, counts, guarantees, clientPrograms, faults } = result;
-  return { verdict, reason, stuck, violations, path, moment, counts, guarantees, clientPrograms, faults };
+  const { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, clientPrograms, faults } =
+    result;
+  return { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, clientPrograms, faults };
 }
 
 export type StuckCause =
@@ -192,15 +193,15 @@ export interface RunResult {
   /** How often clients were disconnected and missed something, and how long it took them to catch up. */
   readonly reconnects: Percentiles & { readonly count: number };
   /** The scenario that `chaos` generated for this seed, as the data of a file. Null without `chaos`. */
-  readonly drawn: Readonly<Record<string, unknown>> | null;
+  readonly generatedScenario: Readonly<Record<string, unknown>> | null;
   /** Checks that were not possible, and why. */
   readonly notChecked: readonly string[];
   /** Remarks for the report that do not affect the verdict. */
   readonly notes: readonly string[];
   /** The timeline of the first violation, or of a stuck run. */
-  readonly path: readonly TimelineStep[];
+  readonly timeline: readonly TimelineStep[];
   /** Only for a violation about a message, in a protocol that can parse its disks for the checker. */
-  readonly moment: CopiesBeforeLoss | null;
+  readonly copiesBeforeLoss: CopiesBeforeLoss | null;
 }
 
 /** Zeros if nothing was measured. */
@@ -211,8 +212,8 @@ export interface Percentiles {
 }
 
 /**
- * Counts non-negative integers in buckets no wider than 1/16 of their value. So the quantiles of
- * millions of latencies need one kilobyte. The maximum is exact.
+ * Counts non-negative integers in buckets no wider than 1/16 of their value. So the quantiles of millions of latencies
+ * need 6.4 kB. The maximum is exact.
  */
 export class Histogram {
   readonly #buckets = new Float64Array(16 * 50);

@@ -130,8 +130,8 @@ export class RunPhases {
 
   #bootNewNodes(): void {
     const { nodes, nodeControl } = this.#options.simulator;
-    // Incarnation 0 has never booted. A spare is an extra client that boots only for the final read.
-    for (const node of nodes) if (node?.incarnation === 0 && !node.spec.isSpare) nodeControl.restart(node.id);
+    // Incarnation 0 has never booted.
+    for (const node of nodes) if (node?.incarnation === 0 && !node.spec.isFinalReader) nodeControl.restart(node.id);
   }
 
   #afterStartup(then: () => void): void {
@@ -242,7 +242,7 @@ export class RunPhases {
     if (simulator.nowUs * 10 > maxVirtualUs * 9) return undefined;
     if (checker.checksByPosition || budget.isExceeded || this.#stranded !== undefined) return undefined;
     // `messages` is the history by message id, which has a checker of its own.
-    const pending = checker.messages?.owed();
+    const pending = checker.messages?.pendingFinding();
     // `at` is the event that proves a violation. A message that may still arrive has none.
     const hasFailed = pending?.at !== undefined || checker.hasViolation || checker.messages?.checker.hasViolation;
     return hasFailed ? undefined : pending;
@@ -252,7 +252,7 @@ export class RunPhases {
     const { simulator, heal } = this.#options;
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
       if (heal.mode === 'core') this.#crashPartlyCutOff();
-      // For the final read, a spare client may have booted, and receives the history of its rooms.
+      // A final reader may have booted, and receives the history of its rooms.
       if (this.#finalRead.pollCatchUp()) this.#markProgress(simulator.nowUs);
       if (!this.#isPending()) {
         this.#nextPhase();

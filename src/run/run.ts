@@ -1,8 +1,8 @@
 /**
  * Runs a scenario with a protocol, and explains its first violation. A *schedule* is a seed, or a list of *decisions*
  * (values of random choices) to replay; without a seed, its base is `defaults`. The *causes* of a violation are its
- * timeline (`path`), and the state of the disks when its message was lost (`moment`). A *finding* is a violation, or
- * the end of a stuck run.
+ * timeline, and the state of the disks when its message was lost. A *finding* is a violation, or the end of a stuck
+ * run.
  */
 
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
@@ -131,14 +131,14 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
     notChecked: checker.notChecked,
     // The caller fills this in if the scenario was generated at random.
-    drawn: null,
+    generatedScenario: null,
     notes: [
       ...unusedNotes(scenario, options.protocol, simulator.nodes),
       ...deadline.notes,
       ...unexplainedNotes(violations),
     ],
-    path: [],
-    moment: null,
+    timeline: [],
+    copiesBeforeLoss: null,
   };
 }
 
@@ -187,7 +187,7 @@ export function causesOf(
   options: RunOptions,
   result: RunResult,
   traceOf?: typeof traceUntil,
-): Pick<RunResult, 'path' | 'moment'> {
+): Pick<RunResult, 'timeline' | 'copiesBeforeLoss'> {
   const [violation] = result.violations;
   const end: TimelineFinding = {
     kind: 'stuck',
@@ -198,13 +198,13 @@ export function causesOf(
     ...result.stuck?.stranded,
   };
   const finding = violation ?? (result.undecidedClause === null ? undefined : end);
-  if (finding === undefined || finding.event > maxExplainedEvents) return { path: [], moment: null };
+  if (finding === undefined || finding.event > maxExplainedEvents) return { timeline: [], copiesBeforeLoss: null };
   const { entries, damage, execution } =
     traceOf?.(finding, options) ??
     (violation?.clause === 'endless' ? traceUntilEndless(violation, options) : traceUntil(finding, options));
   const { nodes } = execution.simulator;
   const stuckNodes = result.stuck?.nodes.map((name) => nodes.findIndex((node) => node?.name === name)) ?? [];
-  const path = timelineOf({
+  const timeline = timelineOf({
     finding: violation ?? { ...end, nodes: stuckNodes },
     entries,
     damage,
@@ -215,8 +215,8 @@ export function causesOf(
     isClient: (id) => nodes[id]?.spec.role === 'client',
   });
   // A disk reader is the protocol's code that tells the checker which messages a disk holds.
-  const hasMoment = violation !== undefined && execution.diskReaders.some((reader) => reader !== undefined);
-  return { path, moment: hasMoment ? copiesBeforeLossOf(options, violation, entries, nodes) : null };
+  const hasDiskReaders = violation !== undefined && execution.diskReaders.some((reader) => reader !== undefined);
+  return { timeline, copiesBeforeLoss: hasDiskReaders ? copiesBeforeLossOf(options, violation, entries, nodes) : null };
 }
 
 /** The handler is known not to end, so a short limit is enough, unless that limit ends an earlier handler. */

@@ -155,8 +155,7 @@ function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
 
 function programNodesOf({ nodes }: Simulator): readonly ProgramNode[] {
   return nodes.flatMap((node) => {
-    // A spare client boots only to read the history at the end.
-    if (node?.spec.program === undefined || node.spec.isSpare) return [];
+    if (node?.spec.program === undefined || node.spec.isFinalReader) return [];
     return [{ id: node.id, name: node.name, isClient: node.spec.role === 'client', status: node.spec.program }];
   });
 }

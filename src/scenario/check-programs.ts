@@ -56,11 +56,11 @@ export function checkPrograms(
     addError(['topology', 'clients'], message, 'raise `count` of a program with role: client');
   }
   for (const [index, rule] of faults.entries()) {
-    // `spares` exempts data from bit rot. `last-batch` exempts the data of the last sync. `budget`, the default, also
-    // exempts all data whose loss the system does not claim to survive.
-    if (rule?.verb === 'rot' && rule.spares === 'budget') {
+    // `last-batch` exempts the data of the last sync. `budget`, the default, also exempts all data whose loss the
+    // system does not claim to survive.
+    if (rule?.verb === 'rot' && rule.exempt === 'budget') {
       const message = 'programs do not say what damage they survive, so nothing would rot';
-      addError(['faults', index, 'rot'], message, 'add spares: nothing, or spares: last-batch');
+      addError(['faults', index, 'rot'], message, 'add exempt: nothing, or exempt: last-batch');
     }
     for (const [target, at] of rule === undefined ? [] : [...targetsOf(rule), ...triggerTargetsOf(rule)]) {
       const problem = targetProblem(target, programs);

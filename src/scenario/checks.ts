@@ -5,12 +5,12 @@
  * `programs` or a *protocol*: code that is written against the simulator's API.
  */
 import { nameOfRoom } from '../contract/index.ts';
-import { nodeGroupWords, regionRemedy } from './environment.ts';
+import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { joinShortened } from './fields.ts';
 import { clientNumbersOf } from './programs.ts';
 import type { Path, SourceDocument } from './source.ts';
-import { clientPattern, targetRemedy, targetWords } from './targets.ts';
+import { clientPattern, targetKeywords, targetRemedy } from './targets.ts';
 import { unknownClient } from './topology.ts';
 import type {
   EventPattern,
@@ -115,7 +115,7 @@ class SectionChecker {
         if (member.kind !== 'named' || member.names.length > 1) continue;
         this.#checkForTypo(member.names[0] ?? '', ['network', 'regions', region, 'nodes', index], {
           what: 'nodes',
-          words: nodeGroupWords,
+          words: nodeGroupKeywords,
           remedy: regionRemedy,
         });
       }
@@ -177,7 +177,7 @@ class SectionChecker {
       const [name = '', another] = target.names;
       // Only a single name can be a misspelled keyword, such as `leader`: a list holds only node names.
       if (another === undefined)
-        this.#checkForTypo(name, path, { what: 'target', words: targetWords, remedy: targetRemedy });
+        this.#checkForTypo(name, path, { what: 'target', words: targetKeywords, remedy: targetRemedy });
     } else if ('shard' in target && (target.shard ?? 1) > this.#topology.shards) {
       const remedy = `topology.shards is ${this.#topology.shards}`;
       this.#addError([...path, target.kind, 'shard'], `there is no shard ${target.shard}`, remedy);

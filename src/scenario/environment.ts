@@ -69,9 +69,9 @@ const nodeGroups: ReadonlyMap<string, RegionMember> = new Map<string, RegionMemb
 ]);
 
 /** Words that stand for several nodes of a region. */
-export const nodeGroupWords: readonly string[] = [...nodeGroups.keys()];
+export const nodeGroupKeywords: readonly string[] = [...nodeGroups.keys()];
 
-export const regionRemedy = `nodes of a region are written r1, c1..c20 or ${nodeGroupWords.join(', ')} (all that no other region names)`;
+export const regionRemedy = `nodes of a region are written r1, c1..c20 or ${nodeGroupKeywords.join(', ')} (all that no other region names)`;
 const maxNodesPerRange = 100_000;
 
 const regionMember = scalar<RegionMember>(

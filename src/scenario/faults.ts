@@ -394,11 +394,11 @@ const diskFaults: VerbSchemas<FaultRule> = new Map([
     targetSchema.describe('Bits flip in one byte of one stored file.'),
     {
       // The fault budget is the damage that a protocol claims to survive. A batch is the data of one sync.
-      spares: keyword<RotExemption>(['budget', 'last-batch', 'nothing'])
+      exempt: keyword<RotExemption>(['budget', 'last-batch', 'nothing'])
         .prefault('budget')
         .describe('Data that does not rot: what the fault budget protects, the last synced batch, or nothing.'),
     },
-    (target, input) => ({ target, spares: input.spares, durationUs: { min: 0, max: 0 } }),
+    (target, input) => ({ target, exempt: input.exempt, durationUs: { min: 0, max: 0 } }),
   ),
   fault(
     'roll-back',

@@ -102,9 +102,9 @@ export const sections = {
   chaos: chaosSchema
     .optional()
     .describe(`Each seed draws workload and faults: everything, or a list of ${faultClasses.join(', ')}.`),
-  order: keyword(['entry', 'drawn'] as const)
-    .prefault('entry')
-    .describe('Order of events in the same microsecond: entry (first in, first out) or drawn (random).'),
+  order: keyword(['fifo', 'random'] as const)
+    .prefault('fifo')
+    .describe('Order of events in the same microsecond: fifo or random.'),
   deadlines: deadlinesSchema.prefault({}).describe('Time limits of liveness and bounded-latency.'),
   heal: healSchema.prefault({}).describe('What is healed after the chaos, and how long recovery may take.'),
   limits: limitsSchema.prefault({}).describe('Limits that end a run.'),

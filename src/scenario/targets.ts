@@ -29,10 +29,10 @@ const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['nodes', { kind: 'all', role: 'node' }],
 ]);
 
-export const targetWords: readonly string[] = [...targetsByWord.keys()];
+export const targetKeywords: readonly string[] = [...targetsByWord.keys()];
 
 const namePattern = /^[A-Za-z][A-Za-z0-9._-]{0,62}$/;
-export const targetRemedy = `a target is a node's name, a list of names, or one of ${targetWords.join(', ')}`;
+export const targetRemedy = `a target is a node's name, a list of names, or one of ${targetKeywords.join(', ')}`;
 
 export function nodeName() {
   return scalar<string>(
@@ -51,7 +51,7 @@ const targetWord: z.ZodType<Target> = scalar<Target>(
     }
     return { value: targetsByWord.get(value) ?? { kind: 'named', names: [value] } };
   },
-  { anyOf: [{ enum: targetWords }, { type: 'string', pattern: namePattern.source }] },
+  { anyOf: [{ enum: targetKeywords }, { type: 'string', pattern: namePattern.source }] },
 );
 
 const nodeNames: z.ZodType<Target> = list("nodes' names", nodeName())

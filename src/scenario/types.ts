@@ -216,8 +216,8 @@ export interface Scenario {
   readonly workload: WorkloadPlan;
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly FaultRule[];
-  /** Order of events in the same microsecond: first in, first out (`entry`), or random (`drawn`). */
-  readonly order: 'entry' | 'drawn';
+  /** Order of events in the same microsecond. */
+  readonly order: 'fifo' | 'random';
   /** Each seed generates the workload and faults that the file leaves open. Only the generated scenario can run. */
   readonly chaos?: 'everything' | readonly FaultClass[] | undefined;
   /** Time limits for responses and deliveries. For programs, `deliveryUs` is checked only if the file sets it. */
@@ -427,12 +427,12 @@ export type ClockAction =
 /** Faults of disks. `ageUs` is how far a file is rolled back. */
 export type DiskAction =
   | ActionOnNodes<'disk-stall' | 'disk-full'>
-  | (ActionOnNodes<'rot'> & { readonly spares: RotExemption })
+  | (ActionOnNodes<'rot'> & { readonly exempt: RotExemption })
   | (ActionOnNodes<'roll-back'> & { readonly ageUs: Range });
 
 /**
- * Data that bit rot spares. `last-batch`: the data of the last sync, because damage there looks like a torn write.
- * `budget`: also any copy whose corruption is more than the protocol claims to survive (its `FaultBudget`).
+ * Data that is exempt from bit rot. `last-batch`: the data of the last sync, because damage there looks like a torn
+ * write. `budget`: also any copy whose corruption is more than the protocol claims to survive (its `FaultBudget`).
  * `nothing`: any byte may rot.
  */
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';

@@ -61,7 +61,7 @@ export class ClientSockets {
     this.#welcome = {
       server: self.id,
       protocol: protocol.name,
-      shape: topology,
+      topology,
       urls,
       maxTextBytes: limits.message,
       maxFrameBytes: limits.frame,

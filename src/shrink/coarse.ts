@@ -34,7 +34,7 @@ export function reduceCoarsely(shrinker: Shrinker): void {
  * A quick shrink, which only shows which faults and messages a failure needs: some passes of `reduceCoarsely`, and then
  * delta debugging of the remaining elements.
  */
-export const briefPasses: readonly ((shrinker: Shrinker) => void)[] = [
+export const quickPasses: readonly ((shrinker: Shrinker) => void)[] = [
   dropDecisions,
   healEarlier,
   dropRules,

@@ -23,7 +23,7 @@ export function kindOfFailure(violation: FailureViolation): string {
  * claims to survive (its `budget`), and a node that an operator leaves out of service. Undefined if the run is not
  * stuck, and ended before the recovery deadline.
  */
-export function causeOfWaiting({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
+export function stuckCauseOf({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;
   // The system must recover within a fixed time after the workload and the faults have ended.
   const recoveryDeadlineUs = (phases.workloadStartUs ?? 0) + chaosEndUs + scenario.heal.withinUs;

@@ -20,18 +20,18 @@ import {
   withKindReportedFirst,
   withShortTimeLimit,
 } from '../loader/prepare.ts';
-import { briefPasses, classesOf, reduceCoarsely } from './coarse.ts';
+import { classesOf, quickPasses, reduceCoarsely } from './coarse.ts';
 import { type Element, elementsOf, withoutElements } from './elements.ts';
 import { dropFaultClasses } from './fault-classes.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
   isDiskFault,
   mergePatterns,
-  moveReadsToRoomStart,
-  pinFaultsToEvents,
   renumber,
   simplify,
   splitPatterns,
+  startReadsAtFirstMessage,
+  timeFaultsByEvents,
 } from './passes.ts';
 import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
 import { describeElements, Shrinker } from './shrinker.ts';
@@ -56,7 +56,7 @@ export interface ShrinkOptions {
 
 interface ShrinkSettings extends ShrinkOptions {
   /** Only removes faults and operations, and gives up early. For explorations of programs, whose runs take seconds. */
-  readonly isBrief?: boolean;
+  readonly isQuick?: boolean;
 }
 
 const defaultRuns = 6_000;
@@ -127,7 +127,7 @@ function shrinkWith(
   trials: Trials,
   prepared: PreparedScenario,
   failure: Failure,
-  { runs = defaultRuns, isBrief, progress }: ShrinkSettings,
+  { runs = defaultRuns, isQuick, progress }: ShrinkSettings,
 ): ExplainedFailure | undefined {
   const original =
     inSmallerCluster(prepared, lastEventOf(failure), trials) ??
@@ -136,9 +136,9 @@ function shrinkWith(
   const onImprovement = (smaller: FailingCandidate) =>
     progress?.({ elements: listedElements(smaller).length, events: smaller.result.events, runs: trials.runs });
   const coarse = new Shrinker(healedAtViolation(original, trials), trials, onImprovement);
-  if (isBrief) {
+  if (isQuick) {
     dropFaultClasses(coarse);
-    return toFailure(reduceBriefly(coarse.failing, trials, onImprovement), trials, failure, original);
+    return toFailure(reduceQuickly(coarse.failing, trials, onImprovement), trials, failure, original);
   }
   reduceCoarsely(coarse);
   const start = coarse.failing;
@@ -203,10 +203,10 @@ interface Reduction {
   readonly isMinimal: boolean;
 }
 
-/** In brief shrinking, a pass ends after this many runs in a row that remove no fault and no operation. */
+/** In quick shrinking, a pass ends after this many runs in a row that remove no fault and no operation. */
 const maxFruitlessRuns = 4;
 
-function reduceBriefly(
+function reduceQuickly(
   start: FailingCandidate,
   trials: Trials,
   onImprovement: (smaller: FailingCandidate) => void,
@@ -217,7 +217,7 @@ function reduceBriefly(
     fewest = countFaultsAndOperations(smaller);
     onImprovement(smaller);
   });
-  for (const pass of briefPasses) {
+  for (const pass of quickPasses) {
     trials.allow(maxFruitlessRuns, 1);
     pass(shrinker);
   }
@@ -257,7 +257,7 @@ function reduceAll(shrinker: Shrinker, trials: Trials): void {
   dropScriptedOperations(shrinker);
   for (let size = Number.POSITIVE_INFINITY; !trials.isOver; ) {
     dropClasses(shrinker);
-    moveReadsToRoomStart(shrinker);
+    startReadsAtFirstMessage(shrinker);
     mergePatterns(shrinker, 1, isDiskFault);
     shrinker.reduce(({ kind, link }) => kind === 'fault' && link === undefined);
     shrinker.reduce(({ kind }) => kind === 'operation');
@@ -272,7 +272,7 @@ function reduceAll(shrinker: Shrinker, trials: Trials): void {
     size = now;
   }
   splitPatterns(shrinker);
-  pinFaultsToEvents(shrinker);
+  timeFaultsByEvents(shrinker);
   do simplify(shrinker);
   while (dropSingles(shrinker));
 }

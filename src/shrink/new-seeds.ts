@@ -8,7 +8,7 @@
 import type { PreparedScenario } from '../loader/prepare.ts';
 import { type Schedule, scheduleOfSeed } from '../random/index.ts';
 import { Shrinker } from './shrinker.ts';
-import { fewerBroadcasts, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
+import { fewerMessages, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
 import type { Candidate, FailingCandidate, TrialRunner, Trials } from './trials.ts';
 
 /** Values to try for `workload.broadcasts`, the number of messages that clients send. */
@@ -42,7 +42,7 @@ export function* findOtherFailures({ original, trials, shortestLength }: Failure
   if (sameScenario !== undefined) yield sameScenario;
   for (const broadcasts of sizes.filter((size) => size < workload.broadcasts)) {
     if (broadcasts >= shortestLength()) return;
-    const withFewerBroadcasts = fewerBroadcasts(prepared, broadcasts);
+    const withFewerBroadcasts = fewerMessages(prepared, broadcasts);
     // A failure that needs a full send window or log needs fewer messages if the window or log is small.
     const withSmallerWindows =
       withFewerBroadcasts && smallerWindows(withFewerBroadcasts, broadcasts / workload.broadcasts);

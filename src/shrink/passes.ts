@@ -68,7 +68,7 @@ interface NamedEvent {
  * Schedules each fault relative to an event on its node instead of at a fixed time, if the run still fails. The failure
  * then survives code changes that shift times.
  */
-export function pinFaultsToEvents(shrinker: Shrinker): void {
+export function timeFaultsByEvents(shrinker: Shrinker): void {
   for (const { fault } of shrinker.failing.schedule.faults ?? []) {
     if (!shrinker.isOver) pinFaultToEvent(shrinker, fault);
   }
@@ -180,7 +180,7 @@ export function renumber(shrinker: Shrinker): void {
 }
 
 /** Lets reads start at the first message of their room. A later start needs more messages before it. */
-export function moveReadsToRoomStart(shrinker: Shrinker): void {
+export function startReadsAtFirstMessage(shrinker: Shrinker): void {
   const { schedule } = shrinker.failing;
   const operations = schedule.operations?.map((timed) => {
     const { operation } = timed;

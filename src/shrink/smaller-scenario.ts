@@ -20,7 +20,7 @@ type Section = Readonly<Record<string, unknown>>;
  * Reduces the other operations in proportion: reads, joins and leaves (`membership`), typing indicators, and queries
  * for who is online (`presence`). The gap between broadcasts (`every`) grows, so the workload lasts as long as before.
  */
-export function fewerBroadcasts(prepared: PreparedScenario, broadcasts: number): PreparedScenario | undefined {
+export function fewerMessages(prepared: PreparedScenario, broadcasts: number): PreparedScenario | undefined {
   const { workload } = prepared.scenario;
   const share = (count: number) => Math.ceil((count * broadcasts) / workload.broadcasts);
   const part: Partial<Record<keyof WorkloadPlan, number>> = {
@@ -66,7 +66,7 @@ export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | 
   return prepareWith(prepared, {
     ...data,
     // Events in the same microsecond run first in, first out.
-    order: 'entry',
+    order: 'fifo',
     network: { ...(data.network ?? {}), ...packets, latency: Object.fromEntries(links) },
     disk: { ...(data.disk ?? {}), latency: constant(scenario.disk.latency) },
   });
@@ -115,7 +115,7 @@ export function inSmallerCluster(
   for (let clients = 1; clients <= topology.clients / 2; clients += Math.ceil(clients / 2)) {
     const broadcasts = Math.min(workload.broadcasts, clients * broadcastsPerClient);
     const withFewerClients = fewerClients(prepared, clients);
-    const withFewerBroadcasts = withFewerClients && fewerBroadcasts(withFewerClients, broadcasts);
+    const withFewerBroadcasts = withFewerClients && fewerMessages(withFewerClients, broadcasts);
     const withSmallerWindows =
       withFewerBroadcasts && smallerWindows(withFewerBroadcasts, broadcasts / workload.broadcasts);
     for (const smallerScenario of [withSmallerWindows, withFewerClients]) {

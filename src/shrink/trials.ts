@@ -17,7 +17,7 @@ import {
   signatureOf,
 } from '../run/index.ts';
 import { elementOf, operationName } from './elements.ts';
-import { causeOfWaiting, isAboutProbe, kindOfFailure } from './failure-kind.ts';
+import { isAboutProbe, kindOfFailure, stuckCauseOf } from './failure-kind.ts';
 
 /**
  * A run to try: a scenario, and a schedule of its faults, operations and *decisions* (the values of random choices).
@@ -150,7 +150,7 @@ export class Trials implements TrialRunner {
     const schedule = materializeExecution(execution);
     const violation = violationOfTrial(tried);
     // Why the run is stuck, if it is.
-    const cause = causeOfWaiting(tried.result, tried.execution);
+    const cause = stuckCauseOf(tried.result, tried.execution);
     this.#original ??= { prepared, schedule, cause, isAboutProbe: violation !== undefined && isAboutProbe(violation) };
     const failing = {
       prepared,
@@ -180,7 +180,7 @@ export class Trials implements TrialRunner {
     if (violation === undefined || kindOfFailure(violation) !== this.#kind) return false;
     if (this.#original === undefined) return true;
     const original = this.#original;
-    if (original.cause !== undefined && causeOfWaiting(tried.result, tried.execution) !== original.cause) return false;
+    if (original.cause !== undefined && stuckCauseOf(tried.result, tried.execution) !== original.cause) return false;
     // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug
     // only if the original scenario also fails this way with probes alone.
     const isOtherMessage = isAboutProbe(violation) && !original.isAboutProbe;

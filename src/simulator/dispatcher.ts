@@ -75,7 +75,7 @@ export class EventDispatcher {
     ) {
       return undefined;
     }
-    if (!node.hasServiceQueue) this.#handle(node, kindAndNode, slot);
+    if (!node.mayQueueEvents) this.#handle(node, kindAndNode, slot);
     else if (kind === QueuedEvent.disk) this.#completeAndQueueCallback(node, kindAndNode, slot);
     else this.serviceQueues.enqueue(node, kindAndNode, slot);
     return undefined;

@@ -60,7 +60,7 @@ export class Simulator {
     const histories =
       options.hashesStates === true ? new ProcessHistories(layout.length, options.checkpoints) : undefined;
     const digest = histories ?? new RunDigest(options.checkpoints);
-    const queue = new EventQueue(decisions, options.order === 'drawn');
+    const queue = new EventQueue(decisions, options.order === 'random');
     const log = new EventLog(queue, { observer: options.observer, tracer: options.tracer, digest });
     const runner = new HandlerRunner(queue, log);
     const timers = new Timers(queue, log);
@@ -214,7 +214,7 @@ export class Simulator {
     this.#log.observer.requested(id, operation);
     this.#runner.perform(node, operation);
     // A node that a fault has slowed down queues its events. The operation keeps it busy, which delays them.
-    if (node.hasServiceQueue) this.#dispatcher.serviceQueues.charge(node);
+    if (node.mayQueueEvents) this.#dispatcher.serviceQueues.charge(node);
     return true;
   }
 
@@ -287,8 +287,8 @@ export interface SimulatorOptions {
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Keeps a hash of each process's inputs, from which `stateHasher` computes the state of the run. */
   readonly hashesStates?: boolean | undefined;
-  /** The order of events within a microsecond: insertion order (`entry`, the default), or random (`drawn`). */
-  readonly order?: 'entry' | 'drawn';
+  /** The order of events within a microsecond. Default: `fifo`. */
+  readonly order?: 'fifo' | 'random';
   /** Whether the run continues after a violation. */
   readonly keepGoing?: boolean | undefined;
 }

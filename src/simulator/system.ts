@@ -11,14 +11,14 @@ export interface SystemUnderTest extends Omit<Protocol, 'layout'> {
   /** Lists the nodes. Each run calls this once, so the nodes may hold state of the run. */
   layout(topology: Topology): readonly SimNodeSpec[];
   /** The names of its coverage points (`observe.sometimes`) are not known before the run. */
-  readonly hasUnknownSometimes?: boolean;
+  readonly hasDynamicCoveragePoints?: boolean;
 }
 
 export type SimNodeSpec = ProtocolNodeSpec | ProgramNodeSpec;
 
 interface ProtocolNodeSpec extends NodeSpec {
   readonly program?: undefined;
-  readonly isSpare?: undefined;
+  readonly isFinalReader?: undefined;
   readonly isReliable?: undefined;
 }
 
@@ -29,7 +29,7 @@ export interface ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> extends O
    * A client that boots only for the final read, which checks that messages were persisted. Faults and workload skip
    * it.
    */
-  readonly isSpare: boolean;
+  readonly isFinalReader: boolean;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;
   /** The copies of each program that must be ready before this one starts. */

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import type { Survival } from '../explore/survival.ts';
 import type { Counterexample } from '../failures/failure.ts';
 import { countsLine } from '../report/finding.ts';
-import { checkedText, colorsAt, failureTitle, formatCount, pathLines, pluralize } from '../report/index.ts';
+import { checkedText, colorsAt, failureTitle, formatCount, pluralize, timelineLines } from '../report/index.ts';
 import { formatCounts, sumCounts } from '../report/sections.ts';
 import { greenCell, passingAdvice, survivalGrid, survivalNotes, survivalTitle } from '../report/survival.ts';
 import { type Batch, type RunResult, signatureOf } from '../run/index.ts';
@@ -117,7 +117,7 @@ const help = [
   'h show more events',
 ];
 
-/** One run: `timeline` is the data of its diagram, and `result.path` lists the events that led to its failure. */
+/** One run: `timeline` is the data of its diagram, and `result.timeline` lists the events that led to its failure. */
 function sectionOf({ result, timeline, counterexample, command }: PicturedRun, nth: number): Markup {
   const { scenario, seed, events, verdict } = result;
   const noColors = colorsAt(0);
@@ -150,8 +150,8 @@ ${timeline.omitted.length > 0 && markup`<p class="omitted">${timeline.omitted.jo
 ${svgOf(timeline)}
 <aside>
 ${
-  result.path.length > 0 &&
-  markup`<details open><summary>Timeline</summary>${pathLines(result, noColors)
+  result.timeline.length > 0 &&
+  markup`<details open><summary>Timeline</summary>${timelineLines(result, noColors)
     .slice(1)
     .map((line) => markup`<div><small>${line}</small></div>`)}</details>`
 }

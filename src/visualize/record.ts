@@ -38,9 +38,8 @@ export function recordTimeline(
   const { nodes } = execution.simulator;
   const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
   const { columns, messageIds, spans, entries } = recorder;
-  // The chain of events that led to the violation.
-  const { path } = causesOf(options, result);
-  const rows = rowsOf(entries, { columns, nameOf, messageIds, path });
+  const { timeline: steps } = causesOf(options, result);
+  const rows = rowsOf(entries, { columns, nameOf, messageIds, timeline: steps });
   const firstEvent = entries[0]?.event ?? 1;
   const hiddenNodes = nodes.length - 1 - columns.size;
   const omitted = [
@@ -57,7 +56,7 @@ export function recordTimeline(
     spans: spans.filter(({ toEvent = firstEvent }) => toEvent >= firstEvent),
     omitted,
   };
-  return { timeline, result: { ...result, path } };
+  return { timeline, result: { ...result, timeline: steps } };
 }
 
 function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): Row[] {
@@ -103,9 +102,8 @@ class Recorder {
   follow(simulator: Simulator): void {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
-    // A spare is a client that boots only to read the stored messages at the end of the run.
     const candidates = simulator.nodes.flatMap((node) =>
-      node === undefined || (node.spec.isSpare && !this.#involved.includes(node.name))
+      node === undefined || (node.spec.isFinalReader && !this.#involved.includes(node.name))
         ? []
         : { id: node.id, order: this.#involved.includes(node.name) ? 0 : ++counts[node.spec.role] },
     );

@@ -14,7 +14,7 @@ interface RowContext {
   /** The ids of all messages of the run. */
   readonly messageIds: ReadonlySet<string>;
   /** The events that led to the violation. */
-  readonly path: readonly TimelineStep[];
+  readonly timeline: readonly TimelineStep[];
 }
 
 type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };
@@ -28,10 +28,10 @@ const maxContentLength = 1_500;
 const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
 
 export function rowsOf(entries: readonly TraceEntry[], context: RowContext): readonly Row[] {
-  const { columns, nameOf, path } = context;
+  const { columns, nameOf, timeline } = context;
   const rows: DraftRow[] = [];
   const rowOfEvent = new Map<number, number>();
-  const pathTexts = new Map(path.map(({ event, detail, text }) => [`${event} ${detail}`, text]));
+  const stepTexts = new Map(timeline.map(({ event, detail, text }) => [`${event} ${detail}`, text]));
   /** Packets that the network has duplicated, and whether they have arrived. Any further arrival is a `copy`. */
   const copied = new Map<string, boolean>();
   const offline = new Set<NodeId>();
@@ -53,17 +53,17 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const packet = `${cause} ${node} ${content}`;
     const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
     if (copied.has(packet)) copied.set(packet, true);
-    const step = pathTexts.get(`${event} ${description}`);
+    const step = stepTexts.get(`${event} ${description}`);
     const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;
     const isTimer = what === 'fire';
     const isRoutine = isTimer || (isPacket && messageIds.length === 0);
     // A send has no row. If it led to the violation, the row of the packet's arrival is marked instead.
-    const isSendOnPath =
+    const isSendInTimeline =
       isRoutine &&
       isPacket &&
-      pathTexts.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
+      stepTexts.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
     // The `name` of a power loss describes the disk's unsynced changes.
     const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
     const label = isPacket
@@ -80,7 +80,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       node: eventKinds[what].fault === 'link' ? -1 : (columns.get(what === 'lost' ? other : node) ?? -1),
       text: `${description}${unsynced}\n${shorten(content, maxContentLength)}`.trimEnd(),
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
-      rank: step !== undefined || isSendOnPath ? 'cause' : isRoutine ? 'routine' : 'normal',
+      rank: step !== undefined || isSendInTimeline ? 'cause' : isRoutine ? 'routine' : 'normal',
     });
     // `observe`: a process reports to the checker, for example a delivery.
     if (what === 'observe' || what === 'disk') markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));

@@ -32,7 +32,7 @@ export class WorkloadChoices {
   }
 
   /** A share in parts per million. */
-  share(decisionId: string, defaultPpm: number): number {
+  fractionPpm(decisionId: string, defaultPpm: number): number {
     const value = this.#decisions.decide(decisionId, defaultPpm, (word) => uniformBelow(word, wholePpm + 1));
     return Math.min(Math.max(0, value), wholePpm);
   }
@@ -54,8 +54,8 @@ export class WorkloadChoices {
     if (senders === 'even') return this.client(decisionId, nth);
     if (senders === 'skewed') {
       return this.#decisions.decide(decisionId, roundRobin(nth, this.#clients), (word) => {
-        const share = uniformBelow(word, wholePpm) / wholePpm;
-        return 1 + Math.floor(share * share * share * this.#clients);
+        const fractionPpm = uniformBelow(word, wholePpm) / wholePpm;
+        return 1 + Math.floor(fractionPpm * fractionPpm * fractionPpm * this.#clients);
       });
     }
     const defaultSender = senders[roundRobin(nth, senders.length) - 1] as number;

@@ -93,7 +93,7 @@ function generatedIntents(options: WorkloadOptions, lastScriptedUs: number): rea
   const spanUs = Math.max(atUs, lastScriptedUs, plan.broadcasts === 0 ? otherCount * middle(plan.everyUs) : 0);
   // A random fraction of the span, in parts per million. Without a seed, the operations are evenly spaced.
   const spreadOver = (decisionId: string, nth: number, of: number) =>
-    Math.floor((spanUs * choices.share(decisionId, Math.floor((nth * wholePpm) / (of + 1)))) / wholePpm);
+    Math.floor((spanUs * choices.fractionPpm(decisionId, Math.floor((nth * wholePpm) / (of + 1)))) / wholePpm);
   for (let nth = 1; nth <= plan.reads; nth++) {
     intents.push({ atUs: spreadOver(`read #${nth} at`, nth, plan.reads), resolve: readIntent(options, choices, nth) });
   }
@@ -131,7 +131,7 @@ function readIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: num
   const { plan, rooms, retention } = options;
   const wantedReader = choices.client(`read #${nth} reader`, nth);
   const wantedRoom = choices.room(`read #${nth} room`);
-  const fromPpm = choices.share(`read #${nth} from`, 0);
+  const fromPpm = choices.fractionPpm(`read #${nth} from`, 0);
   const limit = Math.max(1, choices.inRange(`read #${nth} limit`, plan.readLimit));
   return (soFar) => {
     const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedReader);

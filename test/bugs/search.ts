@@ -1,7 +1,7 @@
 /** The benchmark's use of tutti: the findings of one seed after another, and a second look at a finding. */
 import { dirname, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { subjectOf, unsharded } from '../../src/explore/findings.ts';
+import { subjectOf, unsharded } from '../../src/explore/results.ts';
 import { batchEndAfter, SeedOrder } from '../../src/explore/seed-order.ts';
 import { rowOf } from '../../src/explore/survival.ts';
 import { type RunResult, type ScenarioData, scheduleOfSeed, simulate } from '../../src/index.ts';
@@ -27,7 +27,12 @@ export function* attempts(file: string, set: readonly string[], firstSeed: numbe
       const seed = order.next();
       const result = runPrepared(prepared, scheduleOfSeed(seed), { skipsTimeline: true });
       results.push(result);
-      yield { seed: Number(seed), kinds: kindsOf(result), row: rowOf(result, subject), drawn: result.drawn! };
+      yield {
+        seed: Number(seed),
+        kinds: kindsOf(result),
+        row: rowOf(result, subject),
+        drawn: result.generatedScenario!,
+      };
     }
     order.learn(results);
   }

@@ -26,14 +26,14 @@ it.each(['rooms', 'chat-server'])('%s holds', (protocol) => {
 
 it('a failure has the drawn scenario, and shrinking takes its lines away', () => {
   const run = firstViolation('scenarios/everything.yaml', 'exactly-once', { mutant: 'new-id-on-resend' });
-  expect(run.failure()?.scenario).toEqual(run.drawn);
+  expect(run.failure()?.scenario).toEqual(run.generatedScenario);
   const small = shrink(run);
   expect(replay(small).outcome).toBe('reproduced');
   const usedRules = new Set(small.schedule.faults?.map(({ fault }) => fault.split(' ')[0]));
   expect(small.scenario.faults).toHaveLength(usedRules.size);
   for (const key of ['chaos', 'atLeast']) expect(small.scenario).not.toHaveProperty(key);
   expect(Object.keys(small.scenario.settings ?? {}).length).toBeLessThanOrEqual(
-    Object.keys(run.drawn?.settings ?? {}).length / 2,
+    Object.keys(run.generatedScenario?.settings ?? {}).length / 2,
   );
 });
 

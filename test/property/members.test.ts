@@ -41,7 +41,11 @@ class ModelClient {
     return this.intervals.findLast(({ start, until }) => start < position && position <= until);
   }
 
-  deliver(position: number, messageId: string, place: number): { step: string; isRepeat: boolean; expected: number } {
+  deliver(
+    position: number,
+    messageId: string,
+    place: number,
+  ): { placement: string; isRepeat: boolean; expected: number } {
     const interval = this.at(position);
     const isRepeat = this.misplaced.has(messageId) || this.life.has(place);
     let expected = (interval?.cursor ?? 0) + 1;
@@ -51,16 +55,16 @@ class ModelClient {
       this.misplaced.add(messageId);
       this.everMisplaced.add(messageId);
     }
-    if (interval === undefined) return { step: 'non-member', isRepeat, expected };
-    if (this.life.has(position)) return { step: 'again', isRepeat, expected };
+    if (interval === undefined) return { placement: 'non-member', isRepeat, expected };
+    if (this.life.has(position)) return { placement: 'again', isRepeat, expected };
     if (place === position) {
       this.life.add(position);
       this.ever.add(position);
     }
-    const step = position <= interval.cursor ? 'behind' : position <= expected ? 'next' : 'ahead';
+    const placement = position <= interval.cursor ? 'behind' : position <= expected ? 'next' : 'ahead';
     interval.cursor = Math.max(interval.cursor, position);
     interval.best = Math.max(interval.best, position);
-    return { step, isRepeat, expected };
+    return { placement, isRepeat, expected };
   }
 
   join(position: number, due: boolean): void {

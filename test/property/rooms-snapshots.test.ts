@@ -32,7 +32,7 @@ class Lonely {
 
   constructor(world: WatchedDisk, retention: number) {
     this.#world = world;
-    this.#stateOptions = { rules: correctRules, retention, sessionUses: 10 };
+    this.#stateOptions = { rules: correctRules, retention, sessionExpiryRequests: 10 };
     this.#recovered = world.recovered();
     this.#state = this.#stateAt(0);
     this.#snapshots = this.#taker();

@@ -44,7 +44,7 @@ const body: fc.Arbitrary<EntryBody> = fc.oneof(
 );
 
 it('a state goes on from its image as if nothing had happened', () => {
-  const options = { rules: correctRules, retention: 2, sessionUses: 3 };
+  const options = { rules: correctRules, retention: 2, sessionExpiryRequests: 3 };
   const host = new FakeHost<Packet>(1);
   const apply = (state: State, bodies: readonly EntryBody[]) =>
     bodies.map((each) => state.apply(makeEntry(state.applied + 1, 1, each), host.observe));

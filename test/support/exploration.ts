@@ -1,6 +1,6 @@
 /** Explorations for tests: in this thread and with few seeds. */
 import { type ExplorationOptions, type ExplorePlan, explore } from '../../src/explore/explore.ts';
-import type { Findings } from '../../src/explore/findings.ts';
+import type { ExplorationResults } from '../../src/explore/results.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
 
 export function optionsWith(given: Partial<ExplorationOptions> = {}): ExplorationOptions {
@@ -32,7 +32,10 @@ export function planOf(texts: Readonly<Record<string, string>>, tried: PrepareOp
   return { regressions: [], scenarios };
 }
 
-export function runExploration(plan: ExplorePlan, given: Partial<ExplorationOptions> = {}): Promise<Findings> {
+export function runExploration(
+  plan: ExplorePlan,
+  given: Partial<ExplorationOptions> = {},
+): Promise<ExplorationResults> {
   return explore(plan, optionsWith(given));
 }
 

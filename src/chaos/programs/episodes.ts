@@ -8,7 +8,7 @@
  */
 import { formatDuration, type Range } from '../../scenario/index.ts';
 import { formatSize } from '../../scenario/units.ts';
-import { type Draws, duration, type Section } from '../draws.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Feature, Focus } from './focus.ts';
 import { formatLength, nodesHitBy, type OutageKind } from './outages.ts';
 import type { ProfiledNode, ProgramProfile } from './profile.ts';
@@ -46,10 +46,10 @@ const maxSentBytes = 8_000_000;
 
 export class Episodes {
   /** Entries for the scenario file's `operations:` and `faults:`. */
-  readonly operations: Section[] = [];
-  readonly faults: Section[] = [];
+  readonly operations: ScenarioFragment[] = [];
+  readonly faults: ScenarioFragment[] = [];
   nowUs: number;
-  readonly #draws: Draws;
+  readonly #random: RandomStream;
   readonly #options: EpisodeOptions;
   /** From a broadcast to its delivery and its confirmation. */
   readonly #messageLatencyUs: number;
@@ -60,14 +60,14 @@ export class Episodes {
   #sentBytes = 0;
   #hasBacklog = false;
 
-  constructor(draws: Draws, options: EpisodeOptions) {
-    this.#draws = draws;
+  constructor(random: RandomStream, options: EpisodeOptions) {
+    this.#random = random;
     this.#options = options;
     this.nowUs = options.startUs;
     const syncUs = options.focus.has('slow-disks') ? 50_000 : 0;
     this.#messageLatencyUs = options.profile.broadcastUs + options.roundTripUs + syncUs;
     this.#clients = nodesHitBy({ hits: 'client' }, options.profile).map(({ name }) => name);
-    this.#mainTarget = draws.oneOf(this.#clients);
+    this.#mainTarget = random.oneOf(this.#clients);
     const others = options.senders.filter(({ client }) => client !== this.#mainTarget);
     // With the feature `lurker`, that client never sends.
     this.#senders = options.focus.has('lurker') && others.length > 0 ? others : options.senders;
@@ -81,7 +81,7 @@ export class Episodes {
       if (this.#has('silences', 60)) this.nowUs += this.#drawSilence();
       if (kinds.length === 0) continue;
       const kindsOfClass = kinds[done % kinds.length]!;
-      const kind = done < kinds.length ? kindsOfClass[0]! : this.#draws.oneOf(kindsOfClass);
+      const kind = done < kinds.length ? kindsOfClass[0]! : this.#random.oneOf(kindsOfClass);
       // With `again`, a second fault hits the recovery from this one.
       this.#addOutage(kind, this.#has('again', 80));
       if (kind.restarts) done += kinds.length === 1 ? 1 : 0;
@@ -114,34 +114,34 @@ export class Episodes {
   /** The client is offline from the start, and connects after the first messages. */
   addInitialDisconnect(): void {
     if (this.#mainTarget === undefined) return;
-    const durationUs = this.nowUs + this.#draws.logUniform(this.#messageLatencyUs, 3 * secondUs);
+    const durationUs = this.nowUs + this.#random.logUniform(this.#messageLatencyUs, 3 * secondUs);
     this.#addFault(durationUs, { at: '0s', disconnect: this.#mainTarget, for: formatLength(durationUs) });
   }
 
   /** Whether the feature is in the seed's focus, and a draw with this chance succeeds. */
   #has(feature: Feature, percent = 100): boolean {
-    return this.#options.focus.has(feature) && this.#draws.chance(percent);
+    return this.#options.focus.has(feature) && this.#random.chance(percent);
   }
 
   /** Ordinary traffic, which has settled at the end. */
   #addMessages(): void {
-    const draws = this.#draws;
+    const random = this.#random;
     const isBurst = this.#has('bursts', 50);
-    const count = isBurst ? draws.logUniform(3, 20) : draws.integer(1, 2);
+    const count = isBurst ? random.logUniform(3, 20) : random.integer(1, 2);
     const everyUs =
-      isBurst && draws.chance(70) ? 0 : draws.logUniform(this.#messageLatencyUs / 10, this.#messageLatencyUs);
+      isBurst && random.chance(70) ? 0 : random.logUniform(this.#messageLatencyUs / 10, this.#messageLatencyUs);
     this.#send(this.#drawSender(), this.nowUs, count, everyUs);
-    if (draws.chance(isBurst ? 70 : 40)) this.#send(this.#drawSender(), this.nowUs, count, everyUs);
-    this.nowUs += count * everyUs + 4 * this.#messageLatencyUs + draws.logUniform(20_000, secondUs);
+    if (random.chance(isBurst ? 70 : 40)) this.#send(this.#drawSender(), this.nowUs, count, everyUs);
+    this.nowUs += count * everyUs + 4 * this.#messageLatencyUs + random.logUniform(20_000, secondUs);
   }
 
   #addOutage(kind: OutageKind, hasSecondFault: boolean): void {
-    const draws = this.#draws;
+    const random = this.#random;
     const { profile, roundTripUs, kinds } = this.#options;
-    const client = draws.chance(80) ? this.#mainTarget : draws.oneOf(this.#clients);
+    const client = random.chance(80) ? this.#mainTarget : random.oneOf(this.#clients);
     const durationUs = this.#drawLength(kind);
     const canHitWrite = kind.losesUnsyncedData && nodesHitBy({ hits: 'disk' }, profile).length > 0;
-    if (canHitWrite && draws.chance(50)) this.#addFaultAfterWrite(kind, client, durationUs);
+    if (canHitWrite && random.chance(50)) this.#addFaultAfterWrite(kind, client, durationUs);
     else {
       if (this.#has('in-flight', 85)) this.#addMessagesInFlight(client);
       const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), durationUs);
@@ -149,21 +149,22 @@ export class Episodes {
     }
     if (kind.needsBacklog && !this.#hasBacklog) this.#addBacklog(client, durationUs);
     else if (this.#has('during', 90)) this.#addMessagesDuring(client, durationUs);
-    if (kinds.length > 1 && draws.chance(60)) this.#addOverlap(kind, client, durationUs);
+    if (kinds.length > 1 && random.chance(60)) this.#addOverlap(kind, client, durationUs);
     this.nowUs += durationUs;
 
     const reconnect = { from: formatDuration(this.nowUs), after: { sent: 'syn', from: client ?? 'clients' } };
-    const handshakeUs = draws.logUniform(2 * roundTripUs, 8 * roundTripUs) + draws.integer(0, 2 * profile.broadcastUs);
+    const handshakeUs =
+      random.logUniform(2 * roundTripUs, 8 * roundTripUs) + random.integer(0, 2 * profile.broadcastUs);
     if (this.#has('at-reconnect')) this.#addBurst(reconnect, client, handshakeUs);
     // Clients back off, so a longer outage takes longer to recover from.
     const recoveryUs = 2 * profile.reconnectUs + 20 * roundTripUs + Math.min(durationUs, 5 * secondUs) + secondUs / 2;
-    const second = draws.oneOf(draws.oneOf(kinds));
-    if (hasSecondFault && draws.chance(this.#has('at-reconnect') ? 80 : 25)) {
-      const secondRule = this.#ruleOf(second, this.#drawTarget(second, client), draws.logUniform(10_000, secondUs));
+    const second = random.oneOf(random.oneOf(kinds));
+    if (hasSecondFault && random.chance(this.#has('at-reconnect') ? 80 : 25)) {
+      const secondRule = this.#ruleOf(second, this.#drawTarget(second, client), random.logUniform(10_000, secondUs));
       this.#addFault(this.nowUs, { ...reconnect, wait: `0s..${duration(handshakeUs)}`, ...secondRule });
       this.nowUs += 2 * recoveryUs;
     } else if (hasSecondFault) {
-      this.nowUs += draws.chance(second.restarts ? 50 : 15) ? draws.logUniform(1_000, recoveryUs) : recoveryUs;
+      this.nowUs += random.chance(second.restarts ? 50 : 15) ? random.logUniform(1_000, recoveryUs) : recoveryUs;
       this.#addOutage(second, false);
     } else this.nowUs += recoveryUs;
   }
@@ -173,9 +174,9 @@ export class Episodes {
    * write has unsynced data for about a millisecond, which a fault at a random time misses.
    */
   #addFaultAfterWrite(kind: OutageKind, client: string | undefined, durationUs: number): void {
-    const count = this.#draws.integer(1, 4);
+    const count = this.#random.integer(1, 4);
     const target = this.#drawTarget({ hits: 'disk' }, client);
-    const timing = { from: formatDuration(this.nowUs), after: { wrote: target }, nth: this.#draws.integer(1, count) };
+    const timing = { from: formatDuration(this.nowUs), after: { wrote: target }, nth: this.#random.integer(1, count) };
     this.#send(this.#drawSender(client), this.nowUs, count, this.#messageLatencyUs);
     this.nowUs += count * this.#messageLatencyUs;
     this.#addFault(this.nowUs + durationUs, { ...timing, ...this.#ruleOf(kind, target, durationUs) });
@@ -183,30 +184,32 @@ export class Episodes {
 
   /** A short fault of another class begins during the outage, and after the client has sent a message. */
   #addOverlap(first: OutageKind, client: string | undefined, durationUs: number): void {
-    const draws = this.#draws;
-    const kind = draws.oneOf(draws.oneOf(this.#options.kinds.filter((kindsOfClass) => !kindsOfClass.includes(first))));
-    const afterUs = draws.integer(0, Math.floor(durationUs / 2));
+    const random = this.#random;
+    const kind = random.oneOf(
+      random.oneOf(this.#options.kinds.filter((kindsOfClass) => !kindsOfClass.includes(first))),
+    );
+    const afterUs = random.integer(0, Math.floor(durationUs / 2));
     this.#send(this.#drawSender(client), this.nowUs + Math.floor(afterUs / 2), 1, 0);
-    const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), draws.logUniform(2_000, durationUs));
+    const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), random.logUniform(2_000, durationUs));
     this.#addFault(this.nowUs + afterUs + durationUs, { at: formatDuration(this.nowUs + afterUs), ...rule });
   }
 
   /** When the outage begins, some message is at each stage of its path. */
   #addMessagesInFlight(client: string | undefined): void {
-    const count = this.#draws.integer(2, 4);
+    const count = this.#random.integer(2, 4);
     const everyUs = Math.ceil(this.#messageLatencyUs / count);
     const factor = this.#has('bursts', 70) ? 5 : 1;
     this.#send(this.#drawSender(client), this.nowUs, count * factor, Math.floor(everyUs / factor));
     this.#send(this.#drawOtherSender(client), this.nowUs, count, everyUs);
-    this.nowUs += this.#draws.integer(everyUs, Math.ceil(1.3 * this.#messageLatencyUs));
+    this.nowUs += this.#random.integer(everyUs, Math.ceil(1.3 * this.#messageLatencyUs));
   }
 
   #addMessagesDuring(client: string | undefined, durationUs: number): void {
-    const senders = [this.#drawOtherSender(client), ...(this.#draws.chance(60) ? [this.#drawSender(client)] : [])];
+    const senders = [this.#drawOtherSender(client), ...(this.#random.chance(60) ? [this.#drawSender(client)] : [])];
     for (const sender of senders) {
-      const count = this.#draws.logUniform(1, this.#has('bursts') ? 20 : 4);
+      const count = this.#random.logUniform(1, this.#has('bursts') ? 20 : 4);
       const everyUs = Math.floor(durationUs / (count + 1));
-      this.#send(sender, this.nowUs + this.#draws.integer(1, everyUs), count, everyUs);
+      this.#send(sender, this.nowUs + this.#random.integer(1, everyUs), count, everyUs);
     }
   }
 
@@ -214,20 +217,20 @@ export class Episodes {
   #addBacklog(client: string | undefined, durationUs: number): void {
     this.#hasBacklog = true;
     const { min, max } = this.#options.sizeBytes;
-    const isMany = this.#draws.chance(60);
-    const count = isMany ? this.#draws.integer(150, 250) : this.#draws.logUniform(6, 70);
-    const sizeBytes = isMany ? Math.max(min, Math.min(max, this.#draws.logUniform(4_000, 16_000))) : max;
+    const isMany = this.#random.chance(60);
+    const count = isMany ? this.#random.integer(150, 250) : this.#random.logUniform(6, 70);
+    const sizeBytes = isMany ? Math.max(min, Math.min(max, this.#random.logUniform(4_000, 16_000))) : max;
     this.#send(this.#drawOtherSender(client), this.nowUs + 1, count, Math.floor(durationUs / (3 * count)), sizeBytes);
   }
 
-  #addBurst(timing: Section, client: string | undefined, durationUs: number): void {
+  #addBurst(timing: ScenarioFragment, client: string | undefined, durationUs: number): void {
     const senders = [this.#drawOtherSender(client), this.#drawSender(client)].flatMap((sender) => sender?.client ?? []);
     if (senders.length === 0) return;
-    const burst = [...new Set(senders.slice(0, this.#draws.integer(1, 2)))];
-    this.#addFault(this.nowUs, { ...timing, burst, messages: this.#draws.integer(6, 20), for: duration(durationUs) });
+    const burst = [...new Set(senders.slice(0, this.#random.integer(1, 2)))];
+    this.#addFault(this.nowUs, { ...timing, burst, messages: this.#random.integer(6, 20), for: duration(durationUs) });
   }
 
-  #addFault(endUs: number, rule: Section): void {
+  #addFault(endUs: number, rule: ScenarioFragment): void {
     if (endUs <= this.#options.endUs) this.faults.push(rule);
   }
 
@@ -248,7 +251,7 @@ export class Episodes {
 
   #drawSize(): number {
     const { min, max } = this.#options.sizeBytes;
-    const size = this.#has('large', 60) ? this.#draws.logUniform(1_000, 2 * max) : this.#draws.logUniform(10, 300);
+    const size = this.#has('large', 60) ? this.#random.logUniform(1_000, 2 * max) : this.#random.logUniform(10, 300);
     return Math.max(min, Math.min(max, size));
   }
 
@@ -263,23 +266,23 @@ export class Episodes {
 
   #drawSenderWhere(isPreferred: (sender: Sender) => boolean): Sender | undefined {
     const senders = this.#senders;
-    return this.#draws.oneOf(senders.some(isPreferred) ? senders.filter(isPreferred) : senders);
+    return this.#random.oneOf(senders.some(isPreferred) ? senders.filter(isPreferred) : senders);
   }
 
   /** One server, all instances of its program, or all servers. */
   #drawTarget(kind: Pick<OutageKind, 'hits'>, client: string | undefined): readonly string[] {
     if (kind.hits === 'client') return [client!];
     const nodes = nodesHitBy(kind, this.#options.profile);
-    const one = this.#draws.oneOf(nodes);
+    const one = this.#random.oneOf(nodes);
     const instances = nodes.filter(({ program }) => program === one.program);
-    return this.#draws.oneOf([[one], [one], [one], instances, nodes]).map(({ name }) => name);
+    return this.#random.oneOf([[one], [one], [one], instances, nodes]).map(({ name }) => name);
   }
 
-  #ruleOf(kind: OutageKind, names: readonly string[], durationUs: number): Section {
-    const draws = this.#draws;
+  #ruleOf(kind: OutageKind, names: readonly string[], durationUs: number): ScenarioFragment {
+    const random = this.#random;
     const target = names.length === 1 ? names[0]! : names;
     return kind.rule({
-      draws,
+      random,
       target,
       clients: this.#clients,
       length: formatLength(durationUs),
@@ -289,35 +292,35 @@ export class Episodes {
 
   /** Most outages are short. Some end just when a timer of the programs expires, and some outlast several. */
   #drawLength({ needsBacklog }: OutageKind): number {
-    const draws = this.#draws;
+    const random = this.#random;
     // `timers`: durations are close to those of the programs' own timers.
     if (this.#has('timers', 70)) return this.#drawNearTimer();
     // After a short outage, a retry races with the first attempt.
-    if (!needsBacklog && this.#has('in-flight', 40)) return draws.logUniform(2_000, 200_000);
-    const isLong = draws.chance(needsBacklog && !this.#hasBacklog ? 65 : 10);
-    const [minUs, maxUs] = isLong ? [8 * secondUs, 60 * secondUs] : [draws.chance(25) ? 2_000 : 100_000, 3 * secondUs];
-    return Math.min(draws.logUniform(minUs, maxUs), this.#leftUs);
+    if (!needsBacklog && this.#has('in-flight', 40)) return random.logUniform(2_000, 200_000);
+    const isLong = random.chance(needsBacklog && !this.#hasBacklog ? 65 : 10);
+    const [minUs, maxUs] = isLong ? [8 * secondUs, 60 * secondUs] : [random.chance(25) ? 2_000 : 100_000, 3 * secondUs];
+    return Math.min(random.logUniform(minUs, maxUs), this.#leftUs);
   }
 
   /** Long enough for sessions to expire and for the cleanup that follows. */
   #drawSilence(): number {
     if (this.#has('timers', 80)) return this.#drawNearTimer();
     const longestUs = Math.max(writeBackUs, ...this.#options.profile.timersUs);
-    return Math.min(writeBackUs + this.#draws.integer(0, 5 * longestUs), this.#leftUs);
+    return Math.min(writeBackUs + this.#random.integer(0, 5 * longestUs), this.#leftUs);
   }
 
   #drawNearTimer(): number {
     const timerUs = this.#drawTimer();
     const marginUs = Math.min(
       Math.floor(timerUs / 2),
-      this.#draws.oneOf([this.#messageLatencyUs, Math.floor(timerUs / 10)]),
+      this.#random.oneOf([this.#messageLatencyUs, Math.floor(timerUs / 10)]),
     );
-    return timerUs + this.#draws.integer(-marginUs, marginUs);
+    return timerUs + this.#random.integer(-marginUs, marginUs);
   }
 
   #drawTimer(): number {
     const fitting = this.#options.profile.timersUs.filter((us) => us <= this.#leftUs);
-    return this.#draws.oneOf(fitting) ?? secondUs;
+    return this.#random.oneOf(fitting) ?? secondUs;
   }
 
   get #leftUs(): number {

@@ -3,7 +3,7 @@
  * A bug that needs three independent features is rarely hit, so related features form sets, and seeds cycle through the
  * sets.
  */
-import type { Draws } from '../draws.ts';
+import type { RandomStream } from '../random-stream.ts';
 
 /** All features, each with the percentage of seeds that get it in addition to their set. */
 const extraPercent = {
@@ -60,12 +60,12 @@ const withoutFaults: readonly (readonly Feature[])[] = [
 ];
 
 /** `seedsBefore` counts the earlier seeds of the same fault class, so the seeds of a class cycle through all sets. */
-export function drawFocus(draws: Draws, seedsBefore: number, hasFaults: boolean): Focus {
+export function drawFocus(random: RandomStream, seedsBefore: number, hasFaults: boolean): Focus {
   const sets = hasFaults ? withFaults : withoutFaults;
   const features = Object.keys(extraPercent).sort() as Feature[];
   const set = sets[seedsBefore % sets.length]!;
   // Each feature draws from its own random stream.
-  const extras = features.filter((feature) => draws.fork(feature).chance(extraPercent[feature]));
+  const extras = features.filter((feature) => random.fork(feature).chance(extraPercent[feature]));
   // A lurker has no messages in flight.
   return new Set([...set, ...extras.filter((feature) => feature !== 'lurker' || !set.includes('in-flight'))]);
 }

@@ -4,11 +4,11 @@
  * once.
  */
 import { type FaultClass, formatDuration } from '../../scenario/index.ts';
-import { type Draws, duration, type Section } from '../draws.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { ProgramProfile } from './profile.ts';
 
 export interface Outage {
-  readonly draws: Draws;
+  readonly random: RandomStream;
   /** A client, or one or more servers, as `OutageKind.hits` says. */
   readonly target: string | readonly string[];
   /** All clients that faults may hit. */
@@ -31,15 +31,15 @@ export interface OutageKind {
   /** The fault can damage a file only between a write and its sync. */
   readonly losesUnsyncedData?: true;
   /** The entry of `faults:`. */
-  rule(outage: Outage): Section;
+  rule(outage: Outage): ScenarioFragment;
 }
 
 const isolate = ({ target, length }: Outage) => ({ partition: { isolate: target }, for: length });
 
 /** A `grey` link is slow and lossy. A round trip on it takes about as long as the timer. */
-const delay = ({ draws, target, length, timerUs }: Outage) => ({
+const delay = ({ random, target, length, timerUs }: Outage) => ({
   grey: target,
-  loss: draws.oneOf(['0%', '0%', '20%']),
+  loss: random.oneOf(['0%', '0%', '20%']),
   delay: `${duration(timerUs / 3)}..${duration((2 * timerUs) / 3)}`,
   for: length,
 });
@@ -47,9 +47,9 @@ const delay = ({ draws, target, length, timerUs }: Outage) => ({
 const crash = ({ target, length }: Outage) => ({ crash: target, restart: length });
 const pause = ({ target, length }: Outage) => ({ pause: target, for: length });
 
-const clockStep = ({ draws, target, timerUs }: Outage) => ({
+const clockStep = ({ random, target, timerUs }: Outage) => ({
   'clock-step': target,
-  by: draws.chance(70) ? duration(2 * timerUs) : duration(draws.logUniform(1_000, 3_600_000_000)),
+  by: random.chance(70) ? duration(2 * timerUs) : duration(random.logUniform(1_000, 3_600_000_000)),
 });
 
 const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
@@ -86,7 +86,7 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 1,
       hits: 'server',
       restarts: true,
-      rule: ({ draws, target, length }) => ({ deploy: target, grace: draws.oneOf(['1s', '10s']), restart: length }),
+      rule: ({ random, target, length }) => ({ deploy: target, grace: random.oneOf(['1s', '10s']), restart: length }),
     },
   ],
   crashes: [
@@ -136,7 +136,7 @@ export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: Progra
  * proportion to their weights.
  */
 export function drawOutageKinds(
-  draws: Draws,
+  random: RandomStream,
   faultClass: FaultClass,
   seedsBefore: number,
   profile: ProgramProfile,
@@ -144,7 +144,7 @@ export function drawOutageKinds(
   const possible = kinds[faultClass].filter((kind) => nodesHitBy(kind, profile).length > 0);
   const weighted = possible.flatMap((kind) => Array<OutageKind>(kind.weight).fill(kind));
   const first = weighted[Math.floor(((((seedsBefore % 1_000) * 618) % 1_000) * weighted.length) / 1_000)];
-  return first === undefined ? [] : [first, draws.oneOf(weighted)];
+  return first === undefined ? [] : [first, random.oneOf(weighted)];
 }
 
 /** Faults of links last at least a millisecond. */

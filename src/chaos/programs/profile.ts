@@ -28,10 +28,7 @@ export interface ProfiledNode {
 }
 
 export interface ProgramProfile {
-  /**
-   * Without the *spare* clients, which boot only to read the history at the end, and without programs that did their
-   * work and exited.
-   */
+  /** Without the final readers, and without programs that did their work and exited. */
   readonly nodes: readonly ProfiledNode[];
   /** The rooms in which a message was delivered. */
   readonly rooms: ReadonlySet<string>;
@@ -78,7 +75,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
-  const programs = simulator.nodes.flatMap((node) => (node?.spec.program && !node.spec.isSpare ? [node] : []));
+  const programs = simulator.nodes.flatMap((node) => (node?.spec.program && !node.spec.isFinalReader ? [node] : []));
   const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
   const isWorkQueue = scenario.guarantees.to === 'one';
   const workers = isWorkQueue ? workersAmong(programs) : [];

@@ -6,7 +6,7 @@
 import { type FaultClass, formatDuration, type Scenario } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
 import type { SeedClasses } from '../classes.ts';
-import { type Draws, duration, type Section } from '../draws.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import { Episodes, type Sender } from './episodes.ts';
 import { drawFocus, type Focus } from './focus.ts';
 import { drawOutageKinds, nodesHitBy, type OutageKind } from './outages.ts';
@@ -15,7 +15,7 @@ import type { ProgramProfile } from './profile.ts';
 export interface ProgramInput {
   readonly scenario: Scenario;
   /** The scenario file as data. */
-  readonly data: Section;
+  readonly data: ScenarioFragment;
   readonly profile: ProgramProfile;
 }
 
@@ -38,14 +38,14 @@ const idleEventsPerEpisode = 800;
  * classes, earlier seeds that do too.
  */
 export function drawProgramRun(
-  draws: Draws,
+  random: RandomStream,
   input: ProgramInput,
   { classes, round, seedsBefore }: SeedClasses,
-): Section {
+): ScenarioFragment {
   const { scenario, profile, data } = input;
-  const focus = drawFocus(draws.fork('focus'), seedsBefore, classes.length > 0);
-  const episodeCount = [3, 5][round % roundsPerCycle] ?? draws.fork('size').logUniform(4, 12);
-  const { network, roundTripUs } = drawNetwork(draws.fork('network'), input, classes, focus);
+  const focus = drawFocus(random.fork('focus'), seedsBefore, classes.length > 0);
+  const episodeCount = [3, 5][round % roundsPerCycle] ?? random.fork('size').logUniform(4, 12);
+  const { network, roundTripUs } = drawNetwork(random.fork('network'), input, classes, focus);
   const rooms = roomsOf(input, focus);
   const connectedUs = secondUs + 20 * roundTripUs;
   // The other half is for the recovery.
@@ -53,25 +53,25 @@ export function drawProgramRun(
   const joiner = focus.has('late-joiner') && 2 * connectedUs < endUs ? lateJoinerOf(input, rooms) : undefined;
   const senders = sendersOf(input, rooms).filter(({ client }) => client !== joiner);
   const kinds = classes
-    .map((name) => drawOutageKinds(draws.fork(name), name, seedsBefore, profile))
+    .map((name) => drawOutageKinds(random.fork(name), name, seedsBefore, profile))
     .filter((kindsOfClass) => kindsOfClass.length > 0);
   const sizeBytes = isStated(data, 'workload', 'size') ? scenario.workload.sizeBytes : defaultSizeBytes;
   const startUs = joiner === undefined ? connectedUs : 2 * connectedUs;
   const affordableUs = episodeCount * Math.max(3 * secondUs, idleEventsPerEpisode * profile.idleEventGapUs);
   const lastStartUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
   const options = { profile, focus, kinds, senders, sizeBytes, roundTripUs, startUs, lastStartUs, endUs };
-  const episodes = new Episodes(draws.fork('episodes'), options);
+  const episodes = new Episodes(random.fork('episodes'), options);
   if (focus.has('late-joiner') && joiner === undefined && classes.includes('disconnects'))
     episodes.addInitialDisconnect();
   episodes.addAll(episodeCount);
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
-  const restarted = restart ? drawRestartedAtEnd(draws.fork('restart'), restart, input, seedsBefore) : [];
+  const restarted = restart ? drawRestartedAtEnd(random.fork('restart'), restart, input, seedsBefore) : [];
   if (restart && restarted.length > 0) episodes.addFinalRestart(restart, restarted);
   const durationUs = Math.min(episodes.nowUs, endUs);
   const membership = [
     { at: formatDuration(connectedUs), client: joiner, leave: rooms[0]?.name },
     {
-      at: duration(draws.fork('join').integer(Math.min(startUs, durationUs), durationUs)),
+      at: duration(random.fork('join').integer(Math.min(startUs, durationUs), durationUs)),
       client: joiner,
       join: rooms[0]?.name,
     },
@@ -80,9 +80,9 @@ export function drawProgramRun(
     summary: `Faults: ${classes.join(', ') || 'none'}. Focus: ${[...focus].join(', ')}.`,
     topology: { rooms: rooms.length },
     network,
-    disk: drawDisk(draws.fork('disk'), profile, classes, focus),
+    disk: drawDisk(random.fork('disk'), profile, classes, focus),
     // Events of the same microsecond run in random order.
-    order: 'drawn',
+    order: 'random',
     workload: workloadOf(data, focus, senders.length > 0, durationUs),
     operations: [...(joiner === undefined ? [] : membership), ...episodes.operations],
     // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.
@@ -94,17 +94,22 @@ export function drawProgramRun(
  * The servers that restart after the last message. A restart of all of them tests persistence, but it also repairs
  * every connection between them. So every second seed of a class restarts only the backends, such as a database.
  */
-function drawRestartedAtEnd(draws: Draws, kind: OutageKind, { scenario, profile }: ProgramInput, seedsBefore: number) {
+function drawRestartedAtEnd(
+  random: RandomStream,
+  kind: OutageKind,
+  { scenario, profile }: ProgramInput,
+  seedsBefore: number,
+) {
   const servers = nodesHitBy(kind, profile).filter(({ isQueueWorker }) => !isQueueWorker);
   const backends = servers.filter(({ isBackend }) => isBackend);
   if (seedsBefore % 2 === 0 && backends.length > 0 && backends.length < servers.length) return backends;
   // A job queue (`to: one`) always gets this restart, because no other restart is sure to happen while jobs wait.
   const { persisted, to } = scenario.guarantees;
-  return persisted && (to === 'one' || draws.chance(60)) ? servers : [];
+  return persisted && (to === 'one' || random.chance(60)) ? servers : [];
 }
 
-function isStated(data: Section, section: string, key: string): boolean {
-  return key in ((data[section] ?? {}) as Section);
+function isStated(data: ScenarioFragment, section: string, key: string): boolean {
+  return key in ((data[section] ?? {}) as ScenarioFragment);
 }
 
 type Rooms = Scenario['topology']['rooms'];
@@ -137,7 +142,7 @@ function lateJoinerOf({ profile }: ProgramInput, [room]: Rooms): string | undefi
 }
 
 /** Adds random messages only if the episodes send none (no sender, or `operations: []`) and no rate is stated. */
-function workloadOf(data: Section, focus: Focus, hasSenders: boolean, durationUs: number): Section {
+function workloadOf(data: ScenarioFragment, focus: Focus, hasSenders: boolean, durationUs: number): ScenarioFragment {
   const hasOperations = hasSenders && (data.operations as readonly unknown[] | undefined)?.length !== 0;
   const hasStatedRate = isStated(data, 'workload', 'broadcasts') || isStated(data, 'workload', 'every');
   const broadcasts = hasOperations ? 0 : 30;
@@ -153,17 +158,22 @@ function workloadOf(data: Section, focus: Focus, hasSenders: boolean, durationUs
 /** The latency within a city: between the presets `zone` and `wan`. */
 const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 
-function drawNetwork(draws: Draws, { scenario, data }: ProgramInput, classes: readonly FaultClass[], focus: Focus) {
-  const slowUs = draws.oneOf([5_000, 40_000]);
+function drawNetwork(
+  random: RandomStream,
+  { scenario, data }: ProgramInput,
+  classes: readonly FaultClass[],
+  focus: Focus,
+) {
+  const slowUs = random.oneOf([5_000, 40_000]);
   const isSlow = focus.has('slow-links') && !isStated(data, 'network', 'latency');
   const stated = scenario.network.regions.length > 0 ? 'wan' : scenario.network['client-gateway'].latency;
   const oneWayUs = Math.max(isSlow ? slowUs : 0, latencyDistribution(stated).medianUs);
-  const isFlaky = classes.includes('network') && draws.chance(60);
+  const isFlaky = classes.includes('network') && random.chance(60);
   const network = {
     ...(isSlow && { latency: slowUs === 5_000 ? metro : { 'client-gateway': 'wan' } }),
-    ...(isFlaky && draws.chance(70) && { loss: draws.percentFromPpm(3_000, 50_000) }),
-    ...(isFlaky && draws.chance(30) && { duplicate: draws.percentFromPpm(3_000, 200_000) }),
-    ...(isFlaky && draws.chance(50) && { reorder: draws.percentFromPpm(10_000, 300_000) }),
+    ...(isFlaky && random.chance(70) && { loss: random.percentFromPpm(3_000, 50_000) }),
+    ...(isFlaky && random.chance(30) && { duplicate: random.percentFromPpm(3_000, 200_000) }),
+    ...(isFlaky && random.chance(50) && { reorder: random.percentFromPpm(10_000, 300_000) }),
   };
   return { network, roundTripUs: Math.max(100, 2 * oneWayUs) };
 }
@@ -175,19 +185,24 @@ function drawNetwork(draws: Draws, { scenario, data }: ProgramInput, classes: re
 const maxDiskErrors = 30;
 
 /** Sectors never tear: real disks write 512 bytes atomically, and Postgres, etcd and SQLite rely on that. */
-function drawDisk(draws: Draws, { nodes }: ProgramProfile, classes: readonly FaultClass[], focus: Focus): Section {
+function drawDisk(
+  random: RandomStream,
+  { nodes }: ProgramProfile,
+  classes: readonly FaultClass[],
+  focus: Focus,
+): ScenarioFragment {
   // A reliable node is exempt from generated faults.
   const canFail = classes.includes('disk-errors') && nodes.some(({ usesDisk, isReliable }) => usesDisk && !isReliable);
   // Only a power loss shows whether a program has ignored a failed sync.
   const hasPowerLoss = classes.includes('power-loss');
-  const failing = draws.weighted([
+  const failing = random.weighted([
     [hasPowerLoss ? 12 : 1, 'failSync'],
     [1, 'failWrite'],
     [1, 'failRead'],
   ]);
-  const hasErrors = canFail && draws.chance(hasPowerLoss ? 100 : 70);
+  const hasErrors = canFail && random.chance(hasPowerLoss ? 100 : 70);
   return {
     ...(focus.has('slow-disks') && { latency: 'hdd' }),
-    ...(hasErrors && { [failing]: draws.percentFromPpm(40_000, 200_000), maxErrors: maxDiskErrors }),
+    ...(hasErrors && { [failing]: random.percentFromPpm(40_000, 200_000), maxErrors: maxDiskErrors }),
   };
 }

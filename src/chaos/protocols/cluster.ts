@@ -5,7 +5,7 @@
  */
 import type { CommandArgument, Setting } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
-import type { Draws, Section } from '../draws.ts';
+import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import type { Feature, Focus } from './focus.ts';
 
 /**
@@ -18,7 +18,11 @@ const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot
  * A cluster that exercises the seed's focus: the features and operator commands that it makes frequent, and the role of
  * the nodes that it aims at. The cluster has only the parts that the protocol uses.
  */
-export function drawTopology(draws: Draws, { topologyOptions, observes = [] }: SystemUnderTest, focus: Focus): Section {
+export function drawTopology(
+  random: RandomStream,
+  { topologyOptions, observes = [] }: SystemUnderTest,
+  focus: Focus,
+): ScenarioFragment {
   const { role, features, commands } = focus;
   const uses = (part: NonNullable<typeof topologyOptions>[number]) => topologyOptions?.includes(part) ?? true;
   const isArgument = (kind: CommandArgument) =>
@@ -29,26 +33,31 @@ export function drawTopology(draws: Draws, { topologyOptions, observes = [] }: S
   // `truncated`: the protocol reports when a client misses messages because of retention.
   const canTruncate = uses('retention') && observes.includes('truncated');
   return {
-    ...(uses('shards') && { shards: isArgument('shard') || draws.chance(5) ? 2 : 1 }),
+    ...(uses('shards') && { shards: isArgument('shard') || random.chance(5) ? 2 : 1 }),
     ...(uses('replicas') && {
-      replicas: draws.chance(singlePercent) ? 1 : draws.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
+      replicas: random.chance(singlePercent) ? 1 : random.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
     }),
     // Gateways are the servers that clients connect to.
-    ...(uses('gateways') && { gateways: draws.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
-    clients: draws.logUniform(2, role === 'replica' ? 4 : 6),
-    rooms: draws.oneOf([1, 1, 1, 1, 2, 3]),
-    ...(canTruncate && draws.chance(features.has('small-limits') ? 50 : 15) && { retention: draws.logUniform(1, 30) }),
+    ...(uses('gateways') && { gateways: random.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
+    clients: random.logUniform(2, role === 'replica' ? 4 : 6),
+    rooms: random.oneOf([1, 1, 1, 1, 2, 3]),
+    ...(canTruncate &&
+      random.chance(features.has('small-limits') ? 50 : 15) && { retention: random.logUniform(1, 30) }),
   };
 }
 
 /** Some seeds change few settings. Seeds with the feature `small-limits` change most, usually to small values. */
-export function drawSettings(draws: Draws, { settings = {} }: SystemUnderTest, { features }: Focus): Section {
-  const changedPercent = draws.oneOf(features.has('small-limits') ? [70, 95] : [20, 40, 60]);
+export function drawSettings(
+  random: RandomStream,
+  { settings = {} }: SystemUnderTest,
+  { features }: Focus,
+): ScenarioFragment {
+  const changedPercent = random.oneOf(features.has('small-limits') ? [70, 95] : [20, 40, 60]);
   const entries = Object.keys(settings)
     .sort()
     .flatMap((name) => {
       const setting = settings[name] as Setting;
-      const own = draws.fork(name);
+      const own = random.fork(name);
       const value = own.chance(changedPercent) ? drawValue(own, setting) : setting.default;
       return value === setting.default ? [] : [[name, value]];
     });
@@ -56,13 +65,13 @@ export function drawSettings(draws: Draws, { settings = {} }: SystemUnderTest, {
 }
 
 /** Mostly below the default, because a short run fills only small windows, caches and files. */
-function drawValue(draws: Draws, setting: Setting): number {
+function drawValue(random: RandomStream, setting: Setting): number {
   // A setting may state a narrower range for generated scenarios (`chaos`).
   const { min, max } = setting.chaos ?? setting;
   const offset = Math.min(0, min - 1);
-  const upTo = (top: number) => Math.max(min, Math.min(max, offset + draws.logUniform(min - offset, top - offset)));
+  const upTo = (top: number) => Math.max(min, Math.min(max, offset + random.logUniform(min - offset, top - offset)));
   if (setting.default <= min) return upTo(max);
-  return draws.weighted([
+  return random.weighted([
     [3, min],
     [5, upTo(setting.default)],
     [1, upTo(max)],

@@ -1,18 +1,17 @@
 /**
  * Draws the quality of links, disks and clocks. A random fault is frequent if it is one of the few features that the
  * seed concentrates on (its *focus*), and otherwise mostly off, because faults mask each other. The *profile* is the
- * timing of the protocol, measured in a short run. `Draws` is a seeded random generator whose `chance` takes a
- * percentage. Each function returns a `Section` of a scenario file.
+ * timing of the protocol, measured in a short run.
  */
-import { type Draws, duration, type Section } from '../draws.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Feature, Focus } from './focus.ts';
 import type { Profile } from './profile.ts';
 
 /** Latencies are drawn before the profiling run, because they decide the timing of the protocol. */
-export function drawLatencies(draws: Draws): Section {
+export function drawLatencies(random: RandomStream): ScenarioFragment {
   return {
-    network: { latency: draws.oneOf(['lan', 'zone', 'zone', 'zone', 'zone', metro, metro, metro, metro, 'wan']) },
-    disk: { latency: draws.oneOf(['ssd', 'ssd', 'ssd', networkDisk, networkDisk, overloadedDisk, 'hdd']) },
+    network: { latency: random.oneOf(['lan', 'zone', 'zone', 'zone', 'zone', metro, metro, metro, metro, 'wan']) },
+    disk: { latency: random.oneOf(['ssd', 'ssd', 'ssd', networkDisk, networkDisk, overloadedDisk, 'hdd']) },
   };
 }
 
@@ -26,46 +25,51 @@ const networkDisk = { p50: '300us', p90: '2ms', p99: '20ms', max: '100ms' };
 const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 
 /** `stated` is the `network` section that the user wrote. `failoverUs` is the time to recover from a server's crash. */
-export function drawNetwork(draws: Draws, profile: Profile, { features }: Focus, stated: Section): Section {
+export function drawNetwork(
+  random: RandomStream,
+  profile: Profile,
+  { features }: Focus,
+  stated: ScenarioFragment,
+): ScenarioFragment {
   const { protocol, failoverUs } = profile;
   // With `wire: encoded`, packets travel as bytes instead of objects, so that bits can flip.
-  const isEncoded = draws.chance(10) && protocol.codec !== undefined && stated.wire !== 'plain';
+  const isEncoded = random.chance(10) && protocol.codec !== undefined && stated.wire !== 'plain';
   const shareOf = (feature: Feature, percent: number, maxPpm: number) => {
-    if (features.has(feature)) return draws.chance(percent) && draws.percentFromPpm(maxPpm / 4, maxPpm);
-    return draws.chance(20) && draws.percentFromPpm(3_000, maxPpm / 2);
+    if (features.has(feature)) return random.chance(percent) && random.percentFromPpm(maxPpm / 4, maxPpm);
+    return random.chance(20) && random.percentFromPpm(3_000, maxPpm / 2);
   };
   const loss = shareOf('loss', 100, 150_000);
   const duplicate = shareOf('late-packets', 40, 200_000);
   const reorder = shareOf('late-packets', 60, 400_000);
   // A straggler is a late copy of a packet. It arrives when its term, session or operation is over.
   const straggle = shareOf('late-packets', 90, 400_000);
-  const straggler = `${duration(failoverUs / 20)}..${duration(draws.logUniform(failoverUs / 2, failoverUs * 10))}`;
+  const straggler = `${duration(failoverUs / 20)}..${duration(random.logUniform(failoverUs / 2, failoverUs * 10))}`;
   return {
     ...(loss && { loss }),
     ...(duplicate && { duplicate }),
     ...(reorder && { reorder }),
     ...(straggle && { straggle, straggler }),
-    ...(isEncoded && { wire: 'encoded', corrupt: draws.percentFromPpm(1_000, 30_000) }),
-    ...(draws.chance(5) && { bandwidth: { rate: `${draws.logUniform(64, 1_000)}KiB/s`, buffer: '8KiB' } }),
+    ...(isEncoded && { wire: 'encoded', corrupt: random.percentFromPpm(1_000, 30_000) }),
+    ...(random.chance(5) && { bandwidth: { rate: `${random.logUniform(64, 1_000)}KiB/s`, buffer: '8KiB' } }),
   };
 }
 
 /** Only the errors that every protocol must survive. */
-export function drawDisk(draws: Draws, { usesDisks }: Profile, { features }: Focus): Section {
+export function drawDisk(random: RandomStream, { usesDisks }: Profile, { features }: Focus): ScenarioFragment {
   if (!usesDisks) return {};
   const errors = ['failRead', 'failWrite', 'failSync'];
-  const guaranteedError = draws.oneOf([...errors, 'failSync']);
-  const isDrawn = (error: string) => error === guaranteedError || draws.chance(15);
+  const guaranteedError = random.oneOf([...errors, 'failSync']);
+  const isDrawn = (error: string) => error === guaranteedError || random.chance(15);
   const drawn = features.has('disk-errors') ? errors.filter(isDrawn) : [];
   return {
-    ...Object.fromEntries(drawn.map((error) => [error, draws.percentFromPpm(10_000, 150_000)])),
+    ...Object.fromEntries(drawn.map((error) => [error, random.percentFromPpm(10_000, 150_000)])),
     // `tear` is the share of unsynced sectors that a power loss leaves half written.
-    ...(draws.chance(40) && { sector: '64B', tear: '50%' }),
+    ...(random.chance(40) && { sector: '64B', tear: '50%' }),
   };
 }
 
-export function drawClocks(draws: Draws, { features }: Focus): Section {
-  return draws.chance(features.has('clocks') ? 70 : 20)
-    ? { skew: duration(draws.logUniform(1_000, 60_000_000)), drift: draws.percentFromPpm(10, 10_000) }
+export function drawClocks(random: RandomStream, { features }: Focus): ScenarioFragment {
+  return random.chance(features.has('clocks') ? 70 : 20)
+    ? { skew: duration(random.logUniform(1_000, 60_000_000)), drift: random.percentFromPpm(10, 10_000) }
     : {};
 }

@@ -3,16 +3,16 @@
  * concentrates on (its *focus*), and a few of any kind. A *feature*, as in swarm testing, is one kind of fault or
  * workload. Most bugs need a second fault before the protocol has recovered from the first.
  */
-import type { Draws, Section } from '../draws.ts';
+import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import type { Feature } from './focus.ts';
-import { type RuleContext, RuleDraws } from './rules.ts';
+import { type RuleContext, RuleGenerator } from './rules.ts';
 
 /**
  * By feature, the rules that it adds. The other features change only the workload or the environment. `cuts` are
  * partitions and disconnects, `short-terms` cuts off each new leader, `commands` interrupts commands of operators, and
  * `rot` flips bits on disks.
  */
-const rulesOf: Partial<Record<Feature, (rules: RuleDraws) => readonly Section[]>> = {
+const rulesOf: Partial<Record<Feature, (rules: RuleGenerator) => readonly ScenarioFragment[]>> = {
   restarts: (rules) => rules.restarts(),
   cuts: (rules) => rules.cuts(),
   stalls: (rules) => rules.stalls(),
@@ -26,13 +26,13 @@ const rulesOf: Partial<Record<Feature, (rules: RuleDraws) => readonly Section[]>
   'lost-nodes': (rules) => rules.permanentLoss(),
 };
 
-export function drawFaults(draws: Draws, context: RuleContext): readonly Section[] {
+export function drawFaults(random: RandomStream, context: RuleContext): readonly ScenarioFragment[] {
   const { focus } = context;
-  const drawsOf = (name: string) => new RuleDraws(draws.fork(name), context);
-  const focused = [...focus.features].sort().flatMap((feature) => rulesOf[feature]?.(drawsOf(feature)) ?? []);
+  const generatorOf = (name: string) => new RuleGenerator(random.fork(name), context);
+  const focused = [...focus.features].sort().flatMap((feature) => rulesOf[feature]?.(generatorOf(feature)) ?? []);
   // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
-  const count = Math.max(0, draws.integer(1, 3) - focused.length);
-  const others = Array.from({ length: count }, (_, nth) => drawsOf(`rule ${nth}`).any());
+  const count = Math.max(0, random.integer(1, 3) - focused.length);
+  const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
   // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.
   return [...focused, ...others].map((rule) => ({ ...rule, atLeast: 0 }));
 }

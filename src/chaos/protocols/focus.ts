@@ -5,7 +5,7 @@
  */
 import { type CommandSpec, roles } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
-import type { Draws } from '../draws.ts';
+import type { RandomStream } from '../random-stream.ts';
 
 export type FocusRole = (typeof roles)[number];
 
@@ -63,8 +63,8 @@ export interface Focus {
   readonly commands: readonly CommandSpec[];
 }
 
-export function drawFocus(draws: Draws, protocol: SystemUnderTest): Focus {
-  const role = draws.weighted<FocusRole>([
+export function drawFocus(random: RandomStream, protocol: SystemUnderTest): Focus {
+  const role = random.weighted<FocusRole>([
     [13, 'replica'],
     [protocol.topologyOptions?.includes('gateways') === false ? 0 : 3, 'gateway'],
     [4, 'client'],
@@ -74,17 +74,17 @@ export function drawFocus(draws: Draws, protocol: SystemUnderTest): Focus {
     features.map((feature) => [isPossible(feature, protocol) ? (weights[feature][column] ?? 0) : 0, feature] as const);
   const all = Object.keys(weights).sort() as Feature[];
   const features = new Set<Feature>();
-  for (let left = draws.integer(2, 4); left > 0; left--) {
-    const isDisrupted = disruptive.some((feature) => features.has(feature)) && draws.chance(70);
+  for (let left = random.integer(2, 4); left > 0; left--) {
+    const isDisrupted = disruptive.some((feature) => features.has(feature)) && random.chance(70);
     const excluded = isDisrupted ? disruptive : [];
     const candidates = all.filter((feature) => !features.has(feature) && !excluded.includes(feature));
-    features.add(draws.weighted(weighted(candidates)));
+    features.add(random.weighted(weighted(candidates)));
   }
   for (const feature of [...features]) {
     const needed = needs[feature];
-    if (needed?.every((other) => !features.has(other))) features.add(draws.weighted(weighted(needed)));
+    if (needed?.every((other) => !features.has(other))) features.add(random.weighted(weighted(needed)));
   }
-  const commands = features.has('commands') ? drawCommands(draws.fork('commands'), protocol, role) : [];
+  const commands = features.has('commands') ? drawCommands(random.fork('commands'), protocol, role) : [];
   return { role, features, commands };
 }
 
@@ -108,14 +108,14 @@ function isPossible(feature: Feature, protocol: SystemUnderTest): boolean {
 }
 
 /** One or two commands, mostly for the role. Commands with arguments are preferred, because they can conflict. */
-function drawCommands(draws: Draws, protocol: SystemUnderTest, role: FocusRole): readonly CommandSpec[] {
+function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: FocusRole): readonly CommandSpec[] {
   const weighted = roles.flatMap((owner) =>
     commandsOf(protocol, owner).map((spec) => {
       const mayConflict = spec.arguments !== undefined && spec.followedBy === undefined;
       return [(owner === role ? 4 : 1) * (mayConflict ? 5 : 1), spec] as const;
     }),
   );
-  return Array.from({ length: draws.integer(1, 2) }, () => draws.weighted(weighted));
+  return Array.from({ length: random.integer(1, 2) }, () => random.weighted(weighted));
 }
 
 /** The commands that may be given at any time, without those that only follow another command. */

@@ -8,14 +8,14 @@ import { scheduleOfSeed } from '../../random/index.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import type { SimNodeSpec, Simulator, SystemUnderTest, TraceEntry } from '../../simulator/index.ts';
-import type { Section } from '../draws.ts';
+import type { ScenarioFragment } from '../random-stream.ts';
 
 /** Everything that the generator knows about a protocol in one cluster. */
 export interface Profile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
-  /** Without the *spare* clients, which boot only to read the history at the end. */
+  /** Without the final readers. */
   readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
   /** From a broadcast to its first delivery. */
   readonly broadcastUs: number;
@@ -39,7 +39,7 @@ export interface Profile {
 
 interface RecoveryEvent {
   /** The value of `after:` in a fault rule of a scenario file, such as `{ sent: 'ack' }`. */
-  readonly event: Section;
+  readonly event: ScenarioFragment;
   /** The roles of the node at which the event happens, and of the other end. */
   readonly role: Role | undefined;
   readonly peer: Role | undefined;
@@ -76,7 +76,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     broadcastUs,
     usesDisks,
     packets,
-    nodes: simulator.nodes.flatMap((node) => node?.spec ?? []).filter(({ isSpare }) => !isSpare),
+    nodes: simulator.nodes.flatMap((node) => node?.spec ?? []).filter(({ isFinalReader }) => !isFinalReader),
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
     recoveryEvents: recoveryEventsOf(profiling, simulator),
     hasRecovered: profiling.failoverUs !== undefined,

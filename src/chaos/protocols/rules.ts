@@ -8,7 +8,7 @@
  * protocol. `clog`, `hold` and `swizzle` keep packets and deliver them later. A `grey` link is slow and lossy. In a
  * `storm` many clients reconnect at once. `rot` flips bits on a disk, and `wipe` destroys the disk.
  */
-import { type Draws, duration, type Section } from '../draws.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Focus, FocusRole } from './focus.ts';
 import type { Profile } from './profile.ts';
 import type { FocusedCommand } from './workload.ts';
@@ -42,8 +42,8 @@ export interface RuleContext {
   readonly commands: readonly FocusedCommand[];
 }
 
-export class RuleDraws {
-  readonly #draws: Draws;
+export class RuleGenerator {
+  readonly #random: RandomStream;
   readonly #profile: Profile;
   readonly #role: FocusRole;
   readonly #durationUs: number;
@@ -51,8 +51,8 @@ export class RuleDraws {
   readonly #powerLossPercent: number;
   readonly #isReplicated: boolean;
 
-  constructor(draws: Draws, { profile, focus: { role, features }, durationUs, commands }: RuleContext) {
-    this.#draws = draws;
+  constructor(random: RandomStream, { profile, focus: { role, features }, durationUs, commands }: RuleContext) {
+    this.#random = random;
     this.#profile = profile;
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
     this.#durationUs = durationUs;
@@ -63,26 +63,26 @@ export class RuleDraws {
   }
 
   /** Any fault, on any node. */
-  any(): Section {
-    if (this.#draws.chance(45)) return this.#afterEvent();
+  any(): ScenarioFragment {
+    if (this.#random.chance(45)) return this.#afterEvent();
     const gapUs = this.#gapUs(0.25, 4);
     return { every: around(gapUs), ...this.#anyFault(false, gapUs / 3) };
   }
 
   /** Mostly quick restarts, so that the new process meets the packets and the peers of the old one. */
-  restarts(): readonly Section[] {
+  restarts(): readonly ScenarioFragment[] {
     const gapUs = this.#gapUs(this.#role === 'replica' ? 0.5 : 0.2, 2.5);
-    const restart = this.#draws.durations(gapUs / 300, gapUs / 6);
+    const restart = this.#random.durations(gapUs / 300, gapUs / 6);
     return [{ every: around(gapUs), [this.#crashVerb()]: this.#target(), restart }];
   }
 
-  cuts(): readonly Section[] {
-    const draws = this.#draws;
+  cuts(): readonly ScenarioFragment[] {
+    const random = this.#random;
     const gapUs = this.#gapUs(0.5, 3);
-    const length = around(Math.max(2 * minLinkUs, draws.logUniform(gapUs / 3, 1.2 * gapUs)));
-    const isSplit = this.#role === 'replica' && this.#isReplicated && draws.chance(40);
+    const length = around(Math.max(2 * minLinkUs, random.logUniform(gapUs / 3, 1.2 * gapUs)));
+    const isSplit = this.#role === 'replica' && this.#isReplicated && random.chance(40);
     const cut = isSplit ? { split: 'replicas' } : this.#cut(this.#target());
-    const fault = draws.weighted<Section>([
+    const fault = random.weighted<ScenarioFragment>([
       [6, { partition: cut, for: length }],
       [2, { clog: cut, for: length }],
       [this.#role === 'replica' ? 0 : 4, { disconnect: 'client', for: around(gapUs / 3) }],
@@ -91,11 +91,11 @@ export class RuleDraws {
     return [{ every: around(gapUs), ...fault }];
   }
 
-  stalls(): readonly Section[] {
+  stalls(): readonly ScenarioFragment[] {
     const gapUs = this.#gapUs(0.5, 3);
     const target = this.#target();
-    const length = around(this.#draws.logUniform(gapUs / 4, 1.5 * gapUs));
-    const fault = this.#draws.weighted<Section>([
+    const length = around(this.#random.logUniform(gapUs / 4, 1.5 * gapUs));
+    const fault = this.#random.weighted<ScenarioFragment>([
       [2, { pause: target, for: length }],
       [this.#profile.usesDisks && this.#role === 'replica' ? 4 : 0, { 'disk-stall': target, for: length }],
       [this.#role === 'client' ? 3 : 0, { 'stop-reading': target, for: length }],
@@ -104,13 +104,13 @@ export class RuleDraws {
   }
 
   /** A wall clock that freezes or jumps by up to an hour; or timers that freeze or drift. */
-  clocks(): readonly Section[] {
-    const draws = this.#draws;
+  clocks(): readonly ScenarioFragment[] {
+    const random = this.#random;
     const gapUs = this.#gapUs(0.3, 2);
     const target = this.#target();
-    const fault = draws.weighted<Section>([
+    const fault = random.weighted<ScenarioFragment>([
       [3, { 'clock-freeze': target, clock: 'wall', for: around(5 * gapUs) }],
-      [3, { 'clock-step': target, by: `1ms..${duration(draws.logUniform(gapUs, 3_600_000_000))}` }],
+      [3, { 'clock-step': target, by: `1ms..${duration(random.logUniform(gapUs, 3_600_000_000))}` }],
       [1, { 'clock-freeze': target, clock: 'monotonic', for: around(gapUs) }],
       [1, { 'clock-rate': target, by: '20%..40%', for: around(2 * gapUs) }],
     ]);
@@ -121,62 +121,64 @@ export class RuleDraws {
    * Round trips take nearly as long as the timeouts. The fault ends before the liveness checks, so their time limits
    * need not allow for it.
    */
-  slowLinks(): readonly Section[] {
+  slowLinks(): readonly ScenarioFragment[] {
     const { failoverUs, scenario } = this.#profile;
-    const delay = `0s..${duration(this.#draws.logUniform(failoverUs / 10, failoverUs / 2))}`;
+    const delay = `0s..${duration(this.#random.logUniform(failoverUs / 10, failoverUs / 2))}`;
     const length = duration(Math.max(1, Math.min(this.#durationUs, scenario.limits.virtualUs / 4)));
     return [{ at: '0s', grey: this.#allOfRole(), loss: '0%', delay, for: length }];
   }
 
   /** Hits a node at a step of the recovery from another fault: in an election, a reconnect, or a repair. */
-  secondFault(): readonly Section[] {
-    const draws = this.#draws;
+  secondFault(): readonly ScenarioFragment[] {
+    const random = this.#random;
     const { protocol, nodes, recoveryEvents, sometimes, usesDisks, failoverUs, broadcastUs } = this.#profile;
     const of = this.#allOfRole();
     const own = recoveryEvents.filter(({ role }) => role === this.#role);
     const amongPeers = own.filter(({ peer }) => peer === this.#role);
     const observed = recoveryObservations[this.#role].filter((name) => protocol.observes?.includes(name));
-    const after = draws.weighted<Section | undefined>([
-      [Math.min(1, own.length) * 3, draws.oneOf(own)?.event],
-      [Math.min(1, amongPeers.length) * 6, draws.oneOf(amongPeers)?.event],
-      [Math.min(1, observed.length) * 2, { observed: draws.oneOf(observed) }],
-      [Math.min(1, sometimes.length) * 2, { sometimes: draws.oneOf(sometimes) }],
+    const after = random.weighted<ScenarioFragment | undefined>([
+      [Math.min(1, own.length) * 3, random.oneOf(own)?.event],
+      [Math.min(1, amongPeers.length) * 6, random.oneOf(amongPeers)?.event],
+      [Math.min(1, observed.length) * 2, { observed: random.oneOf(observed) }],
+      [Math.min(1, sometimes.length) * 2, { sometimes: random.oneOf(sometimes) }],
       // `outcome`: a client learns the result of sending a message.
       [1, usesDisks ? { synced: of } : { observed: 'outcome' }],
     ]);
     // Other nodes must often survive the same step, or the recovery never gets further.
-    const onlyNode = draws.chance(60) ? draws.oneOf(nodes.filter(({ role }) => role === this.#role))?.name : undefined;
+    const onlyNode = random.chance(60)
+      ? random.oneOf(nodes.filter(({ role }) => role === this.#role))?.name
+      : undefined;
     const nodeKey = after && ('sent' in after ? 'from' : 'received' in after && 'to');
-    const restart = draws.durations(failoverUs / 1_000, failoverUs / 30);
-    const fault = draws.chance(60) ? { [this.#crashVerb()]: 'it', restart } : this.#anyFault(true, failoverUs);
-    const wait = draws.chance(40) && { wait: `0s..${duration(draws.logUniform(broadcastUs / 10, failoverUs / 2))}` };
+    const restart = random.durations(failoverUs / 1_000, failoverUs / 30);
+    const fault = random.chance(60) ? { [this.#crashVerb()]: 'it', restart } : this.#anyFault(true, failoverUs);
+    const wait = random.chance(40) && { wait: `0s..${duration(random.logUniform(broadcastUs / 10, failoverUs / 2))}` };
     const event = { ...after, ...(onlyNode && nodeKey && { [nodeKey]: onlyNode }) };
-    return [{ after: event, nth: draws.logUniform(1, 6), times: draws.logUniform(8, 80), ...wait, ...fault }];
+    return [{ after: event, nth: random.logUniform(1, 6), times: random.logUniform(8, 80), ...wait, ...fault }];
   }
 
   /**
    * Interrupts commands after a few of their steps, and leaves time to recover between them. Replicas that a command
    * names are mostly cut off from the others, if they are a `minority` of their shard.
    */
-  duringCommands(): readonly Section[] {
-    const draws = this.#draws;
+  duringCommands(): readonly ScenarioFragment[] {
+    const random = this.#random;
     const { failoverUs, broadcastUs } = this.#profile;
-    const cutUs = draws.logUniform(failoverUs, 2 * failoverUs);
+    const cutUs = random.logUniform(failoverUs, 2 * failoverUs);
     const replicated = this.#isReplicated ? 1 : 0;
-    const fault = draws.weighted<Section>([
+    const fault = random.weighted<ScenarioFragment>([
       [4 * replicated, { partition: { between: ['leader', 'replicas'] }, for: around(cutUs) }],
       [2 * replicated, { partition: { split: 'replicas' }, for: around(cutUs) }],
-      [2, { [this.#crashVerb()]: this.#target(), restart: draws.durations(failoverUs / 100, failoverUs / 2) }],
+      [2, { [this.#crashVerb()]: this.#target(), restart: random.durations(failoverUs / 100, failoverUs / 2) }],
       [1, this.#anyFault(false, failoverUs)],
     ]);
-    const longestWaitUs = draws.logUniform(4 * broadcastUs, Math.max(8 * broadcastUs, failoverUs / 3));
-    const cutsMinority = draws.chance(75) && this.#commands.some(({ minority }) => minority !== undefined);
-    const rules: Section[] = [];
+    const longestWaitUs = random.logUniform(4 * broadcastUs, Math.max(8 * broadcastUs, failoverUs / 3));
+    const cutsMinority = random.chance(75) && this.#commands.some(({ minority }) => minority !== undefined);
+    const rules: ScenarioFragment[] = [];
     let recoveredUs = 0;
     for (const { atUs: commandUs, minority } of this.#commands) {
       if (commandUs < recoveredUs || (cutsMinority && minority === undefined)) continue;
       const cut = { partition: { between: [minority, 'replicas'] }, for: around(cutUs) };
-      const atUs = commandUs + draws.integer(0, longestWaitUs);
+      const atUs = commandUs + random.integer(0, longestWaitUs);
       rules.push({ at: `${Math.ceil(atUs / 1_000)}ms`, ...(cutsMinority ? cut : fault) });
       recoveredUs = atUs + 1.2 * cutUs;
     }
@@ -184,10 +186,10 @@ export class RuleDraws {
   }
 
   /** Damage shows only when a file is read again, so rot comes with restarts. */
-  rot(): readonly Section[] {
+  rot(): readonly ScenarioFragment[] {
     const { failoverUs } = this.#profile;
-    const gapUs = this.#draws.logUniform(failoverUs / 2, 3 * failoverUs);
-    const crash = this.#draws.oneOf(['replica', 'majority', 'replicas']);
+    const gapUs = this.#random.logUniform(failoverUs / 2, 3 * failoverUs);
+    const crash = this.#random.oneOf(['replica', 'majority', 'replicas']);
     return [
       { every: around(gapUs / 3), rot: 'replica' },
       { every: around(crash === 'replica' ? gapUs : 2 * gapUs), crash, restart: around(failoverUs / 30) },
@@ -198,22 +200,22 @@ export class RuleDraws {
    * Forces one failover after another, with just enough time between them for some messages. Often a second fault has
    * the same period, so that the two always overlap.
    */
-  failovers(): readonly Section[] {
-    const draws = this.#draws;
+  failovers(): readonly ScenarioFragment[] {
+    const random = this.#random;
     const { failoverUs, usesDisks } = this.#profile;
-    const gapUs = draws.logUniform(0.7 * failoverUs, 2.5 * failoverUs);
-    const length = around(draws.logUniform(0.7 * failoverUs, gapUs));
+    const gapUs = random.logUniform(0.7 * failoverUs, 2.5 * failoverUs);
+    const length = around(random.logUniform(0.7 * failoverUs, gapUs));
     const replicated = this.#isReplicated ? 1 : 0;
     const stop = { [usesDisks ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server' };
-    const fault = draws.weighted<Section>([
-      [2, { ...stop, restart: draws.durations(failoverUs / 100, gapUs / 3) }],
+    const fault = random.weighted<ScenarioFragment>([
+      [2, { ...stop, restart: random.durations(failoverUs / 100, gapUs / 3) }],
       [3 * replicated, { partition: { between: ['leader', 'replicas'] }, for: length }],
       [replicated, { partition: { from: 'leader', to: 'replicas' }, for: length }],
-      [3 * replicated, { partition: { split: draws.oneOf(['replicas', 'replicas', 'nodes']) }, for: length }],
+      [3 * replicated, { partition: { split: random.oneOf(['replicas', 'replicas', 'nodes']) }, for: length }],
     ]);
     const stall = { 'disk-stall': this.#server(), for: around(2 * gapUs) };
-    const second = usesDisks && draws.chance(40) ? stall : this.#anyFault(false, gapUs / 2);
-    const faults = draws.chance(50) ? [fault] : [fault, second];
+    const second = usesDisks && random.chance(40) ? stall : this.#anyFault(false, gapUs / 2);
+    const faults = random.chance(50) ? [fault] : [fault, second];
     if (faults.length === 1) return [{ every: around(gapUs), ...fault }];
     const every = duration(1.5 * gapUs);
     return faults.map((one) => ({ every, from: this.#timeBefore(failoverUs / 2), ...one }));
@@ -223,18 +225,18 @@ export class RuleDraws {
    * Each new leader is cut off soon, and leaves unfinished work: entries that only a minority has, and syncs in
    * progress.
    */
-  shortTerms(): readonly Section[] {
+  shortTerms(): readonly ScenarioFragment[] {
     if (!this.#isReplicated) return this.failovers();
-    const draws = this.#draws;
+    const random = this.#random;
     const { failoverUs, usesDisks } = this.#profile;
-    const wait = `0s..${duration(draws.logUniform(failoverUs / 12, failoverUs / 2))}`;
-    const cutUs = draws.logUniform(0.8 * failoverUs, 1.4 * failoverUs);
-    const partition = draws.weighted<Section>([
+    const wait = `0s..${duration(random.logUniform(failoverUs / 12, failoverUs / 2))}`;
+    const cutUs = random.logUniform(0.8 * failoverUs, 1.4 * failoverUs);
+    const partition = random.weighted<ScenarioFragment>([
       [3, { from: 'leader', to: 'replicas' }],
       [1, { between: ['leader', 'replicas'] }],
       [1, { split: 'replicas' }],
     ]);
-    const others = draws.weighted<Section[]>([
+    const others = random.weighted<ScenarioFragment[]>([
       [1, []],
       [1, [this.#anyFault(false, failoverUs)]],
       [usesDisks ? 3 : 0, [{ 'disk-stall': 'leader', for: around(2 * cutUs) }]],
@@ -244,79 +246,79 @@ export class RuleDraws {
   }
 
   /** Any fault, triggered by an event instead of a time. */
-  #afterEvent(): Section {
-    const draws = this.#draws;
+  #afterEvent(): ScenarioFragment {
+    const random = this.#random;
     const { broadcastUs, failoverUs } = this.#profile;
     const { event, isFrequent } = this.#event();
     return {
       after: event,
-      ...(isFrequent && { nth: draws.logUniform(1, 100) }),
-      times: isFrequent ? draws.logUniform(1, 20) : draws.logUniform(5, 60),
-      ...(draws.chance(60) && { wait: `0s..${duration(draws.logUniform(broadcastUs / 10, failoverUs))}` }),
-      ...this.#anyFault(draws.chance(70), failoverUs),
+      ...(isFrequent && { nth: random.logUniform(1, 100) }),
+      times: isFrequent ? random.logUniform(1, 20) : random.logUniform(5, 60),
+      ...(random.chance(60) && { wait: `0s..${duration(random.logUniform(broadcastUs / 10, failoverUs))}` }),
+      ...this.#anyFault(random.chance(70), failoverUs),
     };
   }
 
-  permanentLoss(): readonly Section[] {
+  permanentLoss(): readonly ScenarioFragment[] {
     const { protocol, nodes, scenario } = this.#profile;
     const canLoseReplica =
       (protocol.faultBudget?.lostNodes ?? 0) !== 0 &&
       scenario.topology.replicas >= 3 &&
       this.#isReplicated &&
       !nodes.some(({ isFixedLeader }) => isFixedLeader);
-    const wipe = canLoseReplica && this.#role === 'replica' ? this.#draws.oneOf(['leader', 'replica']) : 'client';
+    const wipe = canLoseReplica && this.#role === 'replica' ? this.#random.oneOf(['leader', 'replica']) : 'client';
     return wipe === 'client' && scenario.topology.clients < 2 ? [] : [{ at: this.#timeBefore(this.#durationUs), wipe }];
   }
 
   /** The time between two faults of a rule. `min` and `max` are in failover times. */
   #gapUs(min: number, max: number): number {
     const { failoverUs } = this.#profile;
-    return Math.max(this.#draws.logUniform(min * failoverUs, max * failoverUs), this.#durationUs / 1_000);
+    return Math.max(this.#random.logUniform(min * failoverUs, max * failoverUs), this.#durationUs / 1_000);
   }
 
   #crashVerb(): string {
-    return this.#profile.usesDisks && this.#draws.chance(this.#powerLossPercent) ? 'power-loss' : 'crash';
+    return this.#profile.usesDisks && this.#random.chance(this.#powerLossPercent) ? 'power-loss' : 'crash';
   }
 
   /** Selects one or more nodes of the role that the seed aims at. */
   #target(): string {
-    if (this.#role !== 'replica') return this.#draws.chance(70) ? this.#role : this.#allOfRole();
+    if (this.#role !== 'replica') return this.#random.chance(70) ? this.#role : this.#allOfRole();
     if (!this.#isReplicated) return this.#allOfRole();
-    return this.#draws.oneOf(['leader', 'leader', 'replica', 'replica', 'majority', 'replicas']);
+    return this.#random.oneOf(['leader', 'leader', 'replica', 'replica', 'majority', 'replicas']);
   }
 
   #allOfRole(): string {
     return this.#profile.nodes.some(({ role }) => role === this.#role) ? `${this.#role}s` : 'servers';
   }
 
-  #event(): { readonly event: Section; readonly isFrequent: boolean } {
-    const draws = this.#draws;
+  #event(): { readonly event: ScenarioFragment; readonly isFrequent: boolean } {
+    const random = this.#random;
     const { protocol, packets, sometimes, usesDisks } = this.#profile;
     const observes = protocol.observes ?? [];
-    const [kind, count = 0] = draws.oneOf([...packets]) ?? [];
-    return draws.weighted<{ event: Section; isFrequent: boolean }>([
+    const [kind, count = 0] = random.oneOf([...packets]) ?? [];
+    return random.weighted<{ event: ScenarioFragment; isFrequent: boolean }>([
       [observes.includes('becameLeader') ? 6 : 0, { event: { observed: 'becameLeader' }, isFrequent: false }],
-      [usesDisks ? 3 : 0, { event: { synced: draws.oneOf(['server', 'node']) }, isFrequent: true }],
-      [sometimes.length > 0 ? 3 : 0, { event: { sometimes: draws.oneOf(sometimes) }, isFrequent: false }],
-      [count > 0 ? 5 : 0, { event: { [draws.oneOf(['sent', 'received'])]: kind }, isFrequent: count > 15 }],
-      [1, { event: { observed: draws.oneOf(['broadcast', 'outcome', 'delivered']) }, isFrequent: true }],
+      [usesDisks ? 3 : 0, { event: { synced: random.oneOf(['server', 'node']) }, isFrequent: true }],
+      [sometimes.length > 0 ? 3 : 0, { event: { sometimes: random.oneOf(sometimes) }, isFrequent: false }],
+      [count > 0 ? 5 : 0, { event: { [random.oneOf(['sent', 'received'])]: kind }, isFrequent: count > 15 }],
+      [1, { event: { observed: random.oneOf(['broadcast', 'outcome', 'delivered']) }, isFrequent: true }],
     ]);
   }
 
   /** `isAimed`: the fault hits the node of the event. Its duration is up to four times `scaleUs`. */
-  #anyFault(isAimed: boolean, scaleUs: number): Section {
-    const draws = this.#draws;
+  #anyFault(isAimed: boolean, scaleUs: number): ScenarioFragment {
+    const random = this.#random;
     const { usesDisks, failoverUs, broadcastUs } = this.#profile;
     const server = isAimed ? 'it' : this.#server();
-    const node = isAimed || draws.chance(80) ? server : 'client';
+    const node = isAimed || random.chance(80) ? server : 'client';
     const cut = this.#cut(node);
-    const short = draws.durations(scaleUs / 300, scaleUs);
-    const long = draws.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
-    const brief = draws.durations(Math.max(minLinkUs, failoverUs / 50), failoverUs / 4);
+    const short = random.durations(scaleUs / 300, scaleUs);
+    const long = random.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
+    const brief = random.durations(Math.max(minLinkUs, failoverUs / 50), failoverUs / 4);
     // The time that a slowed node takes for each event or packet.
-    const cost = draws.durations(failoverUs / 1_000, failoverUs / 100);
+    const cost = random.durations(failoverUs / 1_000, failoverUs / 100);
     const disks = usesDisks ? 1 : 0;
-    return draws.weighted<Section>([
+    return random.weighted<ScenarioFragment>([
       [10, { crash: node, restart: short }],
       [14 * disks, { 'power-loss': node, restart: short }],
       [3, { pause: node, for: long }],
@@ -325,13 +327,13 @@ export class RuleDraws {
       [4, { clog: cut, for: long }],
       [1, { hold: cut, releaseOn: this.#event().event, for: long }],
       [1, { flap: cut, down: brief, up: brief, for: long }],
-      [2, { grey: server, loss: draws.percentFromPpm(50_000, 600_000), delay: brief, for: long }],
-      [1, { swizzle: draws.oneOf(['nodes', 'servers']), for: long }],
+      [2, { grey: server, loss: random.percentFromPpm(50_000, 600_000), delay: brief, for: long }],
+      [1, { swizzle: random.oneOf(['nodes', 'servers']), for: long }],
       [1, { 'half-open': 'client', for: long }],
       [5 * disks, { 'disk-stall': server, for: long }],
       [disks, { 'disk-full': server, for: long }],
-      [1, { 'clock-step': node, by: draws.durations(broadcastUs, 1_000 * failoverUs) }],
-      [1, { 'clock-freeze': draws.oneOf([node, 'nodes']), clock: 'wall', for: long }],
+      [1, { 'clock-step': node, by: random.durations(broadcastUs, 1_000 * failoverUs) }],
+      [1, { 'clock-freeze': random.oneOf([node, 'nodes']), clock: 'wall', for: long }],
       [1, { 'clock-freeze': node, clock: 'monotonic', for: long }],
       [1, { 'clock-rate': node, by: '5%..40%', for: long }],
       [3, { disconnect: 'client', for: long }],
@@ -343,7 +345,7 @@ export class RuleDraws {
 
   #server(): string {
     const replicated = this.#isReplicated ? 1 : 0;
-    return this.#draws.weighted([
+    return this.#random.weighted([
       [8 * replicated, 'leader'],
       [4 * replicated, 'replica'],
       [replicated, 'minority'],
@@ -355,13 +357,13 @@ export class RuleDraws {
     ]);
   }
 
-  #cut(target: string): Section {
+  #cut(target: string): ScenarioFragment {
     const replicated = this.#isReplicated ? 1 : 0;
     // These partitions keep a replica connected to its clients.
     const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';
     // `bridge`: only one node reaches both sides. `ring`: each node reaches only its neighbors.
     // `zone`: one region is cut off.
-    return this.#draws.weighted<Section>([
+    return this.#random.weighted<ScenarioFragment>([
       [4, { split: 'nodes' }],
       [3, { isolate: target }],
       [1, { from: target, to: 'nodes' }],
@@ -369,13 +371,13 @@ export class RuleDraws {
       [1, { between: ['client', 'servers'] }],
       [4 * replicated, { split: 'replicas' }],
       [4 * replicated, { between: [replica, 'replicas'] }],
-      [3 * replicated, { from: replica, to: this.#draws.oneOf(['replicas', 'replica']) }],
+      [3 * replicated, { from: replica, to: this.#random.oneOf(['replicas', 'replica']) }],
       [replicated, { ring: 'replicas' }],
       [this.#profile.scenario.network.regions.length > 0 ? 4 : 0, { zone: 'any' }],
     ]);
   }
 
   #timeBefore(endUs: number): string {
-    return duration(this.#draws.integer(0, Math.min(endUs, this.#profile.scenario.limits.virtualUs / 2)));
+    return duration(this.#random.integer(0, Math.min(endUs, this.#profile.scenario.limits.virtualUs / 2)));
   }
 }

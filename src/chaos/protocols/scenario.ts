@@ -5,8 +5,8 @@
 import { randomFaultRates } from '../../faults/index.ts';
 import { layOut, SetupError, topologyOf } from '../../run/index.ts';
 import { checkNodeNames, nodesByRegionOf } from '../../run/layout.ts';
-import { Draws, duration, type Section } from '../draws.ts';
 import { type ChaosInput, withDrawn } from '../input.ts';
+import { duration, RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import { drawSettings, drawTopology } from './cluster.ts';
 import { drawClocks, drawDisk, drawLatencies, drawNetwork } from './environment.ts';
 import { drawFaults } from './faults.ts';
@@ -19,35 +19,35 @@ import { drawOperations, drawWorkload } from './workload.ts';
  *
  * @throws SetupError if the stated scenario (the keys that the user wrote) does not fit the protocol.
  */
-export function drawProtocolRun(input: ChaosInput, seed: string): Section {
-  const draws = Draws.ofSeed(seed);
-  const focus = drawFocus(draws.fork('focus'), input.protocol);
-  const { data, profile } = drawCluster(draws, input, focus);
+export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragment {
+  const random = RandomStream.ofSeed(seed);
+  const focus = drawFocus(random.fork('focus'), input.protocol);
+  const { data, profile } = drawCluster(random, input, focus);
   const { scenario, failoverUs } = profile;
   const { workload, durationUs } = drawWorkload(
-    draws.fork('workload'),
+    random.fork('workload'),
     profile,
     focus,
-    (data.workload ?? {}) as Section,
+    (data.workload ?? {}) as ScenarioFragment,
   );
-  const network = drawNetwork(draws.fork('network'), profile, focus, (data.network ?? {}) as Section);
-  const { operations, commands } = drawOperations(draws.fork('operations'), profile, focus, durationUs);
+  const network = drawNetwork(random.fork('network'), profile, focus, (data.network ?? {}) as ScenarioFragment);
+  const { operations, commands } = drawOperations(random.fork('operations'), profile, focus, durationUs);
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
   const longestUs = 2 * durationUs + 10 * deadlineUs;
   // These get `atLeast: 0`: the run is valid even if they never happen.
   const optional = [...randomFaultRates(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsOnlyQuorum =
-    draws.fork('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
+    random.fork('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
   return withDrawn(data, {
     network,
-    disk: drawDisk(draws.fork('disk'), profile, focus),
-    clocks: drawClocks(draws.fork('clocks'), focus),
+    disk: drawDisk(random.fork('disk'), profile, focus),
+    clocks: drawClocks(random.fork('clocks'), focus),
     // Events of the same microsecond run in random order.
-    order: 'drawn',
+    order: 'random',
     workload,
     operations,
-    faults: drawFaults(draws.fork('faults'), { profile, focus, durationUs, commands }),
+    faults: drawFaults(random.fork('faults'), { profile, focus, durationUs, commands }),
     deadlines: { response: within, delivery: within },
     // When the faults end (heal), `core` mode repairs only a quorum. The others stay broken: the fault `retire`.
     heal: { within, ...(healsOnlyQuorum && { mode: 'core' }) },
@@ -69,20 +69,20 @@ const minDeadlineUs = 20_000_000;
 const attempts = 6;
 
 interface Cluster {
-  readonly data: Section;
+  readonly data: ScenarioFragment;
   readonly profile: Profile;
 }
 
 /** The protocol may reject sizes and settings, and the scenario may name nodes that a small cluster lacks. */
-function drawCluster(draws: Draws, input: ChaosInput, focus: Focus): Cluster {
+function drawCluster(random: RandomStream, input: ChaosInput, focus: Focus): Cluster {
   const { chaos: _, ...stated } = input.data;
   const { protocol } = input;
   for (let attempt = 0; attempt < 2 * attempts; attempt++) {
     const data = withDrawn(stated, {
-      topology: attempt < attempts ? drawTopology(draws.fork(`topology ${attempt}`), protocol, focus) : {},
-      settings: drawSettings(draws.fork(`settings ${attempt}`), protocol, focus),
+      topology: attempt < attempts ? drawTopology(random.fork(`topology ${attempt}`), protocol, focus) : {},
+      settings: drawSettings(random.fork(`settings ${attempt}`), protocol, focus),
     });
-    const cluster = tryCluster(withDrawn(data, drawLatencies(draws.fork('latencies'))), input);
+    const cluster = tryCluster(withDrawn(data, drawLatencies(random.fork('latencies'))), input);
     if (cluster === undefined) continue;
     // With slow links or disks, a protocol's timeouts may be too short to recover from the crash. That is no bug.
     return cluster.profile.hasRecovered ? cluster : (tryCluster(data, input) ?? cluster);
@@ -91,11 +91,11 @@ function drawCluster(draws: Draws, input: ChaosInput, focus: Focus): Cluster {
 }
 
 /** A scenario that fixes its topology and settings yields few different clusters, so their profiles are cached. */
-const knownClusters = new WeakMap<Section, Map<string, Cluster>>();
+const knownClusters = new WeakMap<ScenarioFragment, Map<string, Cluster>>();
 const maxKnownClusters = 200;
 
 /** Undefined if the cluster does not fit the scenario or the protocol. */
-function tryCluster(data: Section, input: ChaosInput): Cluster | undefined {
+function tryCluster(data: ScenarioFragment, input: ChaosInput): Cluster | undefined {
   const known = knownClusters.get(input.data) ?? new Map<string, Cluster>();
   knownClusters.set(input.data, known);
   const key = JSON.stringify(data);

@@ -1,9 +1,9 @@
 /**
- * Draws the requests of clients, and the commands of operators, as parts of a scenario file (`Section`). The *focus* of
- * a seed is the commands and *features* (kinds of faults and requests) that it makes frequent.
+ * Draws the requests of clients, and the commands of operators, as parts of a scenario file. The *focus* of a seed is
+ * the commands and *features* (kinds of faults and requests) that it makes frequent.
  */
 import { type CommandArgument, type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
-import { type Draws, duration, type Section } from '../draws.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import { commandsOf, type Focus } from './focus.ts';
 import type { Profile } from './profile.ts';
 
@@ -19,37 +19,37 @@ const maxProfiledEvents = 4_000;
  * between two events.
  */
 export function drawWorkload(
-  draws: Draws,
+  random: RandomStream,
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
   { features }: Focus,
-  stated: Section,
-): { readonly workload: Section; readonly durationUs: number } {
+  stated: ScenarioFragment,
+): { readonly workload: ScenarioFragment; readonly durationUs: number } {
   // Whether the protocol reports this kind of event to the checker.
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
   const wantedUs = Math.min(
-    draws.logUniform(6, 30) * failoverUs,
+    random.logUniform(6, 30) * failoverUs,
     Math.max(3 * failoverUs, maxProfiledEvents * eventGapUs),
     scenario.limits.virtualUs / 4,
   );
-  const drawnBroadcasts = draws.logUniform(30, 150);
+  const drawnBroadcasts = random.logUniform(30, 150);
   const broadcasts = 'broadcasts' in stated ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
   const gapUs = 'every' in stated ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);
   const hasNoMembers = scenario.topology.rooms.every(({ members }) => members.length === 0);
   const canRead = reports('readReturned');
   const countOf = (feature: 'reads' | 'membership') =>
-    features.has(feature) ? draws.logUniform(30, 100) : draws.chance(20) ? draws.logUniform(2, 30) : 0;
+    features.has(feature) ? random.logUniform(30, 100) : random.chance(20) ? random.logUniform(2, 30) : 0;
   const [reads, membership] = [countOf('reads'), Math.max(countOf('membership'), hasNoMembers ? 10 : 0)];
   // Numbers of other requests: reads of the history, joins and leaves, "is typing" signals, and "who is online".
   const others = {
     ...(reads > 0 && canRead && { reads }),
     ...(membership > 0 && reports('memberJoined') && { membership }),
-    ...(draws.chance(10) && reports('connected') && { typing: 20, presence: 10 }),
+    ...(random.chance(10) && reports('connected') && { typing: 20, presence: 10 }),
   };
   const workload = {
     broadcasts,
     every: `0s..${duration(2 * gapUs)}`,
-    size: `16B..${draws.logUniform(20, 500)}B`,
+    size: `16B..${random.logUniform(20, 500)}B`,
     // The share of messages that the protocol may refuse. It may do so under any overload.
     refused: '100%',
     ...(scenario.topology.clients > 0 && others),
@@ -57,7 +57,7 @@ export function drawWorkload(
   return { workload, durationUs: Math.floor(broadcasts * gapUs) };
 }
 
-type TimedOperation = readonly [atUs: number, operation: Section];
+type TimedOperation = readonly [atUs: number, operation: ScenarioFragment];
 
 /** One of the commands that the seed gives often. */
 export interface FocusedCommand {
@@ -71,11 +71,11 @@ export interface FocusedCommand {
  * that supports it. `commandsOf` leaves out those that only follow another command.
  */
 export function drawOperations(
-  draws: Draws,
+  random: RandomStream,
   profile: Profile,
   focus: Focus,
   durationUs: number,
-): { readonly operations: readonly Section[]; readonly commands: readonly FocusedCommand[] } {
+): { readonly operations: readonly ScenarioFragment[]; readonly commands: readonly FocusedCommand[] } {
   const { protocol, failoverUs } = profile;
   const timed: TimedOperation[] = [];
   const commands: FocusedCommand[] = [];
@@ -84,9 +84,9 @@ export function drawOperations(
     const specs = (protocol.commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
     for (const spec of nodes.length === 0 ? [] : commandsOf(protocol, role)) {
       const next = specs.find(({ name }) => name === spec.followedBy);
-      for (let left = drawCount(draws.fork(`${role} ${spec.name}`), spec, focus); left > 0; left--) {
-        const own = draws.fork(`${role} ${spec.name} ${left}`);
-        const context = { draws: own, node: own.oneOf(nodes), profile, focus };
+      for (let left = drawCount(random.fork(`${role} ${spec.name}`), spec, focus); left > 0; left--) {
+        const own = random.fork(`${role} ${spec.name} ${left}`);
+        const context = { random: own, node: own.oneOf(nodes), profile, focus };
         const atUs = own.integer(0, durationUs);
         // Leaves time before the limit for the command's follow-up operations.
         if (atUs + 5 * failoverUs > profile.scenario.limits.virtualUs) continue;
@@ -104,29 +104,29 @@ export function drawOperations(
 }
 
 /** A command with `followedBy` takes something out of service until the next command, so it is rare. */
-function drawCount(draws: Draws, spec: CommandSpec, { commands }: Focus): number {
+function drawCount(random: RandomStream, spec: CommandSpec, { commands }: Focus): number {
   const isFocused = commands.includes(spec);
-  if (!isFocused && !draws.chance(spec.followedBy === undefined ? 8 : 3)) return 0;
-  if (spec.followedBy !== undefined) return draws.integer(1, 2);
-  return isFocused ? draws.logUniform(8, 60) : draws.logUniform(1, 20);
+  if (!isFocused && !random.chance(spec.followedBy === undefined ? 8 : 3)) return 0;
+  if (spec.followedBy !== undefined) return random.integer(1, 2);
+  return isFocused ? random.logUniform(8, 60) : random.logUniform(1, 20);
 }
 
 interface CommandContext {
   readonly focus: Focus;
-  readonly draws: Draws;
+  readonly random: RandomStream;
   readonly node: Profile['nodes'][number];
   readonly profile: Profile;
 }
 
 /** The command, and a client that uses the room if the command creates one. */
 function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): TimedOperation[] {
-  const { draws, node, profile } = context;
+  const { random, node, profile } = context;
   const values: Record<string, unknown> = {};
   const uses: TimedOperation[] = [];
   for (const name of Object.keys(spec.arguments ?? {}).sort()) {
     const kind = spec.arguments?.[name] as CommandArgument;
     // By name, so that the following command gets the same value.
-    values[name] = drawArgument(kind, { ...context, draws: draws.fork(name) });
+    values[name] = drawArgument(kind, { ...context, random: random.fork(name) });
     // A `next room` is a room that is created again after its deletion, such as `general~2`.
     if (kind !== 'next room' || profile.scenario.topology.clients === 0) continue;
     uses.push([atUs + profile.failoverUs, { client: 'c1', join: values[name] }]);
@@ -136,21 +136,21 @@ function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): Ti
 }
 
 function drawArgument(kind: CommandArgument, context: CommandContext): unknown {
-  const { draws, profile } = context;
+  const { random, profile } = context;
   const { rooms, shards } = profile.scenario.topology;
   switch (kind) {
     case 'room':
-      return draws.oneOf(rooms).name;
+      return random.oneOf(rooms).name;
     case 'next room':
-      return `${draws.oneOf(rooms).name}~2`;
+      return `${random.oneOf(rooms).name}~2`;
     case 'shard':
-      return draws.integer(1, shards);
+      return random.integer(1, shards);
     case 'replicas':
       return drawReplicas(context)
         .flatMap((isNamed, nth) => (isNamed ? nth + 1 : []))
         .join(' ');
     default:
-      return draws.oneOf(kind);
+      return random.oneOf(kind);
   }
 }
 
@@ -159,14 +159,14 @@ function drawArgument(kind: CommandArgument, context: CommandContext): unknown {
  * replica or all, because a reconfiguration between very different sets is the hard case.
  */
 function drawReplicas(context: CommandContext): readonly boolean[] {
-  const { draws } = context;
+  const { random } = context;
   const replicas = replicasOf(context);
-  const chosen = draws.oneOf(replicas);
+  const chosen = random.oneOf(replicas);
   // With bit rot (`rot`), all replicas but one are named. Then the number of voters is even: half of them are no
   // quorum, and a damaged copy matters most.
   if (context.focus.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
-  const percent = draws.oneOf([0, 0, 40, 100, 100]);
-  return replicas.map((replica) => draws.chance(percent) || replica === chosen);
+  const percent = random.oneOf([0, 0, 40, 100, 100]);
+  return replicas.map((replica) => random.chance(percent) || replica === chosen);
 }
 
 function replicasOf({ node, profile }: CommandContext): Profile['nodes'] {
@@ -176,7 +176,7 @@ function replicasOf({ node, profile }: CommandContext): Profile['nodes'] {
 function minorityNamedBy(spec: CommandSpec, context: CommandContext): readonly string[] | undefined {
   const [name] = Object.entries(spec.arguments ?? {}).find(([, kind]) => kind === 'replicas') ?? [];
   if (name === undefined) return undefined;
-  const isNamed = drawReplicas({ ...context, draws: context.draws.fork(name) });
+  const isNamed = drawReplicas({ ...context, random: context.random.fork(name) });
   const named = replicasOf(context).filter((_, nth) => isNamed[nth]);
   return 2 * named.length <= isNamed.length ? named.map((replica) => replica.name) : undefined;
 }

@@ -23,7 +23,7 @@ interface DiskLog {
 }
 
 /** A slot that a quorum holds, or once did. */
-interface Agreement {
+interface QuorumSlot {
   readonly slot: Slot;
   readonly voterSets: readonly (readonly NodeId[])[];
 }
@@ -34,7 +34,7 @@ export class QuorumDurability {
   readonly #nowUs: () => number;
   readonly #messages: Broadcasts;
   readonly #logs = new Map<NodeId, DiskLog>();
-  readonly #agreements = new Map<number, Agreement>();
+  readonly #quorumSlots = new Map<number, QuorumSlot>();
   /** By room, the name of its log. */
   readonly #logOfRoom = new Map<RoomId, string>();
 
@@ -100,9 +100,9 @@ export class QuorumDurability {
     return newest?.reader.votersAt(newest.head);
   }
 
-  /** The newest agreement of the shard. Later disk damage does not change it. */
-  agreementOf(shard: number): Agreement | undefined {
-    return this.#agreements.get(shard);
+  /** The newest quorum slot of the shard. Later disk damage does not change it. */
+  quorumSlotOf(shard: number): QuorumSlot | undefined {
+    return this.#quorumSlots.get(shard);
   }
 
   /** The highest new slot that a quorum holds, among the ends of all logs. */
@@ -131,9 +131,9 @@ export class QuorumDurability {
         if (!this.#logOfRoom.has(room)) this.#logOfRoom.set(room, slot.log);
       }
       log.durableUpTo = agreed;
-      const known = this.#agreements.get(log.shard);
+      const known = this.#quorumSlots.get(log.shard);
       if (known === undefined || isAfter(agreed, known.slot))
-        this.#agreements.set(log.shard, { slot: agreed, voterSets: reader.votersAt(agreed) });
+        this.#quorumSlots.set(log.shard, { slot: agreed, voterSets: reader.votersAt(agreed) });
     }
   }
 

@@ -26,7 +26,14 @@ import {
 import { ClusterHealth, Incarnations } from '../cluster/health.ts';
 import { QuorumDurability, Voters } from './durability.ts';
 import { Reads } from './reads.ts';
-import { Broadcasts, compareWithLog, type LogEntry, type MessageReport, RoomRecord, storedDeliveries } from './room.ts';
+import {
+  Broadcasts,
+  compareWithLog,
+  type LogEntry,
+  type MessageAnalysis,
+  RoomRecord,
+  storedDeliveries,
+} from './room.ts';
 
 /** A request to join or leave a room. */
 export interface MembershipRequest {
@@ -75,7 +82,7 @@ export type HistoryContext = Omit<PropertyContext, 'reportViolation' | 'history'
 
 export class HistoryRecorder implements History, Property {
   /** The message just applied or delivered; undefined if there is nothing to check. */
-  report: MessageReport | undefined;
+  analysis: MessageAnalysis | undefined;
   /** The log entry at the position of the latest delivery; undefined if there was none before. */
   deliveredEntry: LogEntry | undefined;
   /**
@@ -151,7 +158,7 @@ export class HistoryRecorder implements History, Property {
     const entry = room.log[position];
     this.deliveredEntry = entry;
     const isNext = entry?.delivered === true && entry.matches(message) && room.members.deliverNext(client, position);
-    this.report = isNext ? undefined : this.#compareDelivery(client, room, position, message);
+    this.analysis = isNext ? undefined : this.#compareDelivery(client, room, position, message);
     const nowUs = this.context.nowUs();
     this.isFastPath = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
     if (!this.isFastPath) this.previousDeliveryUs = room.lastDeliveryUs.get(client);
@@ -162,7 +169,7 @@ export class HistoryRecorder implements History, Property {
   applied(node: NodeId, name: RoomId, position: number, message: Message): void {
     const room = this.room(name);
     const entry = room.log[position];
-    this.report = undefined;
+    this.analysis = undefined;
     this.isFastPath = entry?.broadcast.applied === true && entry.matches(message) && room.applyNext(node, position);
     if (this.isFastPath) return;
     // If the position is still empty, a replica's report always fills it.
@@ -176,8 +183,8 @@ export class HistoryRecorder implements History, Property {
     const isFirst = !broadcast.applied;
     broadcast.applied = true;
     if (isFirst) this.durability.onFirstApplied(node, name);
-    const step = position === expected ? 'next' : 'ahead';
-    this.report = { room, broadcast, digest: contents, match, isFirst, step, isRepeat: false, expected };
+    const placement = position === expected ? 'next' : 'ahead';
+    this.analysis = { room, broadcast, digest: contents, match, isFirst, placement, isRepeat: false, expected };
   }
 
   /** The replica has loaded everything up to `position` from a snapshot or its disk. */
@@ -352,7 +359,7 @@ export class HistoryRecorder implements History, Property {
   }
 
   /** Handles a delivery that is not simply the client's next one. */
-  #compareDelivery(client: NodeId, room: RoomRecord, position: number, message: Message): MessageReport {
+  #compareDelivery(client: NodeId, room: RoomRecord, position: number, message: Message): MessageAnalysis {
     // A delivery fills an empty position only if no replica reports, and the message has no position yet.
     const assignWhen = this.#appliedIsReported ? 'never' : 'when new';
     const compared = compareWithLog({ room, position, message }, this.broadcasts, assignWhen);
@@ -362,10 +369,10 @@ export class HistoryRecorder implements History, Property {
     broadcast.delivered = true;
     const matchesLog = match === 'same' || match === 'assigned';
     if (matchesLog) room.markDelivered(position);
-    const { step, isRepeat, expected } = isPosition(position)
+    const { placement, isRepeat, expected } = isPosition(position)
       ? room.members.deliver(client, position, broadcast.messageId, broadcast.positionIn(room), matchesLog)
-      : { step: 'ahead' as const, isRepeat: false, expected: room.members.maxCursor(client) + 1 };
-    return { room, broadcast, digest: compared.digest, match, isFirst, step, isRepeat, expected };
+      : { placement: 'ahead' as const, isRepeat: false, expected: room.members.maxCursor(client) + 1 };
+    return { room, broadcast, digest: compared.digest, match, isFirst, placement, isRepeat, expected };
   }
 
   /** The position just got its message (the match is `assigned`). The deadline for its deliveries starts. */

@@ -178,12 +178,13 @@ export class RoomMembers {
     matchesLog: boolean,
   ): DeliveryOrder {
     this.raiseHighest(position);
-    if (matchesLog && this.deliverNext(client, position)) return { step: 'next', isRepeat: false, expected: position };
+    if (matchesLog && this.deliverNext(client, position))
+      return { placement: 'next', isRepeat: false, expected: position };
     const membership = this.#trackFully(client);
     this.#activeClients.add(client);
     const expected = membership.expected(position);
     const isRepeat = membership.hasDelivered(messageId, logPosition);
-    return { step: membership.deliver(position, messageId, matchesLog), isRepeat, expected };
+    return { placement: membership.deliver(position, messageId, matchesLog), isRepeat, expected };
   }
 
   /** A join takes effect. `order` is the sequence number of its request, among all joins and leaves. */
@@ -288,7 +289,7 @@ export class RoomMembers {
     return start < position && position <= until;
   }
 
-  get isAnyoneOwedMessages(): boolean {
+  get hasMemberThatMustDeliver(): boolean {
     return (
       this.#dueCount > 0 || [...this.#histories.values()].some(({ intervals }) => intervals.some(({ due }) => due))
     );

@@ -75,11 +75,11 @@ export const noEnd = 0x7fff_ffff;
  * How a delivery relates to the client's earlier ones. `next`: the next position. `ahead`: positions were skipped.
  * `behind`: a skipped position. `again`: a delivered position. `non-member`: the client is no member at this position.
  */
-export type DeliveryStep = 'next' | 'ahead' | 'behind' | 'again' | 'non-member';
+export type DeliveryPlacement = 'next' | 'ahead' | 'behind' | 'again' | 'non-member';
 
 /** How a delivery, or a message that a replica applies, relates to the earlier ones of the same node. */
 export interface DeliveryOrder {
-  readonly step: DeliveryStep;
+  readonly placement: DeliveryPlacement;
   /** Whether the client delivered this message before: in this incarnation, or in any if the client is durable. */
   readonly isRepeat: boolean;
   /** The position that should have come next. */
@@ -127,7 +127,7 @@ export class MembershipInterval {
    * A delivery at `position`. `matchesLog` is false if another message belongs there. `truncated` are
    * positions lost to retention.
    */
-  deliver(position: number, matchesLog: boolean, truncated: RangeSet): DeliveryStep {
+  deliver(position: number, matchesLog: boolean, truncated: RangeSet): DeliveryPlacement {
     if (this.wasDelivered(position)) return 'again';
     const { cursor, maxCursor } = this;
     const wasEverDelivered = position <= maxCursor && !this.missing.has(position);
@@ -183,7 +183,7 @@ export class MembershipHistory {
     return this.#truncated.nextOutside((this.#intervalAt(position)?.cursor ?? 0) + 1);
   }
 
-  deliver(position: number, messageId: MessageId, matchesLog: boolean): DeliveryStep {
+  deliver(position: number, messageId: MessageId, matchesLog: boolean): DeliveryPlacement {
     let interval = this.#intervalAt(position);
     if (interval === undefined && this.isJoinUnreported) {
       interval = new MembershipInterval(position - 1, false);

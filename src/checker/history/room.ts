@@ -206,7 +206,7 @@ export interface LogComparison {
 }
 
 /** The analysis of one `applied` or `delivered`. */
-export interface MessageReport extends LogComparison, DeliveryOrder {
+export interface MessageAnalysis extends LogComparison, DeliveryOrder {
   /** Whether no node had applied, or delivered, this message before. */
   readonly isFirst: boolean;
 }

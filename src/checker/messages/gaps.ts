@@ -63,9 +63,9 @@ function skippedMessages({ deliveries }: Receiver, isMissing: (message: MessageR
 }
 
 /** A member gets everything after its first message in the total order, whenever that was sent. */
-function followingMessages(room: Room, { deliveries, state, provenFromUs }: Receiver): ReadonlySet<MessageRecord> {
-  // `provenFromUs` is set if the join was never confirmed. Messages of an earlier membership may then still arrive.
-  if (provenFromUs !== undefined || room.isOrderViolated) return new Set();
+function followingMessages(room: Room, { deliveries, state, unconfirmedJoinUs }: Receiver): ReadonlySet<MessageRecord> {
+  // After an unconfirmed join, messages of an earlier membership may still arrive.
+  if (unconfirmedJoinUs !== undefined || room.isOrderViolated) return new Set();
   let maxRank = state === 'member' ? never : unranked;
   const roots: MessageRecord[] = [];
   for (const message of deliveries.keys()) {

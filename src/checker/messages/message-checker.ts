@@ -252,8 +252,8 @@ export class MessageChecker {
     commit(message, event);
     message.firstReceiver ??= node;
     if (!receiver.deliveries.has(message)) receiver.firstArrivalAt = Math.min(receiver.firstArrivalAt, at);
-    // If the join was only requested, a message that was sent at `provenFromUs` or later proves the membership.
-    if (receiver.joinedAt === never && sentUs >= (receiver.provenFromUs ?? 0)) receiver.joinedAt = at;
+    // If the join was only requested, a message that was sent at `unconfirmedJoinUs` or later proves the membership.
+    if (receiver.joinedAt === never && sentUs >= (receiver.unconfirmedJoinUs ?? 0)) receiver.joinedAt = at;
     const latencyUs = (atUs ?? 0) - sentUs;
     if (!checksLatency || latencyUs <= latencyLimitUs || receiver.deliveries.has(message)) return;
     if (sentAt < receiver.joinedAt) return;
@@ -408,7 +408,7 @@ export class MessageChecker {
     const receiver = new Receiver(node);
     if (type === 'joined') receiver.joinedAt = at;
     // An earlier leave may still be on its way.
-    else receiver.provenFromUs = current === undefined ? 0 : (atUs ?? never) + this.#options.latencyLimitUs;
+    else receiver.unconfirmedJoinUs = current === undefined ? 0 : (atUs ?? never) + this.#options.latencyLimitUs;
     room.receivers.push(receiver);
     room.receiverOf.set(node, receiver);
   }

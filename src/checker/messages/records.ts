@@ -103,7 +103,7 @@ export class Receiver extends Sequence {
   /** Messages that are sent after this event are owed. */
   joinedAt = never;
   /** For a join without a confirmation: the delivery of a message sent from this time on proves the membership. */
-  provenFromUs: number | undefined;
+  unconfirmedJoinUs: number | undefined;
   state: 'member' | 'leaving' | 'left' = 'member';
   leftAt = never;
   /** The first delivery that was no local echo. */

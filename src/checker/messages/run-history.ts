@@ -132,7 +132,7 @@ export class RunHistory implements Property {
   }
 
   /** The finding about a delivery or an outcome that is still owed, if the run ended now. */
-  owed(): MessageFinding | undefined {
+  pendingFinding(): MessageFinding | undefined {
     if (this.#pending?.entryCount !== this.length) {
       this.exemptUnrequiredDeliveries();
       this.#pending = { entryCount: this.length, finding: this.checker.pending() };

@@ -40,9 +40,9 @@ const isCommitted = ({ committedAt }: MessageRecord) => committedAt !== never;
 /** Call this only if no two members got messages in different orders. */
 export function findHiddenGap(room: Room, isFinished: boolean, options: MessageCheckerOptions): Anomaly | undefined {
   const committed = room.messages.filter(isCommitted);
-  // Leaves out members whose join was never confirmed (`provenFromUs`), and those that have restarted (`incarnation`).
+  // Leaves out members whose join was never confirmed, and those that have restarted (`incarnation`).
   const members = room.receivers
-    .filter(({ provenFromUs, incarnation }) => provenFromUs === undefined && incarnation === undefined)
+    .filter(({ unconfirmedJoinUs, incarnation }) => unconfirmedJoinUs === undefined && incarnation === undefined)
     .map((receiver) => ({ receiver, got: [...receiver.deliveries.keys()].filter(isCommitted) }))
     .filter(({ got }) => got.length > 0);
   if (members.every(({ got }) => got.length === committed.length)) return undefined;

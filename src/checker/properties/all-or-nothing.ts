@@ -38,12 +38,12 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, _message: Message): void {
-    const { report: delivery } = this.context.history;
+    const { analysis: delivery } = this.context.history;
     if (delivery === undefined) return;
     this.#checkDurableAndNotRefused(node, room, position, 'delivered');
     // Only a deleted room has an `end`: its last position.
     const { end = position } = delivery.room;
-    const isMember = delivery.step !== 'non-member';
+    const isMember = delivery.placement !== 'non-member';
     if (isMember && position <= end) return;
     const { messageId } = delivery.broadcast;
     const description = `${this.nameOf(node)} got ${messageId} (${formatPosition(room, position)}), but was no member at that position`;
@@ -109,7 +109,7 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
 
   /** Whether a message was durable is decided at the first `applied` and the first `delivered`. */
   #checkDurableAndNotRefused(node: NodeId, name: RoomId, position: number, verb: 'applied' | 'delivered'): void {
-    const { report: event, durability } = this.context.history;
+    const { analysis: event, durability } = this.context.history;
     if (event === undefined) return;
     const { broadcast, isFirst } = event;
     const isVolatile = isFirst && !durability.isDurable(broadcast);

@@ -4,7 +4,7 @@
  * effect once, and a room is deleted once. *all-or-nothing* checks that a message is delivered at all.
  */
 import type { Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
-import type { MessageReport } from '../history/room.ts';
+import type { MessageAnalysis } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, formatPosition, impossibleChecks } from './context.ts';
 
 const clauses = {
@@ -29,17 +29,16 @@ const clauses = {
 
 class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
   applied(node: NodeId, _room: RoomId, position: number): void {
-    // `report` is about the message just applied or delivered; undefined if there is nothing to check.
-    const { report } = this.context.history;
-    if (report !== undefined) this.#checkMessage(node, report, position, 'applied');
+    const { analysis } = this.context.history;
+    if (analysis !== undefined) this.#checkMessage(node, analysis, position, 'applied');
   }
 
   delivered(node: NodeId, name: RoomId, position: number, _message: Message): void {
-    const { report } = this.context.history;
-    if (report === undefined) return;
-    this.#checkMessage(node, report, position, 'got');
-    if (!report.isRepeat) return;
-    const { messageId } = report.broadcast;
+    const { analysis } = this.context.history;
+    if (analysis === undefined) return;
+    this.#checkMessage(node, analysis, position, 'got');
+    if (!analysis.isRepeat) return;
+    const { messageId } = analysis.broadcast;
     const description = `${this.nameOf(node)} got ${messageId} twice`;
     this.context.reportViolation('delivered-twice', { description, nodes: [node], room: name, position, messageId });
   }
@@ -82,8 +81,8 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
     }
   }
 
-  #checkMessage(node: NodeId, report: MessageReport, position: number, verb: 'applied' | 'got'): void {
-    const { room, broadcast, digest, match, isFirst } = report;
+  #checkMessage(node: NodeId, analysis: MessageAnalysis, position: number, verb: 'applied' | 'got'): void {
+    const { room, broadcast, digest, match, isFirst } = analysis;
     const { messageId, request: original, location: firstLocation } = broadcast;
     // `match` compares the message with the room's log. `same`: the log has it there. `assigned`: it gets the position
     // now. `isFirst`: no node has applied (or delivered) it before.

@@ -69,10 +69,10 @@ class NoStaleReads extends CommonProperty<keyof typeof clauses> {
   /** A message that was accepted before a read began may have got its position just now. */
   applied(): void {
     if (this.#unresolvedReads.size === 0) return;
-    const { report } = this.context.history;
-    // The report is about the message that was just applied or delivered. `assigned`: it took an empty log position.
-    if (report?.match !== 'assigned') return;
-    const { broadcast, room } = report;
+    const { analysis } = this.context.history;
+    // `assigned`: the message took an empty log position.
+    if (analysis?.match !== 'assigned') return;
+    const { broadcast, room } = analysis;
     const position = broadcast.positionIn(room);
     for (const { node, head } of this.#unresolvedReads.get(broadcast) ?? []) {
       if (head < position) this.#reportStale(node, room, position);

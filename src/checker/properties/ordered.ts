@@ -2,11 +2,11 @@
  * **ordered**: all nodes apply and deliver the same messages in the same order (the room's log), without gaps. This
  * order keeps the order of each sender's broadcasts, and real time. *exactly-once* checks for repeated deliveries, and
  * *all-or-nothing* for deliveries to non-members. A *position* is an index of the log. A message is *accepted* once it
- * is confirmed to its sender. `history.report` compares the current event with the recorded history of the run.
+ * is confirmed to its sender.
  */
 import type { Finding, Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
-import type { BroadcastRecord, MessageReport, RoomRecord } from '../history/room.ts';
+import type { BroadcastRecord, MessageAnalysis, RoomRecord } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, describeMisplaced, formatPosition, impossibleChecks } from './context.ts';
 
 const clauses = {
@@ -36,12 +36,12 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
 
   applied(node: NodeId, room: RoomId, position: number): void {
-    const { report } = this.context.history;
-    if (report === undefined) return;
-    const { expected, broadcast, match } = report;
-    const { end = Number.POSITIVE_INFINITY } = report.room;
+    const { analysis } = this.context.history;
+    if (analysis === undefined) return;
+    const { expected, broadcast, match } = analysis;
+    const { end = Number.POSITIVE_INFINITY } = analysis.room;
     // `assigned`: this node is the first to apply the position, so it decides which message the log has there.
-    if (match === 'assigned') this.#checkNewPosition(node, report, position);
+    if (match === 'assigned') this.#checkNewPosition(node, analysis, position);
     if (position === expected && match !== 'differs' && position <= end) return;
     const finding = { nodes: [node], room, position, messageId: broadcast.messageId };
     const name = this.nameOf(node);
@@ -54,7 +54,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
       this.context.reportViolation('applied-gap', { description, ...finding });
     }
     if (match === 'differs') {
-      const description = `${name} applied ${describeMisplaced(report.broadcast.messageId, report.room, position)}`;
+      const description = `${name} applied ${describeMisplaced(analysis.broadcast.messageId, analysis.room, position)}`;
       this.context.reportViolation('applied-differs', { description, ...finding });
     }
   }
@@ -67,16 +67,17 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, _message: Message): void {
-    const { report } = this.context.history;
-    if (report === undefined || report.step === 'non-member') return;
-    const { step, broadcast, match } = report;
-    if (match === 'assigned') this.#checkNewPosition(node, report, position);
-    if (match === 'same' && step === 'next') return;
+    const { analysis } = this.context.history;
+    if (analysis === undefined || analysis.placement === 'non-member') return;
+    const { placement, broadcast, match } = analysis;
+    if (match === 'assigned') this.#checkNewPosition(node, analysis, position);
+    if (match === 'same' && placement === 'next') return;
     const finding = { nodes: [node], room, position, messageId: broadcast.messageId };
     const name = this.nameOf(node);
     // `ahead`: the client skipped positions. `behind`: it delivers one that it had skipped.
-    if (step === 'ahead' || step === 'behind') this.context.reportViolation('gap', this.#gap(node, report, position));
-    if (match === 'differs') this.context.reportViolation('differs', this.#difference(node, report, position));
+    if (placement === 'ahead' || placement === 'behind')
+      this.context.reportViolation('gap', this.#gap(node, analysis, position));
+    if (match === 'differs') this.context.reportViolation('differs', this.#difference(node, analysis, position));
     if (match === 'unplaced') {
       const description = `${name} got ${broadcast.messageId} as ${formatPosition(room, position)}, which no replica has applied`;
       this.context.reportViolation('unplaced', { description, ...finding });
@@ -87,7 +88,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
    * A message gets its position in the log. *exactly-once* reports a message with a second position, or from another
    * room.
    */
-  #checkNewPosition(node: NodeId, { room, broadcast }: MessageReport, position: number): void {
+  #checkNewPosition(node: NodeId, { room, broadcast }: MessageAnalysis, position: number): void {
     const { start, request, messageId } = broadcast;
     if (start === undefined || request?.room !== room || broadcast.positionIn(room) !== position) return;
     const finding = { nodes: [node], room: room.name, position, messageId };
@@ -120,24 +121,28 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
   }
 
   /** The finding is about the missing message, not the one that came instead. */
-  #gap(node: NodeId, { room, broadcast: { messageId }, expected, step }: MessageReport, position: number): Finding {
+  #gap(
+    node: NodeId,
+    { room, broadcast: { messageId }, expected, placement }: MessageAnalysis,
+    position: number,
+  ): Finding {
     const finding = { nodes: [node], room: room.name, position };
     const got = `${this.nameOf(node)} got ${messageId} (${formatPosition(room.name, position)})`;
-    if (step === 'behind')
+    if (placement === 'behind')
       return { ...finding, kind: 'out-of-order', messageId, description: `${got} after later messages` };
     const missing = room.log[expected]?.broadcast.messageId;
     const description = `${got}, but skipped ${missing ?? `the message at #${expected}`}`;
     return { ...finding, description, related: messageId, ...(missing !== undefined && { messageId: missing }) };
   }
 
-  #difference(node: NodeId, { room, broadcast, step, isRepeat }: MessageReport, position: number): Finding {
+  #difference(node: NodeId, { room, broadcast, placement, isRepeat }: MessageAnalysis, position: number): Finding {
     const related = broadcast.messageId;
     const messageId = room.log[position]?.broadcast.messageId ?? related;
     const finding = { nodes: [node], room: room.name, position, messageId, ...(messageId !== related && { related }) };
     const name = this.nameOf(node);
     // `again`: the client has delivered this position before. `isRepeat`: it has delivered this message before.
     // Position 0: the message is not in the log.
-    if (step !== 'again' || isRepeat || messageId === related || broadcast.positionIn(room) !== 0) {
+    if (placement !== 'again' || isRepeat || messageId === related || broadcast.positionIn(room) !== 0) {
       return { ...finding, description: `${name} got ${describeMisplaced(related, room, position)}` };
     }
     const description = `${name} got ${messageId} as ${formatPosition(room.name, position)}, and later ${related} replaced it there`;

@@ -39,10 +39,10 @@ class DurableConfirmations extends CommonProperty<keyof typeof clauses> {
 class Persisted extends DurableConfirmations {
   applied(node: NodeId, name: RoomId, position: number): void {
     // The message just applied, compared with the one that the room's log has at its position.
-    const { report } = this.context.history;
-    if (report?.match !== 'differs') return;
-    const { messageId } = report.broadcast;
-    const committed = report.room.log[position]?.broadcast.messageId ?? messageId;
+    const { analysis } = this.context.history;
+    if (analysis?.match !== 'differs') return;
+    const { messageId } = analysis.broadcast;
+    const committed = analysis.room.log[position]?.broadcast.messageId ?? messageId;
     const description = `${committed} was committed at ${formatPosition(name, position)}, and ${this.nameOf(node)} replaced it with ${committed === messageId ? 'other content' : messageId}`;
     this.context.reportViolation('overwritten', {
       kind: committed === messageId ? 'altered' : 'lost',
@@ -123,7 +123,7 @@ class Persisted extends DurableConfirmations {
    * must deliver count.
    */
   #lostIn(room: RoomRecord): readonly BroadcastRecord[] {
-    if (room.unpositioned.size === 0 || !(this.appliedIsReported || room.members.isAnyoneOwedMessages)) return [];
+    if (room.unpositioned.size === 0 || !(this.appliedIsReported || room.members.hasMemberThatMustDeliver)) return [];
     return [...room.unpositioned].filter(({ delivered }) => this.appliedIsReported || !delivered);
   }
 

@@ -54,14 +54,13 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
 }
 
 /**
- * `path` lists the events that led to the violation, `moment` says where the message was stored just before it was
- * lost, and `contrast` compares both runs, with the rows in its middle `omitted` if it is long. `mutant` is a
- * deliberate bug in the protocol. A step's `mark` highlights it as a fault or a violation.
+ * `contrast` compares both runs, with the rows in its middle `omitted` if it is long. `mutant` is a deliberate bug in
+ * the protocol. A step's `mark` highlights it as a fault or a violation.
  */
 function explainJson(explanation: Explanation | undefined): object {
   if (explanation === undefined) return { reproduced: false };
   const { failure, wasShrunkFirst, result, contrast } = explanation;
-  const { scenario, protocol, mutant, verdict, path, moment } = result;
+  const { scenario, protocol, mutant, verdict, timeline, copiesBeforeLoss } = result;
   const stepJson = <Step extends { readonly mark: unknown }>({ mark, ...step }: Step) => ({
     ...step,
     mark: mark ?? null,
@@ -75,8 +74,8 @@ function explainJson(explanation: Explanation | undefined): object {
     violation: failure.violation,
     counterexample: failure.counterexample ?? null,
     shrunk: wasShrunkFirst,
-    path: path.map(stepJson),
-    moment,
+    timeline: timeline.map(stepJson),
+    copiesBeforeLoss,
     contrast: contrast
       ? {
           ...contrast,

@@ -7,7 +7,7 @@
 import { availableParallelism } from 'node:os';
 import type { RunRequest } from '../../batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
-import { type Subject, unsharded } from '../../explore/findings.ts';
+import { type Subject, unsharded } from '../../explore/results.ts';
 import { caughtFileName, summarize } from '../../explore/summary.ts';
 import { setV8Flags } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
@@ -120,7 +120,7 @@ export async function exploreScenarios(
   // A group: the failures of one subject that violate a guarantee in the same way, in the same cell of the final table.
   const loggedGroups = new Set<string>();
   try {
-    const findings = await explore(plan, {
+    const results = await explore(plan, {
       ...settings,
       shard: shardOption?.shard,
       signal: abortController.signal,
@@ -150,12 +150,12 @@ export async function exploreScenarios(
           // Programs (their failures have a `folder`) take minutes to explore and shrink. Their first timeline comes now.
           const showsTimeline =
             loggedGroups.size === 0 && caught.failure.folder !== undefined && settings.shrinkRuns > 0;
-          if (!loggedGroups.has(caught.group)) terminal.log(foundText(caught, subject, showsTimeline));
-          loggedGroups.add(caught.group);
+          if (!loggedGroups.has(caught.groupKey)) terminal.log(foundText(caught, subject, showsTimeline));
+          loggedGroups.add(caught.groupKey);
         },
       },
     });
-    return writeReports(summarize(findings), { reporters, json, output, terminal, environment });
+    return writeReports(summarize(results), { reporters, json, output, terminal, environment });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();

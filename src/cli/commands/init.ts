@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { exists, readText } from '../../files/read.ts';
-import { createFolder, removeIfPossible, writeWhole } from '../../files/write.ts';
+import { createFolder, removeIfPossible, writeAtomically } from '../../files/write.ts';
 import { linuxExamplesFolder, shippedFolder } from '../../loader/shipped-scenarios.ts';
 import { shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -213,7 +213,7 @@ function writeTemplates(templates: readonly Template[], folder: string, { colors
   }
   createFolder(folder);
   try {
-    for (const { path, text } of files) writeWhole(path, [text]);
+    for (const { path, text } of files) writeAtomically(path, [text]);
   } catch (error) {
     // Without these files, the same command works once the disk has space again.
     for (const { path } of files) removeIfPossible(path);

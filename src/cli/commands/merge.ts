@@ -1,6 +1,6 @@
 /**
  * `tutti merge`: combines the results of an exploration that several machines ran, each with one shard (part) of the
- * seeds. The results of a shard are its *findings*, and the file that holds them is a *blob*.
+ * seeds. A *blob* is the file with the results of one shard.
  */
 import { InputError } from '../../api/inputs.ts';
 import { mergeShards, readBlob, type ShardFile } from '../../explore/shards.ts';
@@ -37,12 +37,12 @@ export async function mergeReports(
   const { shards, errors } = readShards(folder);
   const [first, ...others] = shards;
   if (first === undefined) throw new InputError(errors);
-  const { findings, problems } = mergeShards([first, ...others]);
+  const { results, problems } = mergeShards([first, ...others]);
   const knownErrors = [...errors, ...problems.map(({ file = folder, description }) => usageError(file, description))];
   for (const error of knownErrors) if (!json) terminal.log(formatError(error));
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   const reportRequest = { reporters, json, output, terminal, environment, knownErrors: knownErrors.map(errorJson) };
-  return writeReports(summarize(findings), reportRequest);
+  return writeReports(summarize(results), reportRequest);
 }
 
 interface ShardFiles {
@@ -56,10 +56,10 @@ function readShards(folder: string): ShardFiles {
   const errors: ScenarioError[] = [];
   for (const file of findBlobs(folder)) {
     try {
-      const findingsOrError = readBlob(readLines(file), file);
-      // Only findings have `subjects`, the list of explored scenarios.
-      if ('subjects' in findingsOrError) shards.push({ file, findings: findingsOrError });
-      else errors.push(findingsOrError);
+      const resultsOrError = readBlob(readLines(file), file);
+      // Only results have `subjects`, the list of explored scenarios.
+      if ('subjects' in resultsOrError) shards.push({ file, results: resultsOrError });
+      else errors.push(resultsOrError);
     } catch (error) {
       errors.push(fileProblem(error));
     }

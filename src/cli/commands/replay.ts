@@ -193,15 +193,14 @@ function replayExitCode(result: Replay): ExitCode {
 }
 
 /**
- * A *digest* is the hash of a run, and a *decision* is a recorded random choice. `path` is the timeline, and `moment`
- * the state of the disks when the message was lost. A `mutant` is a deliberate bug in the protocol. A `mark` highlights
- * a step as a fault or as the violation.
+ * A *digest* is the hash of a run, and a *decision* is a recorded random choice. A `mutant` is a deliberate bug in the
+ * protocol. A `mark` highlights a step as a fault or as the violation.
  */
 function replayJson(
   { outcome, failure, result, violation: found, divergence, isChanged, changedBinaries, unusedDecisions }: Replay,
   { file, exitCode, listing }: { file: string; exitCode: ExitCode; listing: EventList | undefined },
 ): object {
-  const { verdict, digest, events, scenario, protocol, mutant, path, moment } = result;
+  const { verdict, digest, events, scenario, protocol, mutant, timeline, copiesBeforeLoss } = result;
   const { violation, schedule, counterexample = null } = failure;
   return {
     tool,
@@ -220,7 +219,7 @@ function replayJson(
     ...(failure.binaries && { changedBinaries }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,
-    moment,
-    path: (listing?.steps ?? path).map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
+    copiesBeforeLoss,
+    timeline: (listing?.steps ?? timeline).map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
   };
 }

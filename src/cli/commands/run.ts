@@ -5,7 +5,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { batchOf, type CaughtFailure, unexpectedSignature } from '../../batch/records.ts';
 import { SeedLoop } from '../../batch/seed-loop.ts';
-import { failureFileName, originOf } from '../../failures/failure.ts';
+import { failureFileName, fileNamePartsOf } from '../../failures/failure.ts';
 import { regressionExpectation } from '../../failures/file.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
 import { removeIfPossible } from '../../files/write.ts';
@@ -195,7 +195,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   // The loop can run several scenarios (subjects). Here it has one, with index 0.
   const subject = { expect, seed, isRegression: regression !== undefined };
   let caught: CaughtFailure | undefined;
-  const nameParts = batchUnit(runs) === 'seed' ? originOf(prepared) : {};
+  const nameParts = batchUnit(runs) === 'seed' ? fileNamePartsOf(prepared) : {};
   const fileNameOf = ({ failure }: CaughtFailure) => failureFileName(failure, prepared.protocol.name, nameParts);
   const loop = new SeedLoop([subject], worker, {
     tool,
@@ -205,8 +205,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
     buildsTimelines: true,
     failuresOf(ran) {
       const signature = unexpectedSignature(ran, subject);
-      // Failures with the same `group` count as one.
-      return signature === undefined ? [] : [{ ran, signature, group: planned.name }];
+      return signature === undefined ? [] : [{ ran, signature, groupKey: planned.name }];
     },
     isInterrupted: () => interrupts.isInterrupted,
     listener: {

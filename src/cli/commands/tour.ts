@@ -1,7 +1,7 @@
 /** `tutti tour`, which `npm start` runs: shows in half a minute what tutti does, with real runs. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Run, simulate } from '../../api/index.ts';
-import { createFolder, writeWhole } from '../../files/write.ts';
+import { createFolder, writeAtomically } from '../../files/write.ts';
 import { runOptionsOf } from '../../loader/prepare.ts';
 import { formatCount, pluralize, shortDuration, violationLines } from '../../report/index.ts';
 import { signatureOf } from '../../run/index.ts';
@@ -79,7 +79,7 @@ function writeReport(run: Run): string {
     createFolder(defaultFolder);
     // The page replays the run, and must get the same `signature` (kind of failure).
     // `involved` would name nodes that the page must show.
-    writeWhole(file, [runPage({ options, signature: signatureOf(run), involved: [] })]);
+    writeAtomically(file, [runPage({ options, signature: signatureOf(run), involved: [] })]);
     return `See it: open ${file} in a browser.`;
   } catch (error) {
     return formatError(fileProblem(error));

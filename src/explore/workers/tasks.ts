@@ -118,10 +118,10 @@ function runTask(
         return isStopped() || Date.now() >= task.untilMs;
       };
       // Runs of real programs take seconds, so shrinking only removes faults and operations, and gives up early.
-      const isBrief = prepared.scenario.programs !== undefined;
+      const isQuick = prepared.scenario.programs !== undefined;
       const shrunk = shrinkAndExplain(prepared, task.failure, {
         runs: task.runs,
-        isBrief,
+        isQuick,
         progress,
         isStopped: isOver,
       });

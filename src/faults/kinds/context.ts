@@ -128,7 +128,7 @@ export function anyNode(): boolean {
 export interface FaultTarget {
   readonly id: NodeId;
   readonly name: string;
-  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isSpare' | 'program'>;
+  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isFinalReader' | 'program'>;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
   /** Whether it is permanently removed. */
@@ -198,8 +198,7 @@ class TargetResolver {
   constructor(simulator: SimulatorControl, cluster: ClusterView) {
     this.#simulator = simulator;
     this.#cluster = cluster;
-    // A spare is a client that boots only at the end of a run, to read all messages. No fault hits it.
-    this.#nodes = simulator.nodes.filter((node) => node !== undefined).filter(({ spec }) => !spec.isSpare);
+    this.#nodes = simulator.nodes.filter((node) => node !== undefined).filter(({ spec }) => !spec.isFinalReader);
   }
 
   /**

@@ -1,5 +1,5 @@
 /**
- * Faults of disks: stalls, full disks, bit rot, and rolled-back files. The option `spares` says which data bit rot
+ * Faults of disks: stalls, full disks, bit rot, and rolled-back files. The option `exempt` says which data bit rot
  * avoids: `nothing`, `last-batch` (the data of the latest sync), or `budget` (also every file whose corruption would
  * exceed the faults that the protocol claims to tolerate).
  *
@@ -84,7 +84,7 @@ export class DiskInjector {
     const { disks, decisions } = this.#context.simulator;
     const file = this.#drawFile(this.#rottableFiles(id, action), decisionId);
     if (file === undefined) return false;
-    const target = { file, excludesLastBatch: action.spares !== 'nothing' };
+    const target = { file, excludesLastBatch: action.exempt !== 'nothing' };
     const bytes = disks.rottableBytes(id, target);
     const offset = this.#drawBelow(bytes, `${decisionId} place`);
     const bits = decisions.decide(`${decisionId} bits`, 1, (random) => 1 + uniformBelow(random, 255));
@@ -92,12 +92,12 @@ export class DiskInjector {
     return true;
   }
 
-  #rottableFiles(id: NodeId, { spares }: ActionWithVerb<'rot'>): readonly string[] {
+  #rottableFiles(id: NodeId, { exempt }: ActionWithVerb<'rot'>): readonly string[] {
     const { disks } = this.#context.simulator;
-    const excludesLastBatch = spares !== 'nothing';
+    const excludesLastBatch = exempt !== 'nothing';
     return disks
       .files(id)
-      .filter((file) => spares !== 'budget' || this.#badCopies.allowsBadCopy(id, file))
+      .filter((file) => exempt !== 'budget' || this.#badCopies.allowsBadCopy(id, file))
       .filter((file) => disks.rottableBytes(id, { file, excludesLastBatch }) > 0);
   }
 

@@ -86,9 +86,8 @@ export class LinkInjector {
   #clogNode(id: NodeId, thirdUs: number, decisionId: string, onClogged: () => void): void {
     const { simulator } = this.#context;
     const { name } = this.#context.node(id);
-    // A spare is a client that boots only at the end, to read what was persisted, so no fault hits it.
     const others = simulator.nodes.flatMap((node) =>
-      node === undefined || node.id === id || node.spec.isSpare ? [] : [node.id],
+      node === undefined || node.id === id || node.spec.isFinalReader ? [] : [node.id],
     );
     const within = { min: 0, max: thirdUs };
     const beginsUs = drawInRange(simulator, `${decisionId} begins ${name}`, within);

@@ -1,10 +1,9 @@
 /**
  * Runs a Linux program, with all its threads and child processes, on a simulated machine. The running program is the
- * machine's *guest*, and its *image* is its binary, arguments and environment. A step handles one event of the machine,
- * and runs the threads until all wait or time must advance.
+ * machine's *guest*. A step handles one event of the machine, and runs the threads until all wait or time must advance.
  */
 import { constants } from 'node:os';
-import type { ClockReadings, Guest, GuestState, MachineCalls, MachineEvent, ProcessImage } from '../machine/guest.ts';
+import type { ClockReadings, Guest, GuestState, MachineCalls, MachineEvent, ProcessSpec } from '../machine/guest.ts';
 import { Clock, machineUs } from './kernel/clock.ts';
 import { ProgramViolation } from './kernel/errno.ts';
 import type { ExitStatus, Process } from './kernel/kernel.ts';
@@ -50,11 +49,10 @@ export class LinuxGuest implements Guest {
   #main: Process | undefined;
   #isKilled = false;
 
-  constructor(image: ProcessImage, calls: MachineCalls) {
+  constructor(processSpec: ProcessSpec, calls: MachineCalls) {
     const clock = new Clock(this.#sandbox.pages.clockWords);
-    this.#kernel = new MachineKernel(image, calls, clock);
+    this.#kernel = new MachineKernel(processSpec, calls, clock);
     this.#processes = this.#kernel.get(ProcessTable);
-    // `noteTimer` records the program's timeouts, from which tutti derives the durations of faults.
     const context = { table: callTable, clock, hooks: this.#processes.hooks, noteTimer: calls.process.noteTimer };
     // `threads` names the random stream that decides the order of threads.
     this.#scheduler = new Scheduler(context, () => calls.process.random('threads'));
@@ -92,7 +90,7 @@ export class LinuxGuest implements Guest {
 
   #start(): void {
     filter ??= compileFilter(callTable);
-    const mounts = sandboxMounts(this.#kernel.image);
+    const mounts = sandboxMounts(this.#kernel.processSpec);
     const tracee = this.#sandbox.start({ mounts, filter, onWatchdogTick: () => this.#watchdog.onTick() });
     this.#processes.hooks.add(this.#scheduler);
     this.#processes.hooks.add(this.#watchdog);

@@ -85,7 +85,7 @@ function parseReport(line: string): z.output<typeof reportSchema> | string {
   }
 }
 
-export class UserDescription extends OpenDescription {
+export class TuttiDeviceDescription extends OpenDescription {
   readonly kind = 'fifo';
   readonly #device: UserDevice;
   #incompleteLine = Buffer.alloc(0);

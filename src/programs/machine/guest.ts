@@ -36,7 +36,7 @@ export interface ProcessCalls {
   print(text: string): void;
   /** A client program says what its user saw, through the API `tutti/user`. */
   report(report: UserReport): void;
-  /** The program has set a timer or a timeout. The simulator derives the durations of faults from these. */
+  /** Records the duration of a timer or timeout. Some generated faults last about as long, to race with it. */
   noteTimer(durationUs: number): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
@@ -75,7 +75,7 @@ export interface Guest {
 }
 
 /** The environment of a process. Paths are as the guest sees them. */
-export interface ProcessImage {
+export interface ProcessSpec {
   /** The main module, or the binary. Absolute. */
   readonly file: string;
   /** The path of the main module as an `exec:` line would give it. Error messages suggest such a line. */

@@ -8,7 +8,7 @@ import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { DiskImage } from './files/overlay.ts';
-import type { Guest, MachineCalls, MachineEvent, ProcessCalls, ProcessImage, ThrownError } from './guest.ts';
+import type { Guest, MachineCalls, MachineEvent, ProcessCalls, ProcessSpec, ThrownError } from './guest.ts';
 import { type Exit, GuestProcess } from './guest-process.ts';
 import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
 import { RequestQueue } from './request-queue.ts';
@@ -16,7 +16,7 @@ import type { UserAdapter } from './user-adapter.ts';
 
 /** These objects survive a power loss. */
 export interface MachineOptions {
-  readonly image: Omit<ProcessImage, 'seed'>;
+  readonly processSpec: Omit<ProcessSpec, 'seed'>;
   readonly diskImage: DiskImage;
   readonly hosts: Hosts;
   /** Passes the workload's operations to a client program as requests, and its reports to the checker. */
@@ -24,13 +24,9 @@ export interface MachineOptions {
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
-  /**
-   * A spare is an extra client that tutti starts at the end of a run, to read what was persisted. Its exit does not
-   * fail the run.
-   */
-  readonly isSpare: boolean;
+  readonly mayExit: boolean;
   /** A guest is the running program: a Node module or a Linux binary. */
-  createGuest(image: ProcessImage, calls: MachineCalls): Guest;
+  createGuest(processSpec: ProcessSpec, calls: MachineCalls): Guest;
 }
 
 /** After one of these signals, any exit counts as a requested shutdown. */
@@ -71,7 +67,7 @@ export class ProgramMachine implements Machine<Packet> {
 
   startProcess(): void {
     const host = this.#host;
-    const { image, diagnostics, createGuest } = this.#options;
+    const { processSpec, diagnostics, createGuest } = this.#options;
     // The node id keeps seeds distinct when shrinking sets `random` to 0, so clients still get different jitter.
     const seed = Math.floor(host.random('program') * 2 ** 32) + host.id * 0x9e3779b9;
     const calls = {
@@ -80,7 +76,7 @@ export class ProgramMachine implements Machine<Packet> {
       inodes: this.#files.inodes,
       process: this.#processCalls(),
     };
-    const guest = createGuest({ ...image, seed }, calls);
+    const guest = createGuest({ ...processSpec, seed }, calls);
     if (this.#disconnection === 'offline') this.#network.setLink('up');
     this.#disconnection = undefined;
     this.#signals.clear();
@@ -173,13 +169,13 @@ export class ProgramMachine implements Machine<Packet> {
   }
 
   #onExit(exit: Exit): void {
-    const { diagnostics, isSpare } = this.#options;
+    const { diagnostics, mayExit } = this.#options;
     const signal = [...this.#signals].find(([name]) => name === exit.signal || shutdownSignals.includes(name));
     const restartUs = signal?.[1] ?? this.#options.restartUs;
     this.#endProcess();
     diagnostics.exited(exit, restartUs !== undefined, this.#host.nowUs());
     this.#host.note(`ends with ${diagnostics.exitReason}`);
-    if (isSpare) return;
+    if (mayExit) return;
     if (restartUs === undefined) this.#reportFailure(exit);
     else this.#host.exit(restartUs, signal === undefined && exit.code !== 0);
   }
@@ -208,7 +204,7 @@ export class ProgramMachine implements Machine<Packet> {
 
   /** Rewrites the paths in a stack trace to the real paths, for reports. */
   #withRealPaths(error: ThrownError): ThrownError {
-    const { mountPoint, sourceRoot } = this.#options.image;
+    const { mountPoint, sourceRoot } = this.#options.processSpec;
     const mounted = new RegExp(`(?<=^|[\\s(])(?:file://)?${mountPoint}(?=/)`, 'g');
     return { ...error, stack: error.stack.replace(mounted, () => sourceRoot) };
   }

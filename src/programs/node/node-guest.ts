@@ -3,7 +3,7 @@
  * reused. That thread and the simulator's thread take turns: only one of them runs at a time. In a *step*, the process
  * handles one event of the machine.
  */
-import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessImage, SystemCalls } from '../machine/guest.ts';
+import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessSpec, SystemCalls } from '../machine/guest.ts';
 import { type Call, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
 import { type Thread, takeThread } from './threads.ts';
@@ -24,9 +24,9 @@ export class NodeGuest implements Guest {
   #watchdog: Watchdog | undefined;
   #callCount = 0;
 
-  constructor(image: ProcessImage, calls: SystemCalls) {
-    this.#calls = { ...calls, modules: new ModuleService(image) };
-    this.#thread.channel.send(image);
+  constructor(processSpec: ProcessSpec, calls: SystemCalls) {
+    this.#calls = { ...calls, modules: new ModuleService(processSpec) };
+    this.#thread.channel.send(processSpec);
   }
 
   step(event: MachineEvent, clocks: ClockReadings): GuestState {

@@ -63,8 +63,7 @@ export class Watchdog {
    * @throws NoAnswer once the thread has worked or waited for too long, or is gone.
    */
   check(passedMs: number): void {
-    // `tolerance` is above 1 if the clock also counts other threads.
-    const usedMs = (this.#readMs() - this.#startMs) / this.#processor.tolerance;
+    const usedMs = (this.#readMs() - this.#startMs) / this.#processor.overcountFactor;
     this.#idleMs = usedMs - this.#usedMs < 1 ? this.#idleMs + passedMs : 0;
     this.#usedMs = usedMs;
     if (usedMs > Math.min(this.#nextReportMs, this.#limitMs)) {

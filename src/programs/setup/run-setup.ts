@@ -13,8 +13,8 @@ import { type MachineOptions, ProgramMachine } from '../machine/machine.ts';
 import { codec, Hosts, type Packet } from '../machine/network/index.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
 
-/** `image` describes the process to start, and the *guest* is the running program. */
-export type Setup = Pick<MachineOptions, 'image' | 'diskImage' | 'createGuest'> & { readonly program: string };
+/** The *guest* is the running program. */
+export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & { readonly program: string };
 
 export class SetupFailure extends Error {
   readonly program: string;
@@ -43,23 +43,23 @@ const link = {
 };
 
 /** Returns the root of the file tree that the command leaves. @throws SetupFailure unless its exit code is 0. */
-export function runSetup({ program, image, diskImage, createGuest }: Setup): SavedNode {
+export function runSetup({ program, processSpec, diskImage, createGuest }: Setup): SavedNode {
   const diagnostics = new Diagnostics(program, () => false);
   let machineCalls: MachineCalls | undefined;
   const violation = simulate({
-    image,
+    processSpec,
     diskImage,
     diagnostics,
-    hosts: new Hosts([image.hostName], []),
+    hosts: new Hosts([processSpec.hostName], []),
     // Serves `tutti/user`, the API of client programs. Every machine needs one.
     user: new UserAdapter(diagnostics, true),
     restartUs: undefined,
-    // For the machine, `isSpare` only means that any exit is allowed. The exit code is checked below.
-    isSpare: true,
+    // The exit code is checked below.
+    mayExit: true,
     createGuest(_, calls) {
       machineCalls = calls;
       // The replicas of a program must not generate the same ids.
-      return createGuest({ ...image, seed: hashText(image.hostName) }, calls);
+      return createGuest({ ...processSpec, seed: hashText(processSpec.hostName) }, calls);
     },
   });
   const { isReady, exitReason, output } = diagnostics;
@@ -67,18 +67,17 @@ export function runSetup({ program, image, diskImage, createGuest }: Setup): Sav
   if (isReady && violation === undefined) return machineCalls!.inodes.save();
   const end =
     exitReason === undefined ? `does not end within ${maxMinutes} virtual minutes` : `ends with ${exitReason}`;
-  throw new SetupFailure(program, violation?.description.replace(`${image.hostName} `, '') ?? end, output);
+  throw new SetupFailure(program, violation?.description.replace(`${processSpec.hostName} `, '') ?? end, output);
 }
 
 /** Runs until the program exits, or until it breaks a rule of the simulator, as by an unsupported system call. */
 function simulate(options: MachineOptions): ContractViolation | undefined {
-  const { diagnostics, image } = options;
+  const { diagnostics, processSpec } = options;
   const violations: ContractViolation[] = [];
   const node: ProgramNodeSpec<Packet> = {
-    name: image.hostName,
+    name: processSpec.hostName,
     role: 'server',
-    // For the simulator, a spare is an extra client that boots only at the end of a run.
-    isSpare: false,
+    isFinalReader: false,
     program: diagnostics,
     after: [],
     powerOn: (host) => new ProgramMachine(host, options),

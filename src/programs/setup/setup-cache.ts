@@ -30,8 +30,7 @@ let codeHash: string | undefined;
 /** The root of the file tree after the command has run. @throws SetupFailure */
 export function cachedSetupResult(setup: Setup): SavedNode {
   codeHash ??= hashOfCode();
-  // `image` describes the process: its binary, arguments and environment. `diskImage` describes its initial files.
-  const key = hashOf(JSON.stringify([codeHash, setup.image, setup.diskImage]));
+  const key = hashOf(JSON.stringify([codeHash, setup.processSpec, setup.diskImage]));
   const isValid = ({ inputs }: Entry) =>
     inputs.every(([access, path, known]) => fingerprintOf(setup, access, path) === known);
   const cached = entries.get(key) ?? load(key);
@@ -63,11 +62,11 @@ function runAndRecord(setup: Setup): Entry {
  * The project's files (in `sourceRoot`) are compared by content. Installed files are large, so they are compared by
  * size and mtime.
  */
-function fingerprintOf({ image }: Setup, access: Access, path: string): string {
+function fingerprintOf({ processSpec }: Setup, access: Access, path: string): string {
   if (access !== 'lstat') return String(orUndefined(() => realFiles[access](path)));
   const { mode = 0, size, mtimeMs } = orUndefined(() => realFiles.lstat(path)) ?? {};
   if ((mode & kindMask) === kindBits.directory) return 'directory';
-  const isSource = (mode & kindMask) === kindBits.file && path.startsWith(image.sourceRoot);
+  const isSource = (mode & kindMask) === kindBits.file && path.startsWith(processSpec.sourceRoot);
   return isSource ? `${mode} ${orUndefined(() => hashOf(readFileSync(path)))}` : `${mode} ${size} ${mtimeMs}`;
 }
 

@@ -18,7 +18,7 @@ import {
   type Protocol,
   type RoomId,
 } from '../../contract/index.ts';
-import type { GatewayEpoch } from './gateway/clients.ts';
+import type { ConnectionStamp } from './gateway/clients.ts';
 import {
   forgetsRenames,
   ignoresSyncErrors,
@@ -53,7 +53,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
   },
   'rename-without-directory-sync': {
     summary: 'The name of a new segment is not made durable (etcd#6368).',
-    rules: { waitsForFileName: () => false },
+    rules: { needsDirectorySync: () => false },
   },
   'term-and-vote-apart': {
     summary:
@@ -61,13 +61,13 @@ const table: Readonly<Record<string, MutantEntry>> = {
     breaks: ['one-leader', ...lossProperties],
     rules: {
       hardStateToWrite: (current, saved) => (saved?.term === current.term ? current : { ...current, vote: 0 }),
-      mayAnswer: (saved, { term }) => saved?.term === term,
+      isTermAndVoteDurable: (saved, { term }) => saved?.term === term,
     },
   },
   'vote-before-sync': {
     summary: 'A vote is sent before it is durable (robustmq PR#2039).',
     breaks: ['one-leader', ...lossProperties],
-    rules: { mayAnswer: () => true },
+    rules: { isTermAndVoteDurable: () => true },
   },
   'bad-frame-is-end': {
     summary: 'A damaged frame in the middle of the log is taken for its end (harper#2016).',
@@ -343,7 +343,7 @@ export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly
 function acceptsStaleConnection(boot: Boot): Boot {
   return (host) => {
     const heads = new Map<RoomId, number>();
-    let epoch: GatewayEpoch = { gatewayId: 0, connectionEpoch: 0 };
+    let epoch: ConnectionStamp = { gatewayId: 0, connectionEpoch: 0 };
     const delivered: Observer['delivered'] = (room, position, message) => {
       heads.set(room, position);
       host.observe.delivered(room, position, message);

@@ -23,9 +23,9 @@ export function isFault({ what, name, detail }: TraceEntry): boolean {
   return eventKinds[what].fault !== undefined;
 }
 
-/** `goes on` ends a freeze. `hurries` sets the clock's drift, and a drift of 0 is the normal rate. */
+/** A drift of 0 is the normal rate. */
 function isClockRestored(change: ClockChange): boolean {
-  return change.what === 'goes on' || (change.what === 'hurries' && change.byPpm === 0);
+  return change.what === 'unfreeze' || (change.what === 'drift' && change.byPpm === 0);
 }
 
 /** If an unshrunk run has many faults, leaves out faults of single packets and of clients that are not involved. */

@@ -102,13 +102,13 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
         problem = description;
         if (isFinal) fail(description);
       },
-      // The gateway's answer to a login. Its `shape` is the topology: the numbers of nodes, the rooms and the settings.
+      // The gateway's answer to a login.
       onWelcome(welcome) {
         if (welcome.protocol !== (protocol?.name ?? 'rooms'))
           return fail(`the cluster runs ${welcome.protocol}: pass it as the option protocol`);
-        const unknown = Object.keys(options.after ?? {}).find((room) => !welcome.shape.rooms.includes(room));
+        const unknown = Object.keys(options.after ?? {}).find((room) => !welcome.topology.rooms.includes(room));
         if (unknown !== undefined)
-          return fail(`after: there is no room "${unknown}"; rooms are ${welcome.shape.rooms.join(', ')}`);
+          return fail(`after: there is no room "${unknown}"; rooms are ${welcome.topology.rooms.join(', ')}`);
         clearTimeout(timeout);
         session = new Session(welcome, connections, options);
         resolve(session);
@@ -141,7 +141,7 @@ class Session implements ChatClient {
 
   constructor(welcome: Welcome, connections: Connections, options: ConnectOptions) {
     this.user = welcome.user;
-    this.rooms = welcome.shape.rooms;
+    this.rooms = welcome.topology.rooms;
     this.#maxTextBytes = welcome.maxTextBytes;
     this.#connections = connections;
     this.#onStatus = options.onStatus;
@@ -237,18 +237,21 @@ class Session implements ChatClient {
 const overheadBytes = maxIdBytes + 256;
 
 function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }: ConnectOptions): Process<AnyPacket> {
-  const { id, shape, urls, maxFrameBytes, maxTextBytes } = welcome;
+  const { id, topology, urls, maxFrameBytes, maxTextBytes } = welcome;
   // A layout is the list of a protocol's nodes. Their ids count from 1.
-  const ownNode = protocol?.layout(topologyOf(shape))[id - 1];
+  const ownNode = protocol?.layout(topologyOf(topology))[id - 1];
   if (ownNode !== undefined) return ownNode.boot(host);
-  const settings = shape.settings as Settings;
-  // `flight` is the most requests in one packet. They must fit into a frame.
-  const flight = Math.min(settings.flight, Math.floor(maxFrameBytes / (maxTextBytes + overheadBytes)));
+  const settings = topology.settings as Settings;
+  // The requests of one packet must fit into a frame.
+  const requestsPerPacket = Math.min(
+    settings.requestsPerPacket,
+    Math.floor(maxFrameBytes / (maxTextBytes + overheadBytes)),
+  );
   return new Client(host, {
     // The functions on which the protocol's safety depends. Tests replace them with buggy ones.
     rules: correctRules,
-    settings: { ...settings, flight },
-    rooms: shape.rooms,
+    settings: { ...settings, requestsPerPacket },
+    rooms: topology.rooms,
     isDurable: false,
     gateways: urls.map(([gateway]) => gateway),
     // A cursor is the last delivered position in a room. `joinNumber` tells a user's memberships of a room apart: every

@@ -30,7 +30,7 @@ export interface Welcome {
   /** All nodes that accept clients. */
   readonly urls: readonly (readonly [NodeId, string])[];
   readonly protocol: string;
-  readonly shape: ClusterTopology;
+  readonly topology: ClusterTopology;
   readonly maxTextBytes: number;
   readonly maxFrameBytes: number;
 }

@@ -6,7 +6,7 @@ import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { readText } from '../../files/read.ts';
-import { writeWhole } from '../../files/write.ts';
+import { writeAtomically } from '../../files/write.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { Config } from '../config.ts';
 import { privateFileMode } from '../disk.ts';
@@ -53,7 +53,7 @@ export class SoakCluster {
       let own = shared;
       for (const [to, { address }] of nodes)
         if (to !== from) own = own.replace(address.text, await this.#addProxy(from, to, address.port));
-      writeWhole(this.#pathOf(`${from}.yaml`), [own], privateFileMode);
+      writeAtomically(this.#pathOf(`${from}.yaml`), [own], privateFileMode);
     }
   }
 

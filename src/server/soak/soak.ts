@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Outcome } from '../../contract/index.ts';
 import { exists, readCompleteLines } from '../../files/read.ts';
-import { appendText, writeWhole } from '../../files/write.ts';
+import { appendText, writeAtomically } from '../../files/write.ts';
 import { rooms } from '../../protocols/rooms/index.ts';
 import { type Config, readConfig } from '../config.ts';
 import { privateFileMode } from '../disk.ts';
@@ -106,7 +106,7 @@ class Soak {
       this.#clientHistory.close();
     }
     const history = join(this.#options.folder, 'history.jsonl');
-    writeWhole(history, this.#allLines(), privateFileMode);
+    writeAtomically(history, this.#allLines(), privateFileMode);
     const problems = [...this.#cluster.crashes, ...this.#problems];
     return { ...this.#stats, history, log: this.#log, isFinished, problems };
   }

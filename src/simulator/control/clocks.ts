@@ -6,11 +6,11 @@ import { eventKinds } from '../engine/events.ts';
 import type { ClockName } from '../nodes/clock.ts';
 import { nodeWithId, type SimNode, type SimNodes } from '../nodes/node.ts';
 
-/** A clock fault in a trace: a jump (`steps`), a freeze (`stands`), its end (`goes on`), or extra drift (`hurries`). */
+/** A clock fault in a trace. `drift` is in addition to that of the node's own clock. */
 export type ClockChange =
-  | { readonly what: 'steps'; readonly byUs: number }
-  | { readonly what: 'stands' | 'goes on'; readonly clock: ClockName }
-  | { readonly what: 'hurries'; readonly byPpm: number };
+  | { readonly what: 'step'; readonly byUs: number }
+  | { readonly what: 'freeze' | 'unfreeze'; readonly clock: ClockName }
+  | { readonly what: 'drift'; readonly byPpm: number };
 
 /**
  * Injects clock faults, and records each as an event. Clocks belong to the node and survive a crash. Timers follow the
@@ -32,7 +32,7 @@ export class ClockControl {
   /** Sets the wall clock forward, or back if `byUs` is negative. `heal` does not undo this. */
   step(id: NodeId, byUs: number): void {
     this.#log.counters.count('clock-step');
-    this.#recordChange(id, { what: 'steps', byUs });
+    this.#recordChange(id, { what: 'step', byUs });
     this.#node(id).clock.step(byUs);
   }
 
@@ -41,7 +41,7 @@ export class ClockControl {
     const node = this.#node(id);
     if (node.clock.isFrozen(clock)) return;
     this.#log.counters.count('clock-freeze');
-    this.#recordChange(id, { what: 'stands', clock });
+    this.#recordChange(id, { what: 'freeze', clock });
     node.clock.stop(clock, this.#queue.nowUs);
     if (clock === 'wall') return;
     node.timers?.reschedule();
@@ -52,7 +52,7 @@ export class ClockControl {
   unfreeze(id: NodeId, clock: ClockName): void {
     const node = this.#node(id);
     if (!node.clock.isFrozen(clock)) return;
-    this.#recordChange(id, { what: 'goes on', clock });
+    this.#recordChange(id, { what: 'unfreeze', clock });
     node.clock.start(clock, this.#queue.nowUs);
     if (clock === 'wall') return;
     node.timers?.reschedule();
@@ -64,7 +64,7 @@ export class ClockControl {
     const node = this.#node(id);
     if (node.clock.extraPpm === extraPpm) return;
     if (extraPpm !== 0) this.#log.counters.count('clock-rate');
-    this.#recordChange(id, { what: 'hurries', byPpm: extraPpm });
+    this.#recordChange(id, { what: 'drift', byPpm: extraPpm });
     node.clock.setDrift(extraPpm, this.#queue.nowUs);
     node.timers?.reschedule();
   }
@@ -86,7 +86,7 @@ export class ClockControl {
   }
 
   #recordChange(id: NodeId, change: ClockChange): void {
-    const argument = 'clock' in change ? change.clock : change.what === 'steps' ? change.byUs : change.byPpm;
+    const argument = 'clock' in change ? change.clock : change.what === 'step' ? change.byUs : change.byPpm;
     const contentHash = hashAppend(
       hashString(change.what),
       typeof argument === 'string' ? hashString(argument) : hashNumber(argument),

@@ -230,14 +230,13 @@ export class NodeControl {
   }
 
   /**
-   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and spares (clients that boot only
-   * at the end of the run, to read what is stored). A process that got a disk error is restarted, as an operator would
-   * do, because it is allowed to stop serving.
+   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and final readers. A process that got
+   * a disk error is restarted, as an operator would do, because it is allowed to stop serving.
    */
   heal(): void {
     this.#backoff.reset();
     for (const node of this.#nodes) {
-      if (node === undefined || node.retired || node.spec.isSpare) continue;
+      if (node === undefined || node.retired || node.spec.isFinalReader) continue;
       for (const slowdown of slowdowns) this.endSlowdown(node.id, slowdown);
       this.resume(node.id);
       if (node.hasDiskFailure) this.#crash(node);

@@ -152,24 +152,24 @@ function applyNameChange({ removes, adds }: NameChange, names: Map<string, DiskF
 const maxCached = 1024;
 
 /**
- * Validates file names and finds their class: the name with its numbers masked. The ids of random decisions contain the
- * class, so they stay the same when a log rotates more or less often.
+ * Validates file names and masks their numbers. The ids of random decisions contain the masked name, so they stay the
+ * same when a log rotates more or less often.
  */
 export class FileNames {
-  readonly #classes = new Map<string, string>();
+  readonly #maskedNames = new Map<string, string>();
 
   /**
-   * The class of a file: `log-#` for `log-000017`.
+   * `log-#` for `log-000017`.
    *
    * @throws TypeError, RangeError if the name is invalid.
    */
-  classOf(file: string): string {
-    let cached = this.#classes.get(file);
+  maskedNameOf(file: string): string {
+    let cached = this.#maskedNames.get(file);
     if (cached === undefined) {
       checkName(file);
       cached = file.replace(/[0-9]+/g, '#');
-      if (this.#classes.size === maxCached) this.#classes.clear();
-      this.#classes.set(file, cached);
+      if (this.#maskedNames.size === maxCached) this.#maskedNames.clear();
+      this.#maskedNames.set(file, cached);
     }
     return cached;
   }

@@ -32,8 +32,8 @@ export interface DiskModel {
 }
 
 /**
- * The bytes that bit rot may corrupt. The last batch is the data of the last sync in the file's class: all files whose
- * names differ only in their numbers (`log-#`).
+ * The bytes that bit rot may corrupt. The last batch is the data of the last sync of any file with the same masked name
+ * (`log-#`).
  */
 export interface RotTarget {
   readonly file: string;
@@ -146,7 +146,7 @@ export class SimDisk {
   /** All durable files, by name. */
   durable(): ReadonlyMap<string, Uint8Array> {
     const files = [...(this.#files?.durable() ?? [])];
-    return new Map(files.map(([name, file]) => [name, file.uncorruptedBytes()]));
+    return new Map(files.map(([name, file]) => [name, file.bytesForChecker()]));
   }
 
   /** All files as a process would read them, by name. */
@@ -283,18 +283,18 @@ export class SimDisk {
     return sectors.filter(({ from }) => !spared.has(from / sectorBytes));
   }
 
-  /** The last batch: the sectors of this file that the last sync of any file in its class made durable. */
+  /** The last batch: the sectors of this file that the last sync of any file with its masked name made durable. */
   #lastBatch(name: string): ReadonlySet<number> {
     if (this.#volume !== undefined) return new Set(this.#volume.lastBatch(name));
     const { names, directory, lastBatches } = this.#parts();
-    const last = lastBatchWithDurableName(lastBatches.get(names.classOf(name)));
+    const last = lastBatchWithDurableName(lastBatches.get(names.maskedNameOf(name)));
     return new Set(last !== undefined && last.file === directory.durable().get(name) ? last.sectors : []);
   }
 
   #addInitialFile(name: string, bytes: Uint8Array): void {
     const { names, directory, changeFeed, sectorBytes } = this.#parts();
     // Throws if the name is invalid.
-    names.classOf(name);
+    names.maskedNameOf(name);
     const file = new DiskFile(sectorBytes, bytes);
     directory.format(name, file);
     changeFeed.changed(file, [file.uncorruptedContent()]);

@@ -102,7 +102,7 @@ export class DiskFile {
     return { from: 0, to, bytes: this.#uncorrupted.read(0, to) };
   }
 
-  uncorruptedBytes(): Uint8Array {
+  bytesForChecker(): Uint8Array {
     return this.uncorruptedContent().bytes;
   }
 

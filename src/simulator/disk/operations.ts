@@ -39,7 +39,7 @@ export interface DiskResult<Value> {
 export interface DiskOperation<Value> {
   readonly kind: OperationKind;
   /** The file's name with its numbers masked (`log-#`). Part of the ids of the operation's random decisions. */
-  readonly fileClass: string;
+  readonly maskedName: string;
   /** Its arguments without the callback, for the hash of the run. */
   readonly inputs: readonly unknown[];
   /** Called at most once. */
@@ -81,7 +81,7 @@ export class DiskOperations {
   readonly #faultInjector: DiskFaultInjector;
   /** Defined while the device stalls. */
   #stalled: DiskCompletion[] | undefined;
-  /** By file class, then kind. */
+  /** By masked name, then kind. */
   readonly #series = new Map<string, Map<OperationKind, OperationSeries>>();
   /** In order of issue. */
   readonly #inFlight = new Set<InFlightOperation>();
@@ -99,9 +99,9 @@ export class DiskOperations {
    */
   issue<Value>(incarnation: number, operation: DiskOperation<Value>, done: DiskCallback<Value>): void {
     const { kind } = operation;
-    const series = this.#seriesOf(kind, operation.fileClass);
+    const series = this.#seriesOf(kind, operation.maskedName);
     series.count++;
-    // `write s2 log-# #17`: the 17th write to a file of that class on s2.
+    // `write s2 log-# #17`: the 17th write to a file with that masked name on s2.
     const operationId = `${series.name} #${series.count}`;
     const delayUs = this.#context.decisions.decide(`${operationId} latency`, series.defaultUs, series.drawUs);
     const inFlight = { operationId, operation };
@@ -123,8 +123,8 @@ export class DiskOperations {
   }
 
   /** The id for a change that takes effect at once. */
-  nextId(kind: OperationKind, fileClass: string): string {
-    const series = this.#seriesOf(kind, fileClass);
+  nextId(kind: OperationKind, maskedName: string): string {
+    const series = this.#seriesOf(kind, maskedName);
     return `${series.name} #${++series.count}`;
   }
 
@@ -188,18 +188,18 @@ export class DiskOperations {
     if (mode === 0) return operation.effect(operationId);
     if (operation.fail !== undefined) operation.fail(mode);
     else if (mode === 2) operation.effect(operationId);
-    const message = `the device failed at ${operation.kind} ${operation.fileClass}`;
+    const message = `the device failed at ${operation.kind} ${operation.maskedName}`;
     return { error: { code: 'io', message }, value: operation.valueOnError };
   }
 
-  #seriesOf(kind: OperationKind, fileClass: string): OperationSeries {
-    const kinds = getOrCreate(this.#series, fileClass, () => new Map<OperationKind, OperationSeries>());
+  #seriesOf(kind: OperationKind, maskedName: string): OperationSeries {
+    const kinds = getOrCreate(this.#series, maskedName, () => new Map<OperationKind, OperationSeries>());
     let series = kinds.get(kind);
     if (series === undefined) {
       const latency = this.#latency;
       const scale = (us: number) => Math.trunc((us * latencyHalves[kind]) / 2);
       series = {
-        name: `${kind} ${this.#node.name} ${fileClass}`,
+        name: `${kind} ${this.#node.name} ${maskedName}`,
         kindHash: hashString(kind),
         count: 0,
         defaultUs: scale(latency.medianUs),

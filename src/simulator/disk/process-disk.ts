@@ -20,8 +20,8 @@ export interface DiskParts {
   readonly changeFeed: DurableChangeFeed;
   readonly faultInjector: DiskFaultInjector;
   /**
-   * By file class (the name with its numbers masked, `log-#`): the last *batch*, the sectors that one sync made
-   * durable. Injected bit rot can spare them.
+   * By masked name (`log-#`): the last *batch*, the sectors that one sync made durable. They can be exempt from bit
+   * rot.
    */
   readonly lastBatches: Map<string, LastBatch>;
   /** While full, no file grows, and none is created. */
@@ -62,7 +62,13 @@ export class ProcessDisk implements Disk {
     this.#check('list');
     const { directory } = this.#parts();
     this.#issue(
-      { kind: 'list', fileClass: 'directory', inputs: [], valueOnError: [], effect: () => succeeded(directory.list()) },
+      {
+        kind: 'list',
+        maskedName: 'directory',
+        inputs: [],
+        valueOnError: [],
+        effect: () => succeeded(directory.list()),
+      },
       done,
     );
   };
@@ -70,18 +76,18 @@ export class ProcessDisk implements Disk {
   readonly size = (file: string, done: DiskCallback<number>): void => {
     this.#check('size');
     const { names, directory } = this.#parts();
-    const fileClass = names.classOf(file);
+    const maskedName = names.maskedNameOf(file);
     const effect = () => {
       const found = directory.find(file);
       return found === undefined ? fileMissing(file, 0) : succeeded(found.size);
     };
-    this.#issue({ kind: 'size', fileClass, inputs: [file], valueOnError: 0, effect }, done);
+    this.#issue({ kind: 'size', maskedName, inputs: [file], valueOnError: 0, effect }, done);
   };
 
   readonly read = (file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void => {
     this.#check('read');
     const { names, directory } = this.#parts();
-    const fileClass = names.classOf(file);
+    const maskedName = names.maskedNameOf(file);
     checkCount('offset', offset);
     checkCount('length', length);
     const effect = () => {
@@ -92,14 +98,14 @@ export class ProcessDisk implements Disk {
       }
       return succeeded(found.read(offset, length));
     };
-    this.#issue({ kind: 'read', fileClass, inputs: [file, offset, length], valueOnError: noBytes, effect }, done);
+    this.#issue({ kind: 'read', maskedName, inputs: [file, offset, length], valueOnError: noBytes, effect }, done);
   };
 
   readonly write = (file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void => {
     this.#check('write');
     const parts = this.#parts();
     const { names, directory, sectorBytes, faultInjector } = parts;
-    const fileClass = names.classOf(file);
+    const maskedName = names.maskedNameOf(file);
     checkCount('offset', offset);
     if (!(bytes instanceof Uint8Array)) throw new TypeError(`the data written to ${file} is not a Uint8Array`);
     checkSize(file, offset + bytes.length);
@@ -116,14 +122,14 @@ export class ProcessDisk implements Disk {
       found.write(offset, copy, operationId, wrongSector);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'write', fileClass, inputs: [file, offset, copy], valueOnError: undefined, effect }, done);
+    this.#issue({ kind: 'write', maskedName, inputs: [file, offset, copy], valueOnError: undefined, effect }, done);
   };
 
   readonly truncate = (file: string, size: number, done: DiskCallback): void => {
     this.#check('truncate');
     const parts = this.#parts();
     const { names, directory } = parts;
-    const fileClass = names.classOf(file);
+    const maskedName = names.maskedNameOf(file);
     checkCount('size', size);
     checkSize(file, size);
     const effect = (operationId: string) => {
@@ -133,13 +139,13 @@ export class ProcessDisk implements Disk {
       found.truncate(size, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'truncate', fileClass, inputs: [file, size], valueOnError: undefined, effect }, done);
+    this.#issue({ kind: 'truncate', maskedName, inputs: [file, size], valueOnError: undefined, effect }, done);
   };
 
   readonly sync = (file: string, done: DiskCallback): void => {
     this.#check('sync');
     const { names, directory, changeFeed, faultInjector, lastBatches } = this.#parts();
-    const fileClass = names.classOf(file);
+    const maskedName = names.maskedNameOf(file);
     const found = directory.find(file);
     // The sync covers only the sectors that are dirty now.
     const snapshot = found?.snapshot();
@@ -149,8 +155,8 @@ export class ProcessDisk implements Disk {
       changeFeed.changed(found, found.makeDurable(snapshot));
       if (snapshot.sectors.length > 0) {
         const previous =
-          found.durableName === undefined ? lastBatchWithDurableName(lastBatches.get(fileClass)) : undefined;
-        lastBatches.set(fileClass, {
+          found.durableName === undefined ? lastBatchWithDurableName(lastBatches.get(maskedName)) : undefined;
+        lastBatches.set(maskedName, {
           file: found,
           sectors: snapshot.sectors,
           previous: previous && { file: previous.file, sectors: previous.sectors },
@@ -162,31 +168,31 @@ export class ProcessDisk implements Disk {
     const fail = (mode: 1 | 2) => {
       if (snapshot !== undefined) found?.failSync(snapshot, mode === 2);
     };
-    this.#issue({ kind: 'sync', fileClass, inputs: [file], valueOnError: undefined, effect, fail }, done);
+    this.#issue({ kind: 'sync', maskedName, inputs: [file], valueOnError: undefined, effect, fail }, done);
   };
 
   readonly rename = (from: string, to: string, done: DiskCallback): void => {
     this.#check('rename');
     const { names, directory } = this.#parts();
-    const fileClass = `${names.classOf(from)}>${names.classOf(to)}`;
+    const maskedName = `${names.maskedNameOf(from)}>${names.maskedNameOf(to)}`;
     const effect = (operationId: string) => {
       if (directory.find(from) === undefined) return fileMissing(from, undefined);
       directory.rename(from, to, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'rename', fileClass, inputs: [from, to], valueOnError: undefined, effect }, done);
+    this.#issue({ kind: 'rename', maskedName, inputs: [from, to], valueOnError: undefined, effect }, done);
   };
 
   readonly remove = (file: string, done: DiskCallback): void => {
     this.#check('remove');
     const { names, directory } = this.#parts();
-    const fileClass = names.classOf(file);
+    const maskedName = names.maskedNameOf(file);
     const effect = (operationId: string) => {
       if (directory.find(file) === undefined) return fileMissing(file, undefined);
       directory.remove(file, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'remove', fileClass, inputs: [file], valueOnError: undefined, effect }, done);
+    this.#issue({ kind: 'remove', maskedName, inputs: [file], valueOnError: undefined, effect }, done);
   };
 
   readonly syncDirectory = (done: DiskCallback): void => {
@@ -201,7 +207,7 @@ export class ProcessDisk implements Disk {
     // The file system's journal keeps unsynced names: the next sync may still make them durable.
     const fail = () => {};
     this.#issue(
-      { kind: 'syncDirectory', fileClass: 'directory', inputs: [], valueOnError: undefined, effect, fail },
+      { kind: 'syncDirectory', maskedName: 'directory', inputs: [], valueOnError: undefined, effect, fail },
       done,
     );
   };

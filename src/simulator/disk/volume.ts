@@ -12,7 +12,7 @@ export interface StoredFile {
   cachedBytes(): Uint8Array;
   durableBytes(): Uint8Array;
   /** The durable bytes for checking the guarantees: without injected corruption, if the file keeps a clean copy. */
-  uncorruptedBytes(): Uint8Array;
+  bytesForChecker(): Uint8Array;
   /** The byte ranges of the durable sectors, ascending. */
   durableSectors(): readonly { readonly from: number; readonly length: number }[];
   /** Bit rot: XORs one durable byte with `bits`. */
@@ -25,7 +25,7 @@ export interface StoredFile {
 export interface StoredFiles {
   cached(): ReadonlyMap<string, StoredFile>;
   durable(): ReadonlyMap<string, StoredFile>;
-  /** As in `StoredFile`, for unsynced directory entries. */
+  /** The ids of the random decisions that a power loss makes about unsynced directory entries. */
   readonly powerLossDecisions: readonly string[];
 }
 

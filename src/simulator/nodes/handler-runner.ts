@@ -132,7 +132,7 @@ export class HandlerRunner {
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;
     node.work = undefined;
-    node.hasServiceQueue = false;
+    node.mayQueueEvents = false;
     this.#log.observer.crashed(node.id);
     for (let nth = 0; nth < degradations; nth++) this.#log.observer.recovered(node.id);
   }

@@ -15,7 +15,7 @@ export class SimNode {
   // Hot fields come first: with 100,000 nodes, loading a second cache line costs more than the read.
   readonly id: NodeId;
   /** Whether events may have to wait in `inbox` or `work`. */
-  hasServiceQueue = false;
+  mayQueueEvents = false;
   state: 'up' | 'paused' | 'down' = 'down';
   /**
    * Defined while up or paused, like `timers` and `host` (its API for packets, timers and disk). For a program, all

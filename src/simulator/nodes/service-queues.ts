@@ -42,7 +42,7 @@ export class ServiceQueues {
 
   stop(node: SimNode, queue: 'work' | 'inbox'): void {
     this.#queueOf(node, queue).isStopped = true;
-    node.hasServiceQueue = node.machine === undefined;
+    node.mayQueueEvents = node.machine === undefined;
   }
 
   resume(node: SimNode, queue: 'work' | 'inbox'): void {
@@ -52,7 +52,7 @@ export class ServiceQueues {
 
   setCost(node: SimNode, queue: 'work' | 'inbox', costUs: number): void {
     this.#queueOf(node, queue).costUs = costUs;
-    node.hasServiceQueue = node.machine === undefined;
+    node.mayQueueEvents = node.machine === undefined;
   }
 
   clearCost(node: SimNode, queue: 'work' | 'inbox'): void {
@@ -69,7 +69,7 @@ export class ServiceQueues {
     }
     if (node.inbox?.isPassThrough === true) node.inbox = undefined;
     if (node.work?.isPassThrough === true) node.work = undefined;
-    node.hasServiceQueue = node.machine === undefined && (node.inbox !== undefined || node.work !== undefined);
+    node.mayQueueEvents = node.machine === undefined && (node.inbox !== undefined || node.work !== undefined);
     node.machine?.runQueue.scheduleNextTask();
   }
 

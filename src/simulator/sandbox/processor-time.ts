@@ -8,7 +8,7 @@ export interface ProcessorClock {
   /** Milliseconds of CPU time so far. */
   readonly read: () => number;
   /** A factor for time limits. More than 1 if the clock also counts other threads. */
-  readonly tolerance: number;
+  readonly overcountFactor: number;
 }
 
 interface Usage {
@@ -26,7 +26,7 @@ export function processorClock(
   { threadCpuUsage }: ThreadUsage = process as ThreadUsage,
   schedstat = '/proc/thread-self/schedstat',
 ): ProcessorClock {
-  if (threadCpuUsage !== undefined) return { read: () => msOf(threadCpuUsage()), tolerance: 1 };
+  if (threadCpuUsage !== undefined) return { read: () => msOf(threadCpuUsage()), overcountFactor: 1 };
   const cpuUsage = process.cpuUsage.bind(process);
   try {
     const file = openSync(schedstat, 'r');
@@ -34,9 +34,9 @@ export function processorClock(
     // The first of its numbers is in nanoseconds.
     return {
       read: () => Number.parseInt(text.toString('latin1', 0, readSync(file, text, 0, text.length, 0)), 10) / 1_000_000,
-      tolerance: 1,
+      overcountFactor: 1,
     };
   } catch {
-    return { read: () => msOf(cpuUsage()), tolerance: 10 };
+    return { read: () => msOf(cpuUsage()), overcountFactor: 10 };
   }
 }

@@ -32,7 +32,7 @@ let stopWatchingPromises: (() => void) | undefined;
 
 /** Saved before the guard replaces it. */
 const nowMs = performance.now.bind(performance);
-/** Reads CPU time in milliseconds. Its `tolerance` is a factor for limits, above 1 if it counts other threads too. */
+/** Reads CPU time in milliseconds. */
 const cpuClock = processorClock();
 
 /** A batch starts no events after this time, so a handler that hits the timeout has had its full limit. */
@@ -123,7 +123,7 @@ export function runWithTimeLimit(
 ): 'done' | 'endless' {
   lastLimitMs = ms;
   const endMs = nowMs() + batchMs;
-  const allowedMs = (ms + batchMs) * cpuClock.tolerance;
+  const allowedMs = (ms + batchMs) * cpuClock.overcountFactor;
   const cpuStartMs = cpuClock.read();
   let events = 0;
   const isOver = () => ++events % clockInterval === 0 && nowMs() >= endMs;

@@ -20,5 +20,5 @@ topology: { rooms: [general] }
 workload: { broadcasts: 4, every: 1s, size: 20000B }
 heal: { within: 30s }
 faults:
-  - { at: 4400ms, rot: nats3, spares: nothing }
+  - { at: 4400ms, rot: nats3, exempt: nothing }
   - { at: 4500ms, power-loss: nats3, restart: 300ms }

@@ -43,7 +43,7 @@ describe('simulate()', () => {
   it('gives the same result as run()', () => {
     const protocol = registry.get('chat-server');
     if (protocol === undefined) throw new Error('there is a chat server');
-    const { wallMs, path, notes, ...result } = run({
+    const { wallMs, timeline, notes, ...result } = run({
       scenario: preparedOf(twoPeople, small).scenario,
       protocol,
       schedule: scheduleOfSeed('7'),

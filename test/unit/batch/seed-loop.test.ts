@@ -5,7 +5,7 @@ import { shrinkFailures } from '../../../src/explore/shrink-failures.ts';
 import { failedRunsOf, groupFailures } from '../../../src/explore/summary.ts';
 import { type Pool, seedWorkersOf } from '../../../src/explore/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/explore/workers/tasks.ts';
-import { caughtAt, failingAt, ranAt, subjectWith } from '../../support/findings.ts';
+import { caughtAt, failingAt, ranAt, subjectWith } from '../../support/exploration-results.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {

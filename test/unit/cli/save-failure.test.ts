@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { OutputFolder, saveFailure } from '../../../src/cli/output-folder.ts';
 import { failureText } from '../../../src/failures/file.ts';
-import { caughtAt, failingAt } from '../../support/findings.ts';
+import { caughtAt, failingAt } from '../../support/exploration-results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const ran = failingAt(0, 'ordered/gap', 9);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { coverageOf, uncoveredSubjects } from '../../../src/explore/summary.ts';
-import { ranAt, subjectWith } from '../../support/findings.ts';
+import { ranAt, subjectWith } from '../../support/exploration-results.ts';
 
 const saw = (...names: readonly string[]) => ({ sometimes: new Map(names.map((name) => [name, 3])) });
 const reachable = ['b', 'a', 'c'];

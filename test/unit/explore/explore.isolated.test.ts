@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { eventsToFailure } from '../../../src/batch/records.ts';
 import { type ExplorationOptions, explore } from '../../../src/explore/explore.ts';
-import type { Findings } from '../../../src/explore/findings.ts';
+import type { ExplorationResults } from '../../../src/explore/results.ts';
 import { mergeShards } from '../../../src/explore/shards.ts';
 import { summarize } from '../../../src/explore/summary.ts';
 import type { Task, TaskResult } from '../../../src/explore/workers/tasks.ts';
@@ -32,7 +32,7 @@ async function exploredWith(answer: (task: Task) => TaskResult | undefined, give
 
 const held = (seed: string): TaskResult => ({ kind: 'ran', result: resultWith({ seed }), selfCheck: undefined });
 
-function seedsRun({ runs }: Findings): string[] {
+function seedsRun({ runs }: ExplorationResults): string[] {
   return runs.map(({ subject, result }) => `${subject}:${result.seed}`);
 }
 
@@ -43,13 +43,13 @@ describe('an exploration', () => {
       onRun: ({ subject, seedIndex }: { subject: number; seedIndex: number }) =>
         heard.push(`${subject}:${seedIndex + 1}`),
     };
-    const findings = await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), {
+    const results = await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), {
       seeds: 2,
       listener,
     });
     expect(heard).toEqual(['0:1', '1:1', '0:2', '1:2']);
-    expect(seedsRun(findings)).toEqual(['0:1', '0:2', '1:1', '1:2']);
-    expect(summarize(findings).batches.map(({ batch }) => [batch.scenario, batch.asExpected])).toEqual([
+    expect(seedsRun(results)).toEqual(['0:1', '0:2', '1:1', '1:2']);
+    expect(summarize(results).batches.map(({ batch }) => [batch.scenario, batch.asExpected])).toEqual([
       ['a', true],
       ['b', true],
     ]);
@@ -70,11 +70,11 @@ describe('an exploration', () => {
 
   it('ends with the first failure, in order of seeds', async () => {
     const plan = planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
-    const findings = await runExploration(plan, { seeds: 9, stopOnFirst: true });
-    const last = findings.runs.at(-1);
-    expect(findings.ended).toBe('first-failure');
-    expect(findings.runs.filter(({ result }) => result.verdict === 'violated')).toEqual([last]);
-    expect(findings.runs.length).toBeLessThan(18);
+    const results = await runExploration(plan, { seeds: 9, stopOnFirst: true });
+    const last = results.runs.at(-1);
+    expect(results.ended).toBe('first-failure');
+    expect(results.runs.filter(({ result }) => result.verdict === 'violated')).toEqual([last]);
+    expect(results.runs.length).toBeLessThan(18);
   });
 
   it('runs each scenario at least once, even if the time is short', async () => {
@@ -98,18 +98,18 @@ describe('an exploration', () => {
       const violations = task.subject === 1 ? [violationOf('persisted/lost')] : [];
       return { kind: 'ran', result: resultWith({ seed, sometimes, violations }), selfCheck: undefined };
     };
-    const findings = await runExploration(plan, { seeds: 2, untilCovered: true });
+    const results = await runExploration(plan, { seeds: 2, untilCovered: true });
     stand.in = undefined;
-    expect(findings.runs).toHaveLength(6);
+    expect(results.runs).toHaveLength(6);
   });
 
   it('runs no seeds if the canary is missed', async () => {
     const heldAll = (task: Task) => (task.kind === 'run' ? held(task.seed) : undefined);
     stand.in = heldAll as (task: Task) => TaskResult;
-    const findings = await runExploration(planOf({ a: 'protocol: chat-server' }));
+    const results = await runExploration(planOf({ a: 'protocol: chat-server' }));
     stand.in = undefined;
-    expect(findings.runs).toEqual([]);
-    expect(findings.canaries).toMatchObject([
+    expect(results.runs).toEqual([]);
+    expect(results.canaries).toMatchObject([
       { mutant: 'ack-before-sync', isCaught: false, description: expect.stringContaining('should be violated') },
     ]);
   });
@@ -123,49 +123,49 @@ describe('an exploration', () => {
       const mutants = { [name]: { ...mutant, canary: { scenario: 'baord', seed: '1' } } };
       return { input, prepared: { ...prepared, protocol: { ...protocol, mutants } } };
     });
-    const findings = await runExploration({ ...plan, scenarios });
-    expect(findings.runs).toEqual([]);
-    expect(findings.errors).toMatchObject([
+    const results = await runExploration({ ...plan, scenarios });
+    expect(results.runs).toEqual([]);
+    expect(results.errors).toMatchObject([
       { file: 'chat-server', message: expect.stringMatching(/there is no scenario "baord"; did you mean "board"\?$/) },
     ]);
   });
 
   it('reports a bug in tutti, and the results before it', async () => {
-    const findings = await exploredWith((task) => {
+    const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
       return task.seed === '2' ? { kind: 'bug', message: 'broken', stack: 'there' } : held(task.seed);
     });
-    expect(seedsRun(findings)).toEqual(['0:1', '1:1']);
-    expect(findings.bug?.message).toBe('broken');
+    expect(seedsRun(results)).toEqual(['0:1', '1:1']);
+    expect(results.bug?.message).toBe('broken');
   });
 
   it('stops running a scenario that does not fit its protocol', async () => {
     const error = { file: 'a.yaml', line: 1, column: 1, message: 'there is no node "x"' };
-    const findings = await exploredWith((task) => {
+    const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
       return task.subject === 0 ? { kind: 'setup-error', error } : held(task.seed);
     });
-    expect(findings.errors).toEqual([error]);
-    expect(seedsRun(findings)).toEqual(['1:1', '1:2', '1:3']);
+    expect(results.errors).toEqual([error]);
+    expect(seedsRun(results)).toEqual(['1:1', '1:2', '1:3']);
   });
 
   it('reports no pass for a scenario that a later seed has aborted', async () => {
     const error = { file: 'a.yaml', line: 1, column: 1, message: 'c1 has no listener' };
-    const findings = await exploredWith((task) => {
+    const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
       return task.subject === 0 && task.seed === '3' ? { kind: 'setup-error', error } : held(task.seed);
     });
-    expect(summarize(findings).batches.map(({ subject }) => subject)).toEqual([findings.subjects[1]]);
+    expect(summarize(results).batches.map(({ subject }) => subject)).toEqual([results.subjects[1]]);
   });
 
   it('ends at an interrupt, and records the failures so far', async () => {
     const stopping = new AbortController();
     const listener = { onRun: ({ seedIndex }: { seedIndex: number }) => seedIndex === 1 && stopping.abort() };
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
-    const findings = await runExploration(plan, { seeds: 9, signal: stopping.signal, listener, shrinkRuns: 100 });
-    expect(findings.ended).toBe('interrupted');
-    expect(seedsRun(findings)).toEqual(['0:1', '0:2']);
-    const { failures } = summarize(findings);
+    const results = await runExploration(plan, { seeds: 9, signal: stopping.signal, listener, shrinkRuns: 100 });
+    expect(results.ended).toBe('interrupted');
+    expect(seedsRun(results)).toEqual(['0:1', '0:2']);
+    const { failures } = summarize(results);
     expect(failures.length).toBeGreaterThan(0);
     expect(failures.every(({ file }) => file !== undefined && file.caught.failure.counterexample === undefined)).toBe(
       true,
@@ -185,19 +185,19 @@ describe('an exploration', () => {
   it('shrinks failures, and writes one file for equal ones', async () => {
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
     const written: string[] = [];
-    const findings = await runExploration(plan, {
+    const results = await runExploration(plan, {
       shrinkRuns: 100,
       listener: {
         onFailure: ({ seed, failure }) =>
           written.push(`${seed}${failure.counterexample === undefined ? '' : ' shrunk'}`),
       },
     });
-    const { failures } = summarize(findings);
+    const { failures } = summarize(results);
     expect(new Set(failures.map(({ file }) => file?.name)).size).toBe(failures.length);
     expect(failures.every(({ file }) => (file?.caught.failure.counterexample?.elements.length ?? 0) > 0)).toBe(true);
     expect(written[0]).toMatch(/^\d$/);
     const [first] = failures;
-    const fastest = findings.runs
+    const fastest = results.runs
       .filter(({ result }) => first?.seeds.includes(result.seed))
       .sort((one, other) => eventsToFailure(one) - eventsToFailure(other))[0];
     expect(first?.seed).toBe(fastest?.result.seed);
@@ -211,13 +211,13 @@ describe('regressions', () => {
 
   it('run first, once, in the first shard, and get no failure file', async () => {
     const plan = { ...planOf({ a: 'protocol: newsfeed' }), regressions };
-    const findings = await runExploration(plan, { seeds: 2 });
-    expect(findings.runs.map(({ subject, result }) => [subject, result.scenario, result.verdict])).toEqual([
+    const results = await runExploration(plan, { seeds: 2 });
+    expect(results.runs.map(({ subject, result }) => [subject, result.scenario, result.verdict])).toEqual([
       [0, 'old', 'violated'],
       [1, 'a', 'held'],
       [1, 'a', 'held'],
     ]);
-    const { batches, failures } = summarize(findings);
+    const { batches, failures } = summarize(results);
     expect(failures).toEqual([]);
     expect(batches.map(({ batch }) => batch.asExpected)).toEqual([false, true]);
     const second = await runExploration(plan, { seeds: 2, shard: { index: 2, of: 2 } });
@@ -237,20 +237,20 @@ describe('parts', () => {
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }', 'chat-server-forgets': canary });
     const given = { seeds: 4, selfCheckPpm: 300_000, shrinkRuns: 40 };
     const parts = [1, 2].map(async (index) => {
-      return { file: `${index}`, findings: await explore(plan, optionsWith({ ...given, shard: { index, of: 2 } })) };
+      return { file: `${index}`, results: await explore(plan, optionsWith({ ...given, shard: { index, of: 2 } })) };
     });
     const [first, ...others] = await Promise.all(parts);
     if (first === undefined) throw new Error('two parts');
-    const { findings, problems } = mergeShards([first, ...others]);
+    const { results, problems } = mergeShards([first, ...others]);
     expect(problems).toEqual([]);
 
-    expect(told(summarize(findings))).toEqual(told(summarize(await runExploration(plan, given))));
+    expect(told(summarize(results))).toEqual(told(summarize(await runExploration(plan, given))));
   });
 });
 
 /** All that is concluded, without real time. */
-function told({ findings, ...concluded }: ReturnType<typeof summarize>): unknown {
-  const { canaries, errors, ended } = findings;
+function told({ results, ...concluded }: ReturnType<typeof summarize>): unknown {
+  const { canaries, errors, ended } = results;
   const text = JSON.stringify({ ...concluded, canaries, errors, ended }, (key, value: unknown) => {
     return key === 'wallMs' ? undefined : value instanceof Map ? [...value] : value;
   });

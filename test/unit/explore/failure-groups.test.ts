@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { distinctCounterexamples, groupFailures } from '../../../src/explore/summary.ts';
-import { caughtAt, failingAt, ranAt, subjectWith } from '../../support/findings.ts';
+import { caughtAt, failingAt, ranAt, subjectWith } from '../../support/exploration-results.ts';
 
 describe('groups of failures', () => {
   it('have one subject and signature, and start with the shortest run', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isSelfChecked } from '../../../src/batch/records.ts';
-import { isInShard } from '../../../src/explore/findings.ts';
+import { isInShard } from '../../../src/explore/results.ts';
 
 const places = Array.from({ length: 1_000 }, (_, place) => place);
 

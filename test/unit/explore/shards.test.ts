@@ -1,26 +1,26 @@
 import { describe, expect, it } from 'vitest';
-import type { Findings } from '../../../src/explore/findings.ts';
+import type { ExplorationResults } from '../../../src/explore/results.ts';
 import { blobLines, blobName, mergeShards, readBlob } from '../../../src/explore/shards.ts';
-import { caughtAt, failingAt, findingsWith, ranAt } from '../../support/findings.ts';
+import { caughtAt, explorationWith, failingAt, ranAt } from '../../support/exploration-results.ts';
 
 const ran = failingAt(0, 'persisted/lost', 9);
 
-function part(index: number, given: Partial<Findings> = {}): { file: string; findings: Findings } {
+function part(index: number, given: Partial<ExplorationResults> = {}): { file: string; results: ExplorationResults } {
   return {
     file: `p/${index}`,
-    findings: findingsWith({ shard: { index, of: 2 }, runs: [ranAt(index - 1)], ...given }),
+    results: explorationWith({ shard: { index, of: 2 }, runs: [ranAt(index - 1)], ...given }),
   };
 }
 
 describe('a blob', () => {
-  const findings = findingsWith({ runs: [ran, ranAt(1)], caught: [caughtAt(ran, ['crash-leader #1'])] });
+  const results = explorationWith({ runs: [ran, ranAt(1)], caught: [caughtAt(ran, ['crash-leader #1'])] });
 
   it('is read as it was written', () => {
-    expect(readBlob(blobLines(findings), 'f')).toEqual(findings);
+    expect(readBlob(blobLines(results), 'f')).toEqual(results);
     expect(blobName({ index: 2, of: 4 })).toBe('shard-2-of-4.json');
   });
 
-  const lines = [...blobLines(findings)];
+  const lines = [...blobLines(results)];
   const [first = '', ...others] = lines;
 
   it.each([
@@ -50,20 +50,20 @@ describe('a blob', () => {
 
 describe('parts', () => {
   it('are joined in order of subject and place', () => {
-    const { findings, problems } = mergeShards([
+    const { results, problems } = mergeShards([
       part(2, { runs: [ranAt(1), ranAt(3)] }),
       part(1, { runs: [ranAt(0), ranAt(2)] }),
     ]);
     expect(problems).toEqual([]);
-    expect(findings).toMatchObject({ shard: undefined, ended: 'done', timing: { wallMs: 2_000, workers: 4 } });
-    expect(findings.runs.map(({ seedIndex }) => seedIndex)).toEqual([0, 1, 2, 3]);
+    expect(results).toMatchObject({ shard: undefined, ended: 'done', timing: { wallMs: 2_000, workers: 4 } });
+    expect(results.runs.map(({ seedIndex }) => seedIndex)).toEqual([0, 1, 2, 3]);
   });
 
   it('keep the shortest failures of each signature, as one machine would', () => {
     const caught = (places: readonly number[]) =>
       places.map((at) => caughtAt(failingAt(at, 'persisted/lost', 99 - at)));
-    const { findings } = mergeShards([part(1, { caught: caught([8, 4, 0]) }), part(2, { caught: caught([9, 7, 1]) })]);
-    expect(findings.caught.map(({ seedIndex }) => seedIndex)).toEqual([9, 8, 7]);
+    const { results } = mergeShards([part(1, { caught: caught([8, 4, 0]) }), part(2, { caught: caught([9, 7, 1]) })]);
+    expect(results.caught.map(({ seedIndex }) => seedIndex)).toEqual([9, 8, 7]);
   });
 
   it.each([
@@ -83,12 +83,12 @@ describe('parts', () => {
     if (first === undefined) throw new Error('at least one');
     const merged = mergeShards([first, ...others]);
     expect(merged.problems).toEqual(gaps);
-    expect(merged.findings.ended).toBe(parts.length === 1 ? 'partial' : 'done');
+    expect(merged.results.ended).toBe(parts.length === 1 ? 'partial' : 'done');
   });
 
   it('pass on an interrupt and a bug', () => {
     const bug = { message: 'm', stack: 's' };
-    const { findings } = mergeShards([part(1), part(2, { ended: 'interrupted', bug })]);
-    expect(findings).toMatchObject({ ended: 'interrupted', bug });
+    const { results } = mergeShards([part(1), part(2, { ended: 'interrupted', bug })]);
+    expect(results).toMatchObject({ ended: 'interrupted', bug });
   });
 });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { classesOfSeed } from '../../../src/chaos/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
-import { type Shard, unsharded } from '../../../src/explore/findings.ts';
+import { type Shard, unsharded } from '../../../src/explore/results.ts';
 import { SeedOrder } from '../../../src/explore/seed-order.ts';
 import { summarize } from '../../../src/explore/summary.ts';
 import { survivalOf } from '../../../src/explore/survival.ts';
 import type { RunResult } from '../../../src/index.ts';
 import { colorsAt, survivalText } from '../../../src/report/index.ts';
 import { type FaultClass, faultClasses } from '../../../src/scenario/index.ts';
-import { caughtAt, findingsWith, subjectWith } from '../../support/findings.ts';
+import { caughtAt, explorationWith, subjectWith } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 const subject = subjectWith({ name: 'chat', file: 'chat.yaml', faultClasses });
@@ -130,7 +130,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
       failure: { ...failure, violation: { ...failure.violation, kind: 'lost' as const } },
       report: { ...ran.result, ...(left && { faults: new Map(left.map((name) => [name, 1])) }) },
     };
-    const { survival, failures } = summarize(findingsWith({ subjects: [subject], runs, caught: [caught] }));
+    const { survival, failures } = summarize(explorationWith({ subjects: [subject], runs, caught: [caught] }));
     return { table: survival[0]!, failures, text: survivalText(survival[0]!, 'failures', colorsAt(0)) };
   }
 

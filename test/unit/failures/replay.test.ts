@@ -36,7 +36,7 @@ describe('a replay', () => {
     expect(replayed).toMatchObject({ outcome: 'reproduced', divergence: undefined, isChanged: false });
     expect(replayed.result).toMatchObject({ digest: failure.digest, events: failure.violation.event });
     expect(replayed.violation).toEqual(failure.violation);
-    expect(replayed.result.path.some(({ mark }) => mark === 'violation')).toBe(true);
+    expect(replayed.result.timeline.some(({ mark }) => mark === 'violation')).toBe(true);
   });
 
   it('reports a run that differs although the violation is the same, and the first different event', () => {

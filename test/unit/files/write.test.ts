@@ -1,13 +1,13 @@
 import { chmodSync, lstatSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { createFolder, requireWritable, writeWhole } from '../../../src/files/write.ts';
+import { createFolder, requireWritable, writeAtomically } from '../../../src/files/write.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('writing a whole file', () => {
   it('replaces the old one, and leaves nothing else', () => {
     const folder = temporaryFolder({ f: 'old and long' });
-    writeWhole(join(folder, 'f'), ['a', 'b']);
+    writeAtomically(join(folder, 'f'), ['a', 'b']);
     expect(readdirSync(folder)).toEqual(['f']);
     expect(readFileSync(join(folder, 'f'), 'utf8')).toBe('ab');
   });
@@ -18,7 +18,7 @@ describe('writing a whole file', () => {
       yield 'a';
       throw new Error('no more');
     }
-    expect(() => writeWhole(join(folder, 'f'), chunks())).toThrow('no more');
+    expect(() => writeAtomically(join(folder, 'f'), chunks())).toThrow('no more');
     expect(readdirSync(folder)).toEqual(['f']);
     expect(readFileSync(join(folder, 'f'), 'utf8')).toBe('old');
   });
@@ -26,7 +26,7 @@ describe('writing a whole file', () => {
   it('keeps the permissions of the old one', () => {
     const file = join(temporaryFolder({ f: 'old' }), 'f');
     chmodSync(file, 0o600);
-    writeWhole(file, ['new']);
+    writeAtomically(file, ['new']);
     expect(lstatSync(file).mode & 0o777).toBe(0o600);
   });
 
@@ -34,17 +34,17 @@ describe('writing a whole file', () => {
     const file = join(temporaryFolder({}), 'f');
     function* chunks() {
       yield 'a';
-      writeWhole(file, ['other']);
+      writeAtomically(file, ['other']);
       yield 'b';
     }
-    writeWhole(file, chunks());
+    writeAtomically(file, chunks());
     expect(readFileSync(file, 'utf8')).toBe('ab');
   });
 
   it('writes to where a link leads, and keeps the link', () => {
     const folder = temporaryFolder({ f: 'old' });
     symlinkSync('f', join(folder, 'link'));
-    writeWhole(join(folder, 'link'), ['new']);
+    writeAtomically(join(folder, 'link'), ['new']);
     expect(lstatSync(join(folder, 'link')).isSymbolicLink()).toBe(true);
     expect(readFileSync(join(folder, 'f'), 'utf8')).toBe('new');
   });
@@ -52,11 +52,11 @@ describe('writing a whole file', () => {
   it.skipIf(process.getuid?.() === 0)('respects write protection', () => {
     const folder = temporaryFolder({ f: 'old' });
     chmodSync(join(folder, 'f'), 0o444);
-    expect(() => writeWhole(join(folder, 'f'), ['new'])).toThrow('permission denied');
+    expect(() => writeAtomically(join(folder, 'f'), ['new'])).toThrow('permission denied');
   });
 
   it.skipIf(process.platform !== 'linux')('reports a full disk', () => {
-    expect(() => writeWhole('/dev/full', ['a'])).toThrow('/dev/full: cannot be written: the disk is full');
+    expect(() => writeAtomically('/dev/full', ['a'])).toThrow('/dev/full: cannot be written: the disk is full');
   });
 });
 

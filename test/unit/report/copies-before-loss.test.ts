@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeMoment } from '../../../src/report/violation.ts';
+import { describeCopiesBeforeLoss } from '../../../src/report/violation.ts';
 import type { CopiesBeforeLoss, ReplicaCopy } from '../../../src/run/result.ts';
 
 const replica = (node: string, given: Partial<ReplicaCopy> = {}): ReplicaCopy => ({
@@ -13,7 +13,7 @@ const replica = (node: string, given: Partial<ReplicaCopy> = {}): ReplicaCopy =>
 
 function told(replicas: readonly ReplicaCopy[], given: Partial<CopiesBeforeLoss> = {}): readonly string[] {
   const faults = ['r1 loses power'];
-  return describeMoment({
+  return describeCopiesBeforeLoss({
     atUs: 604_505,
     event: 9,
     messageId: 'c6-41',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Findings } from '../../../src/explore/findings.ts';
+import type { ExplorationResults } from '../../../src/explore/results.ts';
 import { summarize } from '../../../src/explore/summary.ts';
 import {
   annotations,
@@ -12,7 +12,7 @@ import {
   RunProgress,
   reportSchema,
 } from '../../../src/report/index.ts';
-import { caughtAt, failingAt, findingsWith, ranAt, subjectWith } from '../../support/findings.ts';
+import { caughtAt, explorationWith, failingAt, ranAt, subjectWith } from '../../support/exploration-results.ts';
 import { resultWith } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
@@ -21,15 +21,17 @@ const canary = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed:
 const reachable = ['leader-changed', 'torn'];
 
 /** Two scenarios, of which one fails with one of two seeds, and what else may go wrong. */
-const bad: Partial<Findings> = {
+const bad: Partial<ExplorationResults> = {
   subjects: [subjectWith({ reachable }), subjectWith({ name: 'steady', file: 's/steady.yaml', reachable })],
   runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
   caught: [caughtAt(failing, ['crash-leader #1'])],
   lost: [{ subject: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
   canaries: [{ ...canary, isCaught: false, description: 'persisted should have been violated, and the run held' }],
 };
-const strange = summarize(findingsWith(bad));
-const fine = summarize(findingsWith({ canaries: [{ ...canary, isCaught: true, description: 'caught by persisted' }] }));
+const strange = summarize(explorationWith(bad));
+const fine = summarize(
+  explorationWith({ canaries: [{ ...canary, isCaught: true, description: 'caught by persisted' }] }),
+);
 const errors = [{ file: 'a,b:c.yaml', line: 3, column: 7, message: '100%\nwrong', remedy: null }];
 
 function text(exploration: typeof fine, unwritten: readonly string[] = []): string {
@@ -70,7 +72,7 @@ leader-crash  rooms  fails with 1 seed (2)
   it('reports one failure that happens with different faults once', () => {
     const other = failingAt(2, 'exactly-once/twice', 95);
     const caught = [caughtAt(failing, ['crash-leader #1']), caughtAt(other, ['pause-leader #1'])];
-    const told = text(summarize(findingsWith({ runs: [failing, other], caught })));
+    const told = text(summarize(explorationWith({ runs: [failing, other], caught })));
     expect(told.match(/fails with/g)).toHaveLength(1);
     expect(told).toContain('\nThis also happens with other faults or operations, as with seed 3:\n');
     expect(told.match(/tutti replay/g)).toHaveLength(2);
@@ -78,7 +80,7 @@ leader-crash  rooms  fails with 1 seed (2)
 
   it('says that no seeds were run if the canary was missed', () => {
     const { canaries = [] } = bad;
-    expect(text(summarize(findingsWith({ canaries, runs: [] })))).toContain(
+    expect(text(summarize(explorationWith({ canaries, runs: [] })))).toContain(
       '\n              no seed was run, because ',
     );
     expect(text(strange)).not.toContain('no seed was run');
@@ -91,7 +93,7 @@ leader-crash  rooms  fails with 1 seed (2)
   });
 
   it('names the shard, and says that a shard has no canary', () => {
-    const part = summarize(findingsWith({ shard: { index: 2, of: 4 } }));
+    const part = summarize(explorationWith({ shard: { index: 2, of: 4 } }));
     expect(text(part)).toContain('explored    1 run of 1 scenario: shard 2 of 4');
     expect(text(part)).toContain('canary      runs with shard 1');
   });
@@ -126,7 +128,7 @@ describe('an exploration for JUnit', () => {
     const violated = failingAt(0, 'ordered/gap', 9);
     const [violation] = violated.result.violations;
     const run = ranAt(0, { violations: violation === undefined ? [] : [{ ...violation, description }] });
-    expect(junitText(summarize(findingsWith({ runs: [run] })), [], 'f')).toBe(
+    expect(junitText(summarize(explorationWith({ runs: [run] })), [], 'f')).toBe(
       `
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="tutti" tests="1" failures="1" errors="0" time="2.000">

@@ -10,8 +10,8 @@ describe('the JSON report', () => {
   it('fits its schema for every kind of result', () => {
     const violated = resultWith({
       violations: [violationOf('ordered/gap'), { ...violationOf('no-stale-reads/stale'), nodes: [] }],
-      path: [{ atUs: 1, event: 2, text: 'c1 boots', mark: undefined }],
-      moment: {
+      timeline: [{ atUs: 1, event: 2, text: 'c1 boots', mark: undefined }],
+      copiesBeforeLoss: {
         atUs: 1,
         event: 2,
         messageId: 'c1-1',

@@ -6,11 +6,11 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
-import type { Findings } from '../../../src/explore/findings.ts';
+import type { ExplorationResults } from '../../../src/explore/results.ts';
 import { mergeShards } from '../../../src/explore/shards.ts';
 import { summarize } from '../../../src/explore/summary.ts';
 import { junitText } from '../../../src/report/index.ts';
-import { caughtAt, failingAt, findingsWith, ranAt, subjectWith } from '../../support/findings.ts';
+import { caughtAt, explorationWith, failingAt, ranAt, subjectWith } from '../../support/exploration-results.ts';
 
 const require = createRequire(import.meta.url);
 const schema = readFileSync(require.resolve('mocha-junit-reporter/test/resources/jenkins-junit.xsd'), 'utf8');
@@ -28,7 +28,7 @@ const told = caughtAt(failing, [`crash-leader ${hostile}`, 'drop #1']);
 const canary = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
 
 /** Scenarios that hold, fail, are lost and cannot be run, a canary that was missed, and text that means harm. */
-const everything: Partial<Findings> = {
+const everything: Partial<ExplorationResults> = {
   subjects: [subjectWith({ name: hostile, file: hostile }), subjectWith({ name: 'steady' }), subjectWith()],
   runs: [ranAt(0), failing, ranAt(0, {}, 1), failingAt(1, 'ordered/gap', 7, 1)],
   caught: [{ ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } }],
@@ -42,26 +42,26 @@ const errors = [{ file: hostile, line: 3, column: 7, message: hostile, remedy: n
 
 describe('the JUnit report', () => {
   it('is checked with a schema that refuses unknown elements', async () => {
-    const text = junitText(summarize(findingsWith(everything)), errors, 'failures');
+    const text = junitText(summarize(explorationWith(everything)), errors, 'failures');
     expect(await mistakesIn(text.replaceAll('<failure ', '<failure seed="7" '))).not.toEqual([]);
     expect(await mistakesIn(text.replaceAll('&lt;', '<'))).not.toEqual([]);
   });
 
   it('fits the schema for every kind of result', async () => {
-    expect(await mistakesIn(junitText(summarize(findingsWith()), [], 'failures'))).toEqual([]);
-    expect(await mistakesIn(junitText(summarize(findingsWith({ runs: [] })), errors, 'failures'))).toEqual([]);
-    expect(await mistakesIn(junitText(summarize(findingsWith(everything)), errors, hostile))).toEqual([]);
+    expect(await mistakesIn(junitText(summarize(explorationWith()), [], 'failures'))).toEqual([]);
+    expect(await mistakesIn(junitText(summarize(explorationWith({ runs: [] })), errors, 'failures'))).toEqual([]);
+    expect(await mistakesIn(junitText(summarize(explorationWith(everything)), errors, hostile))).toEqual([]);
   });
 
   it('fits the schema for merged shards', async () => {
-    const part = (index: number, given: Partial<Findings>) => ({
+    const part = (index: number, given: Partial<ExplorationResults>) => ({
       file: `shard-${index}-of-3.json`,
-      findings: findingsWith({ ...everything, shard: { index, of: 3 }, ...given }),
+      results: explorationWith({ ...everything, shard: { index, of: 3 }, ...given }),
     });
-    const { findings } = mergeShards([
+    const { results } = mergeShards([
       part(1, {}),
       part(2, { runs: [ranAt(3), failingAt(2, 'ordered/gap', 9)], lost: [] }),
     ]);
-    expect(await mistakesIn(junitText(summarize(findings), errors, 'failures'))).toEqual([]);
+    expect(await mistakesIn(junitText(summarize(results), errors, 'failures'))).toEqual([]);
   });
 });

@@ -16,7 +16,7 @@ const violation = resultWith({
     violationOf('ordered/gap', 'c9 jumped from 41 to 43'),
   ],
   asExpected: false,
-  path: [
+  timeline: [
     { atUs: 1_204_310, event: 8_090, text: 'c3 is asked to broadcast c3-17 in general', mark: undefined },
     { atUs: 1_206_000, event: 8_101, text: 's1 loses power', mark: 'fault' },
     { atUs: 11_207_310, event: 8_120, text: 'c7 receives page from g1', mark: 'violation' },
@@ -126,9 +126,9 @@ describe('a batch that held', () => {
   });
 
   it('shows the scenario that a single seed drew', () => {
-    const drawn = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], atLeast: 0 }] };
-    expect(text(evaluateBatch(held, [resultWith({ drawn })]), { detail: 'full' })).toMatch(
-      /drawn +settings: { page: 1 }\n +faults:\n +- { at: 1s, crash: \[s1, s2\] }\n/,
+    const generatedScenario = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], atLeast: 0 }] };
+    expect(text(evaluateBatch(held, [resultWith({ generatedScenario })]), { detail: 'full' })).toMatch(
+      /generated +settings: { page: 1 }\n +faults:\n +- { at: 1s, crash: \[s1, s2\] }\n/,
     );
   });
 
@@ -270,9 +270,11 @@ describe('a run of programs', () => {
     expect(runText(run)).toMatch(/^held {2}chat\n/);
   });
 
-  it('shows only the keys of a drawn workload that say something', () => {
+  it('shows only the keys of a generated workload that say something', () => {
     const workload = { broadcasts: 0, refused: '100%' };
-    expect(runText({ ...run, drawn: { workload } })).not.toContain('workload');
-    expect(runText({ ...run, drawn: { workload: { ...workload, reads: 2 } } })).toContain('workload: { reads: 2 }');
+    expect(runText({ ...run, generatedScenario: { workload } })).not.toContain('workload');
+    expect(runText({ ...run, generatedScenario: { workload: { ...workload, reads: 2 } } })).toContain(
+      'workload: { reads: 2 }',
+    );
   });
 });

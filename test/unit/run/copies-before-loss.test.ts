@@ -15,14 +15,14 @@ const few = 'topology: { clients: 3 }, workload: { broadcasts: 20 }';
 
 describe('the copies before a loss', () => {
   it('is null without a disk reader', () => {
-    expect(replayed(forgetfulServer).result.moment).toBeNull();
+    expect(replayed(forgetfulServer).result.copiesBeforeLoss).toBeNull();
   });
 
   it('asks the disk readers of every replica of the shard', () => {
     const faults = 'faults: [{ after: { observed: applied }, nth: 4, power-loss: replicas, restart: 20ms }]';
-    const { moment } = replayed(`protocol: rooms, mutant: ack-before-sync, ${few}, ${faults}`).result;
-    expect(moment).toMatchObject({ messageId: 'c1-1', affectedNodes: ['s1r1', 's1r2', 's1r3'] });
-    const told = moment?.replicas.map(({ node, onDisk, inMemory }) => [node, onDisk, inMemory]);
+    const { copiesBeforeLoss } = replayed(`protocol: rooms, mutant: ack-before-sync, ${few}, ${faults}`).result;
+    expect(copiesBeforeLoss).toMatchObject({ messageId: 'c1-1', affectedNodes: ['s1r1', 's1r2', 's1r3'] });
+    const told = copiesBeforeLoss?.replicas.map(({ node, onDisk, inMemory }) => [node, onDisk, inMemory]);
     expect(told).toEqual([
       ['s1r1', false, true],
       ['s1r2', false, true],
@@ -47,23 +47,23 @@ describe('the copies before a loss', () => {
       ],
     };
     const scenario = { summary: 'x', protocol: 'empty-reports', topology: { clients: 1 }, workload: { broadcasts: 1 } };
-    expect(simulate(scenario, { protocol })).toMatchObject({ verdict: 'violated', moment: null });
+    expect(simulate(scenario, { protocol })).toMatchObject({ verdict: 'violated', copiesBeforeLoss: null });
   });
 
   it('includes synced copies', () => {
-    const faults = `{ after: { observed: delivered }, nth: 9, rot: replica, spares: nothing },
+    const faults = `{ after: { observed: delivered }, nth: 9, rot: replica, exempt: nothing },
       { after: { observed: delivered }, nth: 9, wait: 5ms, power-loss: replica, restart: 9ms }`;
-    const { moment } = replayed(`protocol: chat-server, ${few}, faults: [${faults}]`).result;
-    expect(moment?.replicas).toMatchObject([{ node: 'chat1', onDisk: true }]);
+    const { copiesBeforeLoss } = replayed(`protocol: chat-server, ${few}, faults: [${faults}]`).result;
+    expect(copiesBeforeLoss?.replicas).toMatchObject([{ node: 'chat1', onDisk: true }]);
   });
 
   it('is the violating event if there was no fault', () => {
     const { failure, result } = replayed(`protocol: rooms, mutant: ack-before-sync, ${few}, disk: { latency: hdd }`);
     const { event, atUs } = failure.violation;
-    expect(result.moment).toMatchObject({ event, atUs, faults: [], replicas: [{ onDisk: false }, {}, {}] });
+    expect(result.copiesBeforeLoss).toMatchObject({ event, atUs, faults: [], replicas: [{ onDisk: false }, {}, {}] });
   });
 
   it('is null if no replica has a disk', () => {
-    expect(replayed(`protocol: newsfeed, ${few}, network: { loss: 5% }`).result.moment).toBeNull();
+    expect(replayed(`protocol: newsfeed, ${few}, network: { loss: 5% }`).result.copiesBeforeLoss).toBeNull();
   });
 });

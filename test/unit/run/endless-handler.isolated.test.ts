@@ -29,9 +29,9 @@ it('explains an endless handler with a shorter limit for handlers, and the same 
     layout: (topology: Topology) =>
       limit.ms < 5_000 ? forever() : protocol.layout(topology).map((node) => ({ ...node, boot: forever })),
   };
-  const { violations, path } = run({ scenario, protocol: slow, schedule: scheduleOfSeed('1') });
+  const { violations, timeline } = run({ scenario, protocol: slow, schedule: scheduleOfSeed('1') });
   expect(violations).toMatchObject([{ property: 'contract', clause: 'endless', event: 1 }]);
-  expect(path.at(-1)).toMatchObject({ event: 1, text: violations[0]!.description });
+  expect(timeline.at(-1)).toMatchObject({ event: 1, text: violations[0]!.description });
 });
 
 it('explains it with the full limit if the shorter one ends an earlier handler', () => {
@@ -44,7 +44,7 @@ it('explains it with the full limit if the shorter one ends an earlier handler',
           boot: (host: never) => (index === 0 && limit.ms >= 5_000 ? node.boot(host) : forever()),
         }) as typeof node,
     );
-  const { violations, path } = run({ scenario, protocol: { ...protocol, layout }, schedule: scheduleOfSeed('1') });
+  const { violations, timeline } = run({ scenario, protocol: { ...protocol, layout }, schedule: scheduleOfSeed('1') });
   expect(violations).toMatchObject([{ clause: 'endless', event: 2 }]);
-  expect(JSON.stringify(path)).not.toContain('the check fails');
+  expect(JSON.stringify(timeline)).not.toContain('the check fails');
 });

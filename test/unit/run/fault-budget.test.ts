@@ -10,7 +10,7 @@ const nodes = [
   { role: 'client' } as const,
 ];
 const voting = (voters: (shard: number) => number[]) => ({
-  decidingVoterSets: (shard: number) => [voters(shard)],
+  requiredVoterSets: (shard: number) => [voters(shard)],
   shardsOf: (room?: string) => (room === undefined ? [1, 2] : [Number(room)]),
 });
 const twoShards = voting((shard) => (shard === 1 ? [1, 2, 3] : [4, 5, 6]));
@@ -143,7 +143,7 @@ describe('the fault budget', () => {
 describe('a lone replica that falls silent because its disk rots', () => {
   const { scenario, protocol } = inlineScenario(
     `protocol: rooms, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 20, every: 20ms },
-    faults: [{ at: 300ms, rot: replica, spares: last-batch }, { at: 310ms, crash: replica, restart: 10ms }]`,
+    faults: [{ at: 300ms, rot: replica, exempt: last-batch }, { at: 310ms, crash: replica, restart: 10ms }]`,
   );
   const judged = (badCopies: number) => {
     const other = { ...protocol, faultBudget: { badCopies, lostNodes: 0 } };
@@ -167,7 +167,7 @@ describe('a run of rooms', () => {
   };
   const voters = (at: string, replicas: string) =>
     `topology: { clients: 2 }, disk: { sector: 64B }, operations: [{ at: ${at}, node: s1r1, command: voters, arguments: { replicas: ${replicas} } }]`;
-  const rot = 'faults: [{ at: 500ms, rot: s1r1, spares: last-batch }, { at: 1s, power-loss: s1r1, restart: 10ms }]';
+  const rot = 'faults: [{ at: 500ms, rot: s1r1, exempt: last-batch }, { at: 1s, power-loss: s1r1, restart: 10ms }]';
 
   it('exceeds the budget if the operator leaves only a voter that rotted before', () => {
     expect(judged(`${voters('600ms', '1')}, ${rot}`)).toEqual(['held', 'rot']);

@@ -22,8 +22,8 @@ describe('a run that fails', () => {
   it('is not explained after too many events', () => {
     const { result } = runWithDetails(options, {});
     const [violation = violationOf('persisted/lost')] = result.violations;
-    expect(causesOf(options, result).path).not.toEqual([]);
+    expect(causesOf(options, result).timeline).not.toEqual([]);
     const late = resultWith({ violations: [{ ...violation, event: 250_001 }] });
-    expect(causesOf(options, late)).toEqual({ path: [], moment: null });
+    expect(causesOf(options, late)).toEqual({ timeline: [], copiesBeforeLoss: null });
   });
 });

@@ -69,7 +69,7 @@ describe('a scenario file', () => {
       operations: [],
       faults: [],
       deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
-      order: 'entry',
+      order: 'fifo',
       heal: { mode: 'all', withinUs: 10_000_000 },
       limits: { events: 20_000_000, virtualUs: 1_800_000_000, handlerMs: 10_000 },
       sometimes: [],
@@ -344,9 +344,9 @@ describe('a fault', () => {
     });
   });
 
-  it('rots a disk but for what it spares, or rolls back a file', () => {
-    expect(rule('at: 1s, rot: q1')).toMatchObject({ verb: 'rot', spares: 'budget', durationUs: { min: 0, max: 0 } });
-    expect(rule('at: 1s, rot: q1, spares: last-batch')).toMatchObject({ spares: 'last-batch' });
+  it('rots a disk except for the exempt data, or rolls back a file', () => {
+    expect(rule('at: 1s, rot: q1')).toMatchObject({ verb: 'rot', exempt: 'budget', durationUs: { min: 0, max: 0 } });
+    expect(rule('at: 1s, rot: q1, exempt: last-batch')).toMatchObject({ exempt: 'last-batch' });
     expect(rule('at: 1s, roll-back: q1, age: 1ms..3ms, restart: 5ms')).toMatchObject({
       verb: 'roll-back',
       ageUs: { min: 1_000, max: 3_000 },

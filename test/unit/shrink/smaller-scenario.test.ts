@@ -1,11 +1,6 @@
 /** Smaller worlds say less than the scenario that they are made of, and nothing else. */
 import { describe, expect, it } from 'vitest';
-import {
-  fewerBroadcasts,
-  fewerClients,
-  noNetworkFaults,
-  smallerWindows,
-} from '../../../src/shrink/smaller-scenario.ts';
+import { fewerClients, fewerMessages, noNetworkFaults, smallerWindows } from '../../../src/shrink/smaller-scenario.ts';
 import { preparedOf } from '../../support/failures.ts';
 
 const crowd = preparedOf('room-100k', { set: ['settings.window=64'] });
@@ -13,7 +8,7 @@ const crowd = preparedOf('room-100k', { set: ['settings.window=64'] });
 describe('a smaller scenario', () => {
   it('has fewer broadcasts over the same time, and fewer reads in proportion', () => {
     const { workload } = preparedOf('test/fixtures/scenarios/pages.yaml').scenario;
-    const quiet = fewerBroadcasts(preparedOf('test/fixtures/scenarios/pages.yaml'), 30)?.scenario.workload;
+    const quiet = fewerMessages(preparedOf('test/fixtures/scenarios/pages.yaml'), 30)?.scenario.workload;
     expect(workload).toMatchObject({ broadcasts: 300, reads: 30, everyUs: { min: 2_000, max: 15_000 } });
     expect(quiet).toMatchObject({ broadcasts: 30, reads: 3, everyUs: { min: 20_000, max: 150_000 } });
   });

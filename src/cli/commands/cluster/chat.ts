@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { exists, readLines } from '../../../files/read.ts';
-import { appendText, writeWhole } from '../../../files/write.ts';
+import { appendText, writeAtomically } from '../../../files/write.ts';
 import { InputError } from '../../../scenario/errors.ts';
 import { type ChatClient, type ChatMessage, connect } from '../../../server/client/index.ts';
 import { readConfig, urlOf } from '../../../server/config.ts';
@@ -130,7 +130,7 @@ class UnsentLines {
   }
 
   #save(): void {
-    writeWhole(this.#file, [this.#lines.join('\n')], privateFileMode);
+    writeAtomically(this.#file, [this.#lines.join('\n')], privateFileMode);
   }
 }
 

@@ -6,7 +6,7 @@ import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Kernel, Process } from '../kernel/kernel.ts';
 import { MAX_RW_COUNT } from '../kernel/memory.ts';
-import { awaitDisk, WriteLimit } from './disk.ts';
+import { awaitDisk, TotalFileSizeLimit } from './disk.ts';
 import { Locks, recordLockCommand } from './locks.ts';
 import type { SyntheticNode } from './synthetic.ts';
 
@@ -78,7 +78,7 @@ export class InodeDescription extends PathDescription {
 
   override write(call: Call, bytes: Uint8Array, offset?: number): MaybeBlocking<number> {
     // Files live in memory, so the run ends if they grow too large.
-    call.kernel.get(WriteLimit).beforeWrite(bytes.length);
+    call.kernel.get(TotalFileSizeLimit).beforeWrite(bytes.length);
     // fcntl(2) may have changed O_APPEND.
     this.#opened.flags = this.flags;
     return awaitDisk(call, call.kernel.machine.files.write(this.file, bytes, offset));

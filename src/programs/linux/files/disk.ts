@@ -32,7 +32,7 @@ const bytesPerCheck = 32 * 2 ** 20;
  * Files live in the simulator's memory, so a program that writes without end must end the run, with the violation
  * `endless`.
  */
-export class WriteLimit {
+export class TotalFileSizeLimit {
   readonly #kernel: Kernel;
   #uncheckedBytes = 0;
 

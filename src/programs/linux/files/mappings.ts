@@ -83,9 +83,9 @@ export class PageCache implements Subsystem {
  * The path at which the real kernel finds the same bytes within the program's mount namespace (sandbox). Undefined
  * unless the inode is an unchanged real file: it has a `source`, and no `content` on the simulated disk.
  */
-export function sandboxPathOf({ image }: Kernel, { source, content }: Inode): string | undefined {
+export function sandboxPathOf({ processSpec }: Kernel, { source, content }: Inode): string | undefined {
   if (source === undefined || content !== undefined) return undefined;
-  const isInProject = source.realPaths[0] === image.sourceRoot + source.path.slice(image.mountPoint.length);
+  const isInProject = source.realPaths[0] === processSpec.sourceRoot + source.path.slice(processSpec.mountPoint.length);
   return source.isSystem || isInProject ? source.path : undefined;
 }
 

@@ -8,7 +8,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { Watchdog } from '../tracer/watchdog.ts';
-import { UserDescription } from '../user-device.ts';
+import { TuttiDeviceDescription } from '../user-device.ts';
 import { InodeDescription, O_PATH, SyntheticDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
 import { openFifo } from './fifos.ts';
@@ -51,7 +51,7 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
 
 function openDevice(call: Call, device: Inode, flags: number): OpenDescription {
   // Client programs talk to the simulator through /dev/tutti.
-  if (device.name === 'tutti') return new UserDescription(call.kernel, statusFlags(flags));
+  if (device.name === 'tutti') return new TuttiDeviceDescription(call.kernel, statusFlags(flags));
   const stream = standardStreams.indexOf(device.name);
   return stream < 0
     ? new InodeDescription(call.kernel, device, statusFlags(flags))

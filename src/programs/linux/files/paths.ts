@@ -36,8 +36,7 @@ export class PathContexts implements Subsystem {
   of(process: Process): PathContext {
     const { parent, kernel } = process;
     if (!this.#contexts.has(process)) {
-      // `image` holds the settings with which the program starts.
-      const first = () => ({ cwd: orFail(kernel.machine.inodes.find(kernel.image.cwd, true)), umask: 0o022 });
+      const first = () => ({ cwd: orFail(kernel.machine.inodes.find(kernel.processSpec.cwd, true)), umask: 0o022 });
       this.#contexts.set(process, parent === undefined ? first() : { ...this.of(parent) });
     }
     return this.#contexts.get(process)!;

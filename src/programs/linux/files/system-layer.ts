@@ -8,7 +8,7 @@ import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../../contract/maps.ts';
 import type { SystemLayer } from '../../machine/files/source-tree.ts';
-import type { ProcessImage } from '../../machine/guest.ts';
+import type { ProcessSpec } from '../../machine/guest.ts';
 import { programUid } from '../kernel/kernel.ts';
 
 const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/nix/store', '/etc/ssl/certs'];
@@ -49,7 +49,7 @@ function contains(folder: string, path: string): boolean {
   return real(path).startsWith(real(folder));
 }
 
-export function systemLayer({ binaries, hostName, address }: Omit<ProcessImage, 'seed'>): SystemLayer {
+export function systemLayer({ binaries, hostName, address }: Omit<ProcessSpec, 'seed'>): SystemLayer {
   return {
     mounts: systemMounts(binaries),
     files: Object.entries({

@@ -11,7 +11,7 @@ export type Result = number;
 export type Handler = (call: Call) => Result | Blocking<Result>;
 
 /** If an argument has one of `bits` set, the real kernel runs the call. Otherwise `handler` runs. */
-export interface PassedIf {
+export interface PassthroughIf {
   /** The index of the argument, from 0. */
   readonly argument: number;
   readonly bits: number;
@@ -22,7 +22,7 @@ export interface PassedIf {
  * Handlers by system call name. With `passed` the real kernel runs the call, and with an errno name the call fails.
  * Neither causes a ptrace stop.
  */
-export type CallTable = Readonly<Record<string, Handler | PassedIf | 'passed' | ErrnoName>>;
+export type CallTable = Readonly<Record<string, Handler | PassthroughIf | 'passed' | ErrnoName>>;
 
 export interface Call {
   readonly name: string;

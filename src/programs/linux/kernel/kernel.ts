@@ -2,7 +2,7 @@
  * The types of the emulated kernel: its subsystems, processes and threads. Pids and tids are those of the sandbox's pid
  * namespace, and start at 2.
  */
-import type { MachineCalls, MachineEvent, ProcessImage } from '../../machine/guest.ts';
+import type { MachineCalls, MachineEvent, ProcessSpec } from '../../machine/guest.ts';
 import type { Tracee } from '../tracer/tracee.ts';
 import type { Clock } from './clock.ts';
 import type { Memory } from './memory.ts';
@@ -11,7 +11,7 @@ export const programUid = 1000;
 
 export interface Kernel {
   /** The binary, arguments and environment with which the program starts. */
-  readonly image: ProcessImage;
+  readonly processSpec: ProcessSpec;
   /** The simulated machine below the kernel: its files, its sockets, and reports to the simulator. */
   readonly machine: MachineCalls;
   readonly clock: Clock;
@@ -78,7 +78,7 @@ export class Process {
     this.kernel = kernel;
     this.pid = pid;
     this.parent = parent;
-    this.executable = parent?.executable ?? kernel.image.file;
+    this.executable = parent?.executable ?? kernel.processSpec.file;
     this.args = parent?.args ?? [];
   }
 }

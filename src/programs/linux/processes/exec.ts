@@ -27,7 +27,7 @@ export const execCalls: CallTable = {
  * that cannot be simulated.
  */
 export function startProgram(call: Call): Result {
-  const { file, args, env } = call.kernel.image;
+  const { file, args, env } = call.kernel.processSpec;
   // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.
   const variables = Object.entries({ TZ: 'UTC', ...noHardwareRandomEnv, ...env }).map(
     ([name, value]) => `${name}=${value}`,

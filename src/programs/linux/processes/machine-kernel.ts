@@ -3,7 +3,7 @@
  * use, and supplies seeded random bytes.
  */
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
-import type { MachineCalls, ProcessImage } from '../../machine/guest.ts';
+import type { MachineCalls, ProcessSpec } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';
 import type { ExitStatus, Kernel, Process } from '../kernel/kernel.ts';
 import { ProcessTable } from './process-table.ts';
@@ -15,14 +15,14 @@ function keyStream(seed: string): Cipher {
 }
 
 export class MachineKernel implements Kernel {
-  readonly image: ProcessImage;
+  readonly processSpec: ProcessSpec;
   readonly machine: MachineCalls;
   readonly clock: Clock;
   readonly #instances = new Map<unknown, object>();
   #random: Cipher | undefined;
 
-  constructor(image: ProcessImage, machine: MachineCalls, clock: Clock) {
-    this.image = image;
+  constructor(processSpec: ProcessSpec, machine: MachineCalls, clock: Clock) {
+    this.processSpec = processSpec;
     this.machine = machine;
     this.clock = clock;
   }
@@ -34,7 +34,7 @@ export class MachineKernel implements Kernel {
   randomBytes(length: number): Buffer {
     // In a shrunk run, a program gets the same seed at each restart. The time is mixed in, so that a restarted server
     // does not repeat its unique ids.
-    this.#random ??= keyStream(`${this.image.seed} ${this.clock.nowNs} ${this.clock.wallOffsetNs}`);
+    this.#random ??= keyStream(`${this.processSpec.seed} ${this.clock.nowNs} ${this.clock.wallOffsetNs}`);
     return this.#random.update(Buffer.alloc(length));
   }
 

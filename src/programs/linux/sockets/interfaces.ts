@@ -36,8 +36,7 @@ export interface NetworkInterface {
   readonly addresses: readonly [string, ...string[]];
 }
 
-/** `image` is the environment in which the program starts. It includes the machine's IP address. */
-export function interfacesOf({ image: { address } }: Kernel): readonly NetworkInterface[] {
+export function interfacesOf({ processSpec: { address } }: Kernel): readonly NetworkInterface[] {
   // Docker derives the MAC address from the IP address in the same way.
   const hardwareAddress = Buffer.of(0x02, 0x42, ...addressBytes(address));
   return [

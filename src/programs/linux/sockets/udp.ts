@@ -112,7 +112,7 @@ export class UdpSocket extends Socket {
   }
 
   get #machineAddress(): string {
-    return this.#kernel.image.address;
+    return this.#kernel.processSpec.address;
   }
 
   get #local(): InetAddress {

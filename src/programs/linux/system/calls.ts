@@ -74,7 +74,7 @@ export const miscCalls: CallTable = {
 function uname(call: Call): Result {
   call.memory.set(call.pointer(0), utsname, {
     system: 'Linux',
-    node: call.kernel.image.hostName,
+    node: call.kernel.processSpec.hostName,
     release: kernelRelease,
     version: kernelVersion,
     machine: machineName,

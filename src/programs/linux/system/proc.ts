@@ -37,7 +37,7 @@ const machineFiles: Files = {
   '/proc/uptime': ({ kernel }) => `${(kernel.clock.nowNs / secondNs).toFixed(2)} 0.00\n`,
   '/proc/version': `Linux version ${kernelRelease} ${kernelVersion}\n`,
   '/proc/sys/fs/file-max': `${maxDescriptors}\n`,
-  '/proc/sys/kernel/hostname': ({ kernel }) => `${kernel.image.hostName}\n`,
+  '/proc/sys/kernel/hostname': ({ kernel }) => `${kernel.processSpec.hostName}\n`,
   '/proc/sys/kernel/osrelease': `${kernelRelease}\n`,
   '/proc/sys/kernel/pid_max': '4194304\n',
   '/proc/sys/kernel/random/uuid': ({ kernel }) =>

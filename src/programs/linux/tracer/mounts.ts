@@ -3,7 +3,7 @@
  * only to map and execute files.
  */
 import { lstatSync, readlinkSync } from 'node:fs';
-import type { ProcessImage } from '../../machine/guest.ts';
+import type { ProcessSpec } from '../../machine/guest.ts';
 import { systemMounts } from '../files/system-layer.ts';
 
 /** As options of bwrap(1). */
@@ -14,6 +14,6 @@ export function systemMountOptions(binaries: readonly string[]): readonly string
 }
 
 /** Adds the user's project (`sourceRoot`) to the system's folders. */
-export function sandboxMounts({ binaries, sourceRoot, mountPoint }: ProcessImage): readonly string[] {
+export function sandboxMounts({ binaries, sourceRoot, mountPoint }: ProcessSpec): readonly string[] {
   return [...systemMountOptions(binaries), '--ro-bind', sourceRoot, mountPoint];
 }

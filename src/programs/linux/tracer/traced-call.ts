@@ -64,12 +64,12 @@ export class TracedCall implements Call {
   /** `result` is undefined if the call blocks. */
   log(result?: Result): void {
     if (logFile === undefined) return;
-    const { image, clock } = this.kernel;
+    const { processSpec, clock } = this.kernel;
     const args = [0, 1, 2, 3].map((index) => JSON.stringify(this.#strings[index]) ?? this.long(index).toString(16));
     const outcome = result === undefined ? '...' : `= ${errorName(result) ?? result}`;
     appendFileSync(
       logFile,
-      `${image.hostName} ${clock.nowNs} ${this.thread.tid} ${this.name}(${args.join(', ')}) ${outcome}\n`,
+      `${processSpec.hostName} ${clock.nowNs} ${this.thread.tid} ${this.name}(${args.join(', ')}) ${outcome}\n`,
     );
   }
 }

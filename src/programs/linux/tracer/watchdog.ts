@@ -56,8 +56,8 @@ export class Watchdog {
    * processes exit before their first tick.
    */
   onManyCalls(): void {
-    // Without a per-thread CPU clock, the reading includes other threads. Dividing by `tolerance` discounts them.
-    const nowMs = tracerClock.read() / tracerClock.tolerance;
+    // Without a per-thread CPU clock, the reading includes other threads.
+    const nowMs = tracerClock.read() / tracerClock.overcountFactor;
     this.#charge(nowMs - (this.#checkedMs ?? nowMs));
     this.#checkedMs = nowMs;
   }

@@ -200,7 +200,7 @@ export class FileContent implements StoredFile {
   }
 
   /** For the check of the guarantees. This class keeps no undamaged copy, so corruption is included. */
-  uncorruptedBytes(): Uint8Array {
+  bytesForChecker(): Uint8Array {
     return this.durableBytes();
   }
 

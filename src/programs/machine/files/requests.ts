@@ -76,7 +76,7 @@ export class DiskDispatcher {
     const operation: DiskOperation<Value | Failure> = {
       kind: work.kind,
       // The operation's id is built from this: `log-#`, or `old>new` for a rename.
-      fileClass: names.map(fileClassOf).join('>'),
+      maskedName: names.map(maskedNameOf).join('>'),
       inputs: [...names, ...work.tracedArguments],
       valueOnError: { errno: 'EIO' },
       effect: (operationId) =>
@@ -104,7 +104,7 @@ export class DiskDispatcher {
  * spaces. Numbers and random words such as `vM7qM3Yk` become `#`: they change during shrinking, and a fault must still
  * hit the same file.
  */
-export function fileClassOf(path: string): string {
+export function maskedNameOf(path: string): string {
   const looksRandom = (word: string) => /.[A-Z]/.test(word) && /[a-z]/.test(word);
   return path
     .replace(/[a-z\d]{6,}/gi, (word) => (looksRandom(word) ? '#' : word))

@@ -8,7 +8,7 @@ import { dirname, join, posix, relative, sep } from 'node:path';
 import type { TsConfigResult } from 'get-tsconfig';
 import { getOrCreate } from '../../../contract/maps.ts';
 import { runUnguarded } from '../../../simulator/sandbox/guard.ts';
-import type { ProcessImage } from '../../machine/guest.ts';
+import type { ProcessSpec } from '../../machine/guest.ts';
 import { saveBundleCode } from '../threads.ts';
 import type { CachedCode, CompiledSource, CompileError, ModuleCalls, ModuleFormat } from './calls.ts';
 import { type Compilation, compileErrorOf, compileTypeScript } from './typescript.ts';
@@ -26,7 +26,7 @@ interface ProgramCache {
 const maxCachedPrograms = 32;
 const caches = new Map<string, ProgramCache>();
 
-function cacheOf({ sourceRoot, file, env }: ProcessImage): ProgramCache {
+function cacheOf({ sourceRoot, file, env }: ProcessSpec): ProgramCache {
   if (caches.size > maxCachedPrograms) caches.delete(caches.keys().next().value!);
   return getOrCreate(caches, [sourceRoot, file, env.NODE_OPTIONS, env.NODE_PATH].join(), () => ({
     lookups: new Map(),
@@ -42,14 +42,14 @@ const require = createRequire(import.meta.url);
 const tsconfigReader = () => require('get-tsconfig') as typeof import('get-tsconfig');
 
 export class ModuleService implements ModuleCalls {
-  readonly #image: ProcessImage;
+  readonly #processSpec: ProcessSpec;
   readonly #cache: ProgramCache;
   readonly #tsconfigs = new Map<string, TsConfigResult | null>();
   readonly #sourceMaps = new Map<string, SourceMap>();
 
-  constructor(image: ProcessImage) {
-    this.#image = image;
-    this.#cache = cacheOf(image);
+  constructor(processSpec: ProcessSpec) {
+    this.#processSpec = processSpec;
+    this.#cache = cacheOf(processSpec);
   }
 
   compile(file: string, source: string, format: ModuleFormat | undefined): CompiledSource | CompileError {
@@ -71,7 +71,7 @@ export class ModuleService implements ModuleCalls {
 
   /** The paths that a specifier stands for, by `paths` and `baseUrl` of the importer's `tsconfig.json`. */
   aliases(specifier: string, importer: string): readonly string[] {
-    const { sourceRoot, mountPoint } = this.#image;
+    const { sourceRoot, mountPoint } = this.#processSpec;
     try {
       const tsconfig = this.#tsconfigOf(importer);
       const paths = tsconfig && tsconfigReader().createPathsMatcher(tsconfig)?.(specifier);
@@ -118,7 +118,7 @@ export class ModuleService implements ModuleCalls {
 
   /** `file` is a path of the simulated machine, which sees the real directory `sourceRoot` at `mountPoint`. */
   #tsconfigOf(file: string): TsConfigResult | null {
-    const { sourceRoot, mountPoint } = this.#image;
+    const { sourceRoot, mountPoint } = this.#processSpec;
     if (!file.startsWith(`${mountPoint}/`)) return null;
     const directory = dirname(join(sourceRoot, file.slice(mountPoint.length)));
     return getOrCreate(this.#tsconfigs, directory, () => runUnguarded(() => tsconfigReader().getTsconfig(directory)));

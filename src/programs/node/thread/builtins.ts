@@ -2,20 +2,20 @@
  * Evaluates modules of Node's `lib` with a `require` and an `internalBinding` of our choice. Node passes both to each
  * of its modules as parameters (`BuiltinModule` in `lib/internal/bootstrap/realm.js`).
  */
-import { BuiltinModule, binding, type Internal, internal } from './system.ts';
+import { BuiltinModule, binding, internal, type NodeInternal } from './system.ts';
 
 export interface Scope {
-  require(id: string): Internal;
-  binding(name: string): Internal;
+  require(id: string): NodeInternal;
+  binding(name: string): NodeInternal;
 }
 
 const { compileFunction } = binding('builtins');
 
 /** Node's private copies of the globals. Modules that load later see what is replaced here. */
-export const primordials: Internal = Object.create(internal('internal/test/binding').primordials);
+export const primordials: NodeInternal = Object.create(internal('internal/test/binding').primordials);
 
 /** Evaluates a `BuiltinModule` unless it has loaded. Returns its exports. */
-export function loadBuiltin(module: Internal, scope: Scope): Internal {
+export function loadBuiltin(module: NodeInternal, scope: Scope): NodeInternal {
   if (module.loaded || module.loading) return module.exports;
   module.loading = true;
   try {

@@ -1,7 +1,7 @@
 /** The clocks that a program can read. Each read costs a little virtual time, so that a busy wait ends. */
 import { primordials } from './builtins.ts';
 import { countClockRead } from './event-loop.ts';
-import { binding, type Internal, internal, replace, whenLoaded } from './system.ts';
+import { binding, internal, type NodeInternal, replace, whenLoaded } from './system.ts';
 import { monotonicUs, spendTime, startUs, wallUs } from './time.ts';
 
 const readUs = 1;
@@ -67,7 +67,7 @@ function replacePerformance(): void {
   // Computing takes almost no virtual time, so the loop is always idle.
   replace(binding('performance'), { now: uptimeMs, loopIdleTime: uptimeMs, uvMetricsInfo: () => [0, 0, 0] });
   whenLoaded('internal/perf/event_loop_utilization', (exports) => {
-    exports.eventLoopUtilization = (first?: Internal, second?: Internal) => {
+    exports.eventLoopUtilization = (first?: NodeInternal, second?: NodeInternal) => {
       const idle = second === undefined ? uptimeMs() - (first?.idle ?? 0) : first.idle - second.idle;
       return { idle, active: 0, utilization: 0 };
     };

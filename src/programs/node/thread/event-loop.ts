@@ -2,12 +2,12 @@
  * libuv's event loop on virtual time, under Node's own timers: timers, poll, check, close (docs.libuv.org, "Design
  * overview"). A turn is one iteration, and it is busy if it does not wait. It runs within one callback of the real
  * loop, so no real I/O callback can run in between. Events from the simulator wait in the `inbox`. `spendTime` lets
- * virtual time pass, and `block` waits for an event or a deadline. `system` and `systemNoReply` call the simulator.
+ * virtual time pass, and `block` waits for an event or a deadline. `system` and `systemOneWay` call the simulator.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { MachineEvent } from '../../machine/guest.ts';
 import { memoryMb } from '../channel.ts';
-import { binding, errorOf, exit, internal, replace, system, systemNoReply } from './system.ts';
+import { binding, errorOf, exit, internal, replace, system, systemOneWay } from './system.ts';
 import { block, inbox, monotonicUs, spendTime, startUs } from './time.ts';
 
 type Task = () => void;
@@ -163,16 +163,16 @@ function isAlive(): boolean {
 export function countClockRead(): void {
   if (++clockReadCount !== maxClockReads) return;
   const [location = 'an unknown line'] = /(?<=[( ]|file:\/\/)\/.*:\d+/.exec(String(new Error().stack)) ?? [];
-  systemNoReply.process.warn(
+  systemOneWay.process.warn(
     `blocks its event loop: it reads the clock ${maxClockReads} times without waiting, at ${location}`,
   );
 }
 
-/** The simulator derives the durations of faults from these. Node keeps one list of timers for each duration. */
+/** Some generated faults last about as long as a timer. Node keeps one list of timers for each duration. */
 function reportTimerDurations(): void {
   if (reportedTimersMs.size >= maxReportedTimers) return;
   for (const durationMs in timerListMap) {
-    if (!reportedTimersMs.has(durationMs)) systemNoReply.process.noteTimer(Number(durationMs) * 1_000);
+    if (!reportedTimersMs.has(durationMs)) systemOneWay.process.noteTimer(Number(durationMs) * 1_000);
     reportedTimersMs.add(durationMs);
   }
 }
@@ -183,7 +183,7 @@ function poll(): void {
   busyTurnCount = isBusy ? busyTurnCount + 1 : 0;
   clockReadCount = 0;
   if (busyTurnCount === maxBusyTurns) {
-    systemNoReply.process.warn(
+    systemOneWay.process.warn(
       `runs ${maxBusyTurns} turns of its event loop without waiting; look for a loop of setImmediate`,
     );
   }

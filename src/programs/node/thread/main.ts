@@ -1,7 +1,7 @@
 /**
  * The worker thread of one simulated process. Replaces Node's bindings with the simulated machine, then runs the
  * program. This code adds to every process's startup, so do not import Node's modules: patch them when they load, with
- * the hooks `beforeLoad` and `whenLoaded`.
+ * the hooks `beforeBuiltinLoads` and `whenLoaded`.
  */
 import { installClocks } from './clocks.ts';
 import { runEventLoop } from './event-loop.ts';
@@ -12,14 +12,14 @@ import { installMessaging } from './messaging.ts';
 import { installModules } from './modules/index.ts';
 import { installNetwork } from './network/index.ts';
 import { emitBeforeExit, exitNaturally, installProcess } from './process.ts';
-import { receiveImage } from './system.ts';
+import { receiveProcessSpec } from './system.ts';
 import { installThreadPool } from './thread-pool.ts';
 import { startTime } from './time.ts';
 import { installUserApi } from './user.ts';
 
 function start(): void {
-  // Blocks until the simulator sends a process image: the program's file, arguments and environment.
-  const [, clockReadings] = receiveImage();
+  // Blocks until the simulator sends a process to run.
+  const [, clockReadings] = receiveProcessSpec();
   startTime(clockReadings);
   installFiles();
   installNetwork();

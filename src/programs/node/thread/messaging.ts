@@ -1,6 +1,6 @@
 /** `MessageChannel` and `Atomics` within one thread. Programs use them to yield and to sleep. */
 import { keepAlive, queueClose, queueTask, requestRealTurns } from './event-loop.ts';
-import { type Internal, internal, replace } from './system.ts';
+import { internal, type NodeInternal, replace } from './system.ts';
 import { spendTime } from './time.ts';
 
 export function installMessaging(): void {
@@ -18,9 +18,9 @@ const turnsToClose = 3;
 function replacePorts(): void {
   const { MessagePort, receiveMessageOnPort } = internal('internal/worker/io');
   const { postMessage, close, ref, unref, dispatchEvent } = MessagePort.prototype;
-  const listening = new Set<Internal>();
+  const listening = new Set<NodeInternal>();
   const closed = new WeakSet<object>();
-  const collect = (port: Internal) => {
+  const collect = (port: NodeInternal) => {
     for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port)) {
       const { message } = next;
       queueTask(() => port.emit('message', message));

@@ -1,7 +1,6 @@
 /**
  * Makes `process` in a worker thread look as on Node's main thread: arguments, environment, standard streams, signals
- * and exit. `image` has the main file, arguments, environment and random seed of the simulated process. `systemNoReply`
- * makes one-way calls to the simulator.
+ * and exit.
  */
 import { activeHandles, queueTask, subscribe } from './event-loop.ts';
 import {
@@ -9,11 +8,11 @@ import {
   binding,
   errorOf,
   exit,
-  type Internal,
-  image,
   internal,
+  type NodeInternal,
+  processSpec,
   replace,
-  systemNoReply,
+  systemOneWay,
 } from './system.ts';
 
 // A program may replace the global.
@@ -30,27 +29,27 @@ const exitCodes = { uncaughtException: 1, failedHandler: 7, unsettledAwait: 13, 
 const credentialSetters = ['setuid', 'seteuid', 'setgid', 'setegid', 'setgroups', 'initgroups'];
 
 export function installProcess(): void {
-  Object.assign(process.env, image.env);
+  Object.assign(process.env, processSpec.env);
   replace(process, {
     // Replicas of a program use their pids to tell each other apart.
-    pid: 2 + (Math.abs(image.seed) % 32_766),
+    pid: 2 + (Math.abs(processSpec.seed) % 32_766),
     ppid: 1,
     title: 'node',
-    argv: [process.execPath, image.file, ...image.args],
+    argv: [process.execPath, processSpec.file, ...processSpec.args],
     execArgv: [],
     reallyExit: (code: number) => exit({ code: code & 0xff }),
     abort: () => dieOf('SIGABRT'),
     _kill: kill,
     _getActiveHandles: () =>
-      activeHandles().flatMap((handle: Internal) => handle[binding('symbols').owner_symbol] ?? []),
+      activeHandles().flatMap((handle: NodeInternal) => handle[binding('symbols').owner_symbol] ?? []),
     _fatalException: onUncaught,
-    _rawDebug: (...args: unknown[]) => systemNoReply.process.print(`${internal('util').format(...args)}\n`),
+    _rawDebug: (...args: unknown[]) => systemOneWay.process.print(`${internal('util').format(...args)}\n`),
   });
   // The machine has no permissions, so dropping privileges changes nothing.
   for (const name of credentialSetters) replace(process, { [name]: () => undefined });
   replaceStreams();
   hideThread();
-  if (image.env.NODE_NO_WARNINGS === '1' || image.env.NODE_OPTIONS?.includes('--no-warnings'))
+  if (processSpec.env.NODE_NO_WARNINGS === '1' || processSpec.env.NODE_OPTIONS?.includes('--no-warnings'))
     process.removeAllListeners('warning');
   subscribe('signal', ({ name }) => receiveSignal(name));
 }
@@ -61,13 +60,13 @@ function outputStream(fd: number): object {
   const decoder = new (internal('string_decoder').StringDecoder)();
   const stream = new Writable({
     write(chunk: Buffer, _encoding, done) {
-      systemNoReply.process.print(decoder.write(chunk));
+      systemOneWay.process.print(decoder.write(chunk));
       done();
     },
     // Node's standard streams stay open, also after a failed `pipeline`.
     destroy(error, done) {
       done(error);
-      (stream as Internal)._undestroy();
+      (stream as NodeInternal)._undestroy();
     },
   });
   return Object.assign(stream, { fd, _isStdio: true });
@@ -141,6 +140,6 @@ export function exitNaturally(): void {
 
 function isMainModulePending(): boolean {
   const { privateSymbols, getPromiseDetails, constants } = binding('util');
-  const promise = (globalThis as Internal)[privateSymbols.entry_point_promise_private_symbol];
+  const promise = (globalThis as NodeInternal)[privateSymbols.entry_point_promise_private_symbol];
   return promise !== undefined && getPromiseDetails(promise)[0] === constants.kPending;
 }

@@ -1,17 +1,17 @@
 /** Access to the system calls of the simulated machine, and to Node's internal modules and bindings. */
 import { readlinkSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
-import type { GuestState, ProcessImage, ThrownError } from '../../machine/guest.ts';
+import type { GuestState, ProcessSpec, ThrownError } from '../../machine/guest.ts';
 import { Channel, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from '../channel.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Node's internals have no types, and differ between versions.
-export type Internal = any;
+export type NodeInternal = any;
 
 /** Node's registry of its `lib`, from `start.ts`. The thread starts with `--expose-internals`. */
-export const BuiltinModule: Internal = workerData.BuiltinModule;
+export const BuiltinModule: NodeInternal = workerData.BuiltinModule;
 
 /** A module of Node's `lib`, such as `internal/timers` or `net`. Unlike `import`, it triggers no lazy getters. */
-export function internal<Exports = Internal>(id: string): Exports {
+export function internal<Exports = NodeInternal>(id: string): Exports {
   // The registry's own module must not run again.
   if (id === 'internal/bootstrap/realm') return { BuiltinModule } as Exports;
   return BuiltinModule.map.get(id).compileForInternalLoader();
@@ -26,19 +26,19 @@ process.emitWarning = emitWarning;
 const bindingPatches = new Map<string, (() => void)[]>();
 
 /** A native binding, such as `tcp_wrap`. Node's modules copy from it when they load, so replace its parts before. */
-export function binding<Exports = Internal>(name: string): Exports {
+export function binding<Exports = NodeInternal>(name: string): Exports {
   for (const patch of bindingPatches.get(name)?.splice(0) ?? []) patch();
   // Node does not expose this binding. Only `v8.queryObjects` needs it, and that call is refused.
   return name === 'internal_only_v8' ? ({} as Exports) : internalBinding(name);
 }
 
 /** Calls `patch` once, just before the next module gets this binding, whichever module that is. */
-export function beforeBinding(name: string, patch: () => void): void {
+export function beforeBindingUse(name: string, patch: () => void): void {
   bindingPatches.set(name, [...(bindingPatches.get(name) ?? []), patch]);
 }
 
 /** Calls `patch` as soon as a module of Node's `lib` has loaded. Does not load the module itself. */
-export function whenLoaded(id: string, patch: (exports: Internal) => void): void {
+export function whenLoaded(id: string, patch: (exports: NodeInternal) => void): void {
   const module = BuiltinModule.map.get(id);
   if (module?.loaded) patch(module.exports);
   else {
@@ -50,7 +50,7 @@ export function whenLoaded(id: string, patch: (exports: Internal) => void): void
 }
 
 /** Calls `prepare` just before a module of Node's `lib` loads, or now if it has loaded. */
-export function beforeLoad(id: string, prepare: () => void): void {
+export function beforeBuiltinLoads(id: string, prepare: () => void): void {
   if (BuiltinModule.map.get(id)?.loaded) prepare();
   else {
     aroundLoad(id, (load) => {
@@ -101,12 +101,12 @@ function linuxThreadId(): number {
  * The main file, arguments, environment and seed of the process. Not yet set while this thread's own modules load:
  * threads start ahead of their process.
  */
-export let image: ProcessImage;
+export let processSpec: ProcessSpec;
 
 /** Blocks until this thread gets a process. Returns its first event, with the clock readings. */
-export function receiveImage(): Step {
+export function receiveProcessSpec(): Step {
   channel.awaitTurn();
-  image = channel.receive() as ProcessImage;
+  processSpec = channel.receive() as ProcessSpec;
   return channel.receive() as Step;
 }
 
@@ -151,7 +151,7 @@ type WithoutResults<Calls> = {
 export const system = stubs(exchange) as ThreadCalls;
 
 /** The same calls without a result or a round trip. They copy their arguments at once, and keep their order. */
-export const systemNoReply = stubs(enqueue) as {
+export const systemOneWay = stubs(enqueue) as {
   readonly [Group in keyof ThreadCalls]: WithoutResults<ThreadCalls[Group]>;
 };
 
@@ -193,26 +193,22 @@ function readError(thrown: unknown): ThrownError {
     // A failed connection to several addresses has no message of its own.
     message: String(message || errors?.[0]?.message || name),
     stack: String(stack),
-    // `refuse` has already reported the violation.
+    // `refuseUnsimulated` has already reported the violation.
     isReported: thrown instanceof RefusedCall,
   };
 }
 
 /** Advice that shows the `exec:` line for running this program as a Linux process. */
 export function execAdvice(): string {
-  const command = `node ${/\.[cm]?tsx?$/.test(image.file) ? '--import tsx ' : ''}${image.fileForErrorHint}`;
+  const command = `node ${/\.[cm]?tsx?$/.test(processSpec.file) ? '--import tsx ' : ''}${processSpec.fileForErrorHint}`;
   return `on Linux, \`exec: ${command}\` in place of \`run\` allows it`;
 }
 
 /** Reports a call that cannot be simulated (the violation `banned`), and throws an error in the program. */
-export function refuse(call: string, advice: string): never {
+export function refuseUnsimulated(call: string, advice: string): never {
   // The program's own line may lie below many frames of Node and of packages.
   Error.stackTraceLimit = 100;
   const error = new RefusedCall(`${call} cannot be simulated; ${advice}`);
-  systemNoReply.process.reportViolation(
-    'banned',
-    `calls ${call}, which cannot be simulated; ${advice}`,
-    errorOf(error),
-  );
+  systemOneWay.process.reportViolation('banned', `calls ${call}, which cannot be simulated; ${advice}`, errorOf(error));
   throw error;
 }

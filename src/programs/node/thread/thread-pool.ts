@@ -3,17 +3,17 @@
  * the result while virtual time is paused. The program gets it after a seeded delay.
  */
 import { beginRealWork, queueWork } from './event-loop.ts';
-import { beforeBinding, beforeLoad, binding, type Internal, replace } from './system.ts';
+import { beforeBindingUse, beforeBuiltinLoads, binding, type NodeInternal, replace } from './system.ts';
 
-type Callback = (...results: Internal[]) => void;
+type Callback = (...results: NodeInternal[]) => void;
 
 export function installThreadPool(): void {
-  beforeLoad('zlib', () => {
-    for (const handle of Object.values<Internal>(binding('zlib'))) {
+  beforeBuiltinLoads('zlib', () => {
+    for (const handle of Object.values<NodeInternal>(binding('zlib'))) {
       if (handle.prototype?.writeSync !== undefined) replaceCompression(handle.prototype);
     }
   });
-  beforeBinding('crypto', replaceCryptoJobs);
+  beforeBindingUse('crypto', replaceCryptoJobs);
   replaceWebAssembly();
 }
 
@@ -40,10 +40,10 @@ export function afterRealPromise(name: string, real: Promise<unknown>, extraUs =
 }
 
 /** Follows CompressionStream of node_zlib.cc: a failed write calls only `onerror`, and a close waits for the write. */
-function replaceCompression(prototype: Internal): void {
+function replaceCompression(prototype: NodeInternal): void {
   const { init, writeSync, close } = prototype;
   const states = new WeakMap<object, { onWritten: Callback; isWriting: boolean; isClosed: boolean }>();
-  const tryWrite = (handle: Internal, args: unknown[]) => {
+  const tryWrite = (handle: NodeInternal, args: unknown[]) => {
     const { onerror } = handle;
     let failure: unknown[] | undefined;
     handle.onerror = (...details: unknown[]) => (failure = details);
@@ -52,12 +52,12 @@ function replaceCompression(prototype: Internal): void {
     return failure;
   };
   replace(prototype, {
-    init(...args: Internal[]) {
+    init(...args: NodeInternal[]) {
       const onWritten = args.find((each) => typeof each === 'function');
       states.set(this, { onWritten, isWriting: false, isClosed: false });
       return init.apply(this, args);
     },
-    write(this: Internal, ...args: unknown[]) {
+    write(this: NodeInternal, ...args: unknown[]) {
       const state = states.get(this)!;
       state.isWriting = true;
       queueWork('zlib', () => {
@@ -77,7 +77,7 @@ function replaceCompression(prototype: Internal): void {
 }
 
 /** Password hashes are slow on purpose. Rough microseconds on a current processor, from the arguments of the job. */
-const jobCosts: Readonly<Record<string, (args: Internal[]) => number>> = {
+const jobCosts: Readonly<Record<string, (args: NodeInternal[]) => number>> = {
   PBKDF2Job: ([, , , iterations]) => iterations / 4,
   ScryptJob: ([, , , cost, blockSize, parallelization]) => (cost * blockSize * parallelization) / 4,
 };
@@ -88,7 +88,7 @@ function replaceCryptoJobs(): void {
   for (const name of Object.keys(crypto).filter((each) => each.endsWith('Job'))) {
     const { run } = crypto[name].prototype;
     // A job is synchronous, calls `ondone`, or returns a promise (Web Crypto in newer versions).
-    crypto[name].prototype.run = function (this: Internal) {
+    crypto[name].prototype.run = function (this: NodeInternal) {
       const result = run.call(this);
       if (this.ondone !== undefined) this.ondone = afterRealWork('crypto', this.ondone.bind(this), costsUs.get(this));
       return result instanceof Promise ? afterRealPromise('crypto', result, costsUs.get(this)) : result;
@@ -106,7 +106,7 @@ function replaceCryptoJobs(): void {
 }
 
 function replaceWebAssembly(): void {
-  const webAssembly: Internal = Reflect.get(globalThis, 'WebAssembly');
+  const webAssembly: NodeInternal = Reflect.get(globalThis, 'WebAssembly');
   const { Module, Instance } = webAssembly;
   const delay = () => new Promise<void>((resolve) => queueWork('wasm', resolve));
   const compile = async (...args: unknown[]) => {

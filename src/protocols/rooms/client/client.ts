@@ -216,7 +216,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
       rules,
       nonce: this.#nonce,
       room,
-      maxPerPacket: settings.flight,
+      maxPerPacket: settings.requestsPerPacket,
       send: (packet) => this.#send(packet),
       onOutcome: (request, outcome, reason) => this.#reportOutcome(request, outcome, reason),
     });

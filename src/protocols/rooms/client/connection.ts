@@ -5,7 +5,7 @@
  * back off exponentially, with jitter.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
-import type { GatewayEpoch } from '../gateway/clients.ts';
+import type { ConnectionStamp } from '../gateway/clients.ts';
 import type { Settings } from '../state/settings.ts';
 import type { Cursor, Packet, PacketOf } from '../wire/packets.ts';
 
@@ -86,7 +86,7 @@ export class ClientConnection {
   }
 
   /** Whether a packet for all members of a room was sent after this connection was accepted. */
-  isSentSinceAccept({ gatewayId, connectionEpoch }: GatewayEpoch): boolean {
+  isSentSinceAccept({ gatewayId, connectionEpoch }: ConnectionStamp): boolean {
     return this.#isUp && gatewayId === this.#gatewayId && connectionEpoch >= this.#connectionEpoch;
   }
 

@@ -111,7 +111,7 @@ export class Gateway implements Process<Packet> {
         break;
       case 'submit': {
         // One long packet could fill the leader's queue. The client repeats the rest.
-        const { flight: maxRequests } = this.#settings;
+        const { requestsPerPacket: maxRequests } = this.#settings;
         const { requests } = packet;
         this.#forwardRequest(
           requests.length > maxRequests ? { ...packet, requests: requests.slice(0, maxRequests) } : packet,
@@ -294,7 +294,7 @@ export class Gateway implements Process<Packet> {
     let room = this.#rooms.get(name);
     if (room === undefined) {
       const requestPage = (packet: PacketOf<'fetch'>) => this.#routes.to(name).send(packet);
-      const shared = { host: this.#host, settings: this.#settings, rules: this.#rules, gatewayEpoch: this.#clients };
+      const shared = { host: this.#host, settings: this.#settings, rules: this.#rules, connectionStamp: this.#clients };
       room = new GatewayRoom({ room: name, requestPage, ...shared });
       this.#rooms.set(name, room);
     }

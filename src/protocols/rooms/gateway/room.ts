@@ -11,7 +11,7 @@ import type { Member } from '../state/entry.ts';
 import type { DeliveryRules } from '../state/rules.ts';
 import type { Settings } from '../state/settings.ts';
 import type { Cursor, Packet, PacketOf, Page } from '../wire/packets.ts';
-import type { Connection, GatewayEpoch } from './clients.ts';
+import type { Connection, ConnectionStamp } from './clients.ts';
 
 /** A member that is connected here, and how far it has got. A position numbers the messages of a room, from 1. */
 interface Subscriber {
@@ -46,7 +46,7 @@ export interface GatewayRoomOptions {
    * The id of the gateway's process, and the number of connections that it has accepted (`connectionEpoch`). Each page
    * carries both, so that a client can ignore pages for its earlier connections.
    */
-  readonly gatewayEpoch: GatewayEpoch;
+  readonly connectionStamp: ConnectionStamp;
   readonly requestPage: (packet: PacketOf<'fetch'>) => void;
 }
 
@@ -245,8 +245,8 @@ export class GatewayRoom {
 
   /** Undefined if the messages have to be fetched. */
   #pageFor({ connection, joinNumber, since }: Subscriber, from: number, limit: number): PacketOf<'page'> | undefined {
-    const { room, gatewayEpoch } = this.#options;
-    const { gatewayId, connectionEpoch } = gatewayEpoch;
+    const { room, connectionStamp } = this.#options;
+    const { gatewayId, connectionEpoch } = connectionStamp;
     // A page also tells the client how many of its own requests are committed.
     const progress = connection.progressIn(room);
     const latest = this.#latestPage;

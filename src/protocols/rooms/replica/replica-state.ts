@@ -141,7 +141,7 @@ export class ReplicaState {
   get #stateOptions(): StateOptions {
     const { settings, retention, rules } = this.options;
     // A client's session expires after this many requests of others.
-    return { rules, retention, sessionUses: settings.sessions };
+    return { rules, retention, sessionExpiryRequests: settings.sessions };
   }
 
   #stateOf(stateBytes: Uint8Array): State {
@@ -173,8 +173,8 @@ export class ReplicaState {
   }
 
   /**
-   * The first timeout after a boot is short, since a pre-vote cannot depose a leader. On a new shard, the first voter
-   * campaigns at once and the others wait.
+   * The first timeout after a boot is short, since a pre-vote cannot depose a leader: random, below a quarter of an
+   * election timeout. Only the first voter of a new shard campaigns at once.
    */
   firstElectionTimeoutUs(): number {
     if (this.hardState.term === 0 && this.options.voters[0] === this.host.id) return 0;

@@ -19,7 +19,7 @@ export interface RoomOptions {
   /** The room keeps at least this many messages; `Infinity` for all. */
   readonly retention: number;
   /** A session expires after this many uses of other sessions. Opening a session and applying a request are uses. */
-  readonly sessionUses: number;
+  readonly sessionExpiryRequests: number;
 }
 
 /** The stored state of a room. All fields are omitted for a new room. */
@@ -53,7 +53,7 @@ export class Room {
     this.targetShard = contents.targetShard;
     this.joinCount = contents.joinCount ?? 0;
     this.members = new Map(contents.members);
-    this.sessions = contents.sessions ?? new Sessions(options.sessionUses);
+    this.sessions = contents.sessions ?? new Sessions(options.sessionExpiryRequests);
     this.#messageIndexes = [...(contents.messageIndexes ?? [])];
     this.#oldest = contents.oldest ?? 1;
   }
@@ -112,7 +112,7 @@ export interface Session extends LastRequest {
   usedAt: number;
 }
 
-/** The room remembers up to `expiredSessionsFactor * sessionUses` expired sessions. */
+/** The room remembers up to `expiredSessionsFactor * sessionExpiryRequests` expired sessions. */
 const expiredSessionsFactor = 4;
 
 export class Sessions {
@@ -124,17 +124,17 @@ export class Sessions {
   /** Keyed by session number, oldest first. */
   readonly #expiredSessions: Map<number, LastRequest>;
 
-  /** `sessions` is ordered from least to most recently used. `ends` are the expired sessions, by number. */
+  /** `sessions` is ordered from least to most recently used. */
   constructor(
     expiryUses: number,
     {
       opened = 0,
       uses = 0,
       sessions = [] as readonly Session[],
-      ends = [] as readonly (readonly [number, LastRequest])[],
+      expired = [] as readonly (readonly [number, LastRequest])[],
     } = {},
   ) {
-    this.#expiredSessions = new Map(ends);
+    this.#expiredSessions = new Map(expired);
     this.#expiryUses = expiryUses;
     this.#opened = opened;
     this.#uses = uses;
@@ -152,7 +152,7 @@ export class Sessions {
   }
 
   /** Expired sessions by number, oldest first. */
-  get endedSessions(): readonly (readonly [number, LastRequest])[] {
+  get expiredSessions(): readonly (readonly [number, LastRequest])[] {
     return [...this.#expiredSessions];
   }
 

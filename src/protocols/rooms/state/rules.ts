@@ -92,7 +92,7 @@ export interface Rules extends DeliveryRules {
   /** Whether a log ending at `last` is at least as up to date as the own log (Raft, section 5.4.1). */
   isUpToDate(last: LogPosition, own: LogPosition): boolean;
   /** Whether a message that depends on term and vote may be sent. Both must be on disk first (Raft, figure 2). */
-  mayAnswer(saved: TermAndVote | undefined, current: TermAndVote): boolean;
+  isTermAndVoteDurable(saved: TermAndVote | undefined, current: TermAndVote): boolean;
   /** The value to persist when term or vote change: both together (Raft, figure 2). */
   hardStateToWrite(current: TermAndVote, saved: TermAndVote | undefined): TermAndVote;
   /** The log end that a candidate reports: the term of its last entry, not its current term (Raft, section 5.4.1). */
@@ -164,7 +164,7 @@ export interface Rules extends DeliveryRules {
    * Whether a batch (entries written together) is durable only after its directory is synced (Pillai et al. 2014, All
    * File Systems Are Not Created Equal).
    */
-  waitsForFileName(isNewSegment: boolean): boolean;
+  needsDirectorySync(isNewSegment: boolean): boolean;
   /** The offset of the next batch: after the last valid one, over a torn one (Alagappan et al. 2018, section 3.4). */
   nextBatchOffset(validEnd: number, sizeBytes: number): number;
   /**
@@ -192,7 +192,7 @@ export const correctRules: Rules = {
   mayVote: (own, term, candidate) => term === own.term && (own.vote === 0 || own.vote === candidate),
   mayPreVote: (own, term, hasRecentLeader) => term > own.term && !hasRecentLeader,
   isUpToDate: (last, own) => last.term > own.term || (last.term === own.term && last.index >= own.index),
-  mayAnswer: (saved, { term, vote }) => saved?.term === term && saved.vote === vote,
+  isTermAndVoteDurable: (saved, { term, vote }) => saved?.term === term && saved.vote === vote,
   hardStateToWrite: (current) => current,
   candidateLogEnd: (last) => last,
   voterLogEnd: (last) => last,
@@ -222,7 +222,7 @@ export const correctRules: Rules = {
   continuesChange: (isReached) => !isReached,
   mayAnswerRead: (requiredRound, confirmedRound) => confirmedRound >= requiredRound,
   continuesAfter: (error) => error === undefined,
-  waitsForFileName: (isNewSegment) => isNewSegment,
+  needsDirectorySync: (isNewSegment) => isNewSegment,
   nextBatchOffset: (validEnd) => validEnd,
   isTornTail: (hasLaterBatch) => !hasLaterBatch,
   verifiedThrough: (end) => end,

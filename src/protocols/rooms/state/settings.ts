@@ -72,7 +72,7 @@ export const settingDefinitions = {
     min: 1,
     max: 1 << 20,
   },
-  flight: { summary: 'Most requests to a room in one packet.', default: 8, min: 1, max: 1_000 },
+  requestsPerPacket: { summary: 'Most requests to a room in one packet.', default: 8, min: 1, max: 1_000 },
   durable: {
     summary: 'How many clients, from the first on, store what they deliver on a disk.',
     default: 0,

@@ -175,7 +175,7 @@ function performRequest(room: Room, index: number, client: NodeId, request: Requ
 
 /**
  * `opened` counts the sessions so far. `uses` counts their openings and requests, and is the clock of `usedAt`: a
- * session expires `sessionUses` ticks after its last use. `ends` has the expired sessions, by number.
+ * session expires `sessionExpiryRequests` ticks after its last use.
  */
 const sessionsFormat = record({
   opened: u53,
@@ -183,7 +183,7 @@ const sessionsFormat = record({
   sessions: list(
     record<Session>({ client: u32, nonce: u32, floor: u53, number: u53, last: u53, digest: u32, usedAt: u53 }),
   ),
-  ends: list(pair(u53, record({ last: u53, digest: u32 }))),
+  expired: list(pair(u53, record({ last: u53, digest: u32 }))),
 });
 
 const roomFields = {
@@ -204,7 +204,7 @@ const stateFormat = record({
 });
 
 function sessionsData(sessions: Sessions): ValueOf<typeof sessionsFormat> {
-  return { opened: sessions.opened, uses: sessions.uses, sessions: [...sessions], ends: sessions.endedSessions };
+  return { opened: sessions.opened, uses: sessions.uses, sessions: [...sessions], expired: sessions.expiredSessions };
 }
 
 function roomData({ epoch, head, joinCount, members, messageIndexes, oldest, sessions, targetShard }: Room) {
@@ -221,7 +221,7 @@ function sessionsFrom(
   restoreLast = (last: number) => last,
 ) {
   const sessions = data.sessions.map((session) => ({ ...session, last: restoreLast(session.last) }));
-  return new Sessions(options.sessionUses, { ...data, sessions });
+  return new Sessions(options.sessionExpiryRequests, { ...data, sessions });
 }
 
 /** The state of a room that moves to another shard. Its messages follow separately. */

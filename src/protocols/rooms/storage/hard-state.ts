@@ -91,8 +91,7 @@ export class HardState {
 
   /** Calls `then` once the current value, or a later one, is durable. */
   whenDurable(then: () => void): void {
-    // `mayAnswer` holds if the durable term and vote are the current ones.
-    if (this.#options.rules.mayAnswer(this.#durable, this.#current)) then();
+    if (this.#options.rules.isTermAndVoteDurable(this.#durable, this.#current)) then();
     else this.#callbacks.push(then);
   }
 
@@ -107,7 +106,7 @@ export class HardState {
       if (--left > 0) return;
       this.#isWriting = false;
       this.#durable = state;
-      const callbacks = rules.mayAnswer(state, this.#current) ? this.#callbacks.splice(0) : [];
+      const callbacks = rules.isTermAndVoteDurable(state, this.#current) ? this.#callbacks.splice(0) : [];
       this.#write();
       for (const then of callbacks) then();
     });

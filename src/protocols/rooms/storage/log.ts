@@ -376,7 +376,7 @@ class Segments {
     };
     const directorySynced = unlessFailed(this.#options, done);
     const synced = unlessFailed(this.#options, () => {
-      if (rules.waitsForFileName(isNew)) disk.syncDirectory(directorySynced);
+      if (rules.needsDirectorySync(isNew)) disk.syncDirectory(directorySynced);
       else done();
     });
     const written = unlessFailed(this.#options, () => disk.sync(file, synced));

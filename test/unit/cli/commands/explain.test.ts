@@ -40,7 +40,7 @@ describe('tutti explain', () => {
       reproduced: true,
       violation: shrunk.violation,
       shrunk: false,
-      moment: null,
+      copiesBeforeLoss: null,
       contrast: { kind: 'fault', omitted: null },
     });
     expect(told.contrast.rows.at(-1).failing.mark).toBe('violation');

@@ -207,7 +207,7 @@ describe('tutti replay', () => {
       replayed: { verdict: 'violated', violation: { event: 42 }, digest: failure.digest },
       divergence: null,
       protocolChanged: false,
-      path: expect.arrayContaining([expect.objectContaining({ event: 42, mark: 'violation' })]),
+      timeline: expect.arrayContaining([expect.objectContaining({ event: 42, mark: 'violation' })]),
     });
   });
 

@@ -52,7 +52,7 @@ describe('disk faults', () => {
     expect(strike({ verb: 'disk-full', target: s3, ...lasts(300) }).acts).toBe(1);
   });
 
-  const rot = (spares: RotExemption, target: Target = s2): DiskAction => ({ verb: 'rot', target, spares, ...lasts(0) });
+  const rot = (exempt: RotExemption, target: Target = s2): DiskAction => ({ verb: 'rot', target, exempt, ...lasts(0) });
 
   it('flip bits of a random byte of a random file', () => {
     const drawn = [

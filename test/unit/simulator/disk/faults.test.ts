@@ -179,7 +179,7 @@ describe('rot', () => {
     expect(world.damages).toEqual(['rot', 'rot']);
   });
 
-  it('spares the sectors that the last sync of the class of files brought', () => {
+  it('exempts the sectors of the last sync of any file with the same masked name', () => {
     const world = new FakeDiskContext();
     world.establish('log-1', 'aaaabbbb');
     world.establish('log-2', 'cccc');
@@ -192,7 +192,7 @@ describe('rot', () => {
     expect(world.files()).toEqual({ 'log-1': 'aaaabbbb', 'log-2': 'cccceddd' });
   });
 
-  it('spares the sync before, until the file of the last one has a durable name', () => {
+  it('exempts the sync before, until the file of the last one has a durable name', () => {
     const world = new FakeDiskContext();
     world.establish('log-1', 'aaaa');
     world.write('log-2', 0, 'bbbb');

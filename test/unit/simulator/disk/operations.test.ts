@@ -4,7 +4,7 @@ import { bytes, FakeDiskContext } from '../fake-disk-context.ts';
 const ignore = () => {};
 
 describe('disk operations', () => {
-  it('are counted by kind and class, over incarnations', () => {
+  it('are counted by kind and masked name, over incarnations', () => {
     const world = new FakeDiskContext();
     world.port.write('log-1', 0, bytes('a'), ignore);
     world.port.write('log-2', 0, bytes('a'), ignore);

@@ -68,7 +68,7 @@ const reads = (note: (what: string) => void): readonly Boot[] => [
 ];
 
 /** All that happens over many seeds, each way once. */
-function ways(boots: Parameters<typeof happenings>[0], order: 'entry' | 'drawn'): readonly string[] {
+function ways(boots: Parameters<typeof happenings>[0], order: 'fifo' | 'random'): readonly string[] {
   const all = seeds.map((schedule) => {
     const decisions = new Decisions(schedule, { nameOf });
     return happenings(boots, { order, decisions }).happened.join(', ');
@@ -78,37 +78,37 @@ function ways(boots: Parameters<typeof happenings>[0], order: 'entry' | 'drawn')
 
 describe('the order of events with equal times', () => {
   it('is that of insertion for every seed, unless the order is random', () => {
-    expect(ways(door, 'entry')).toEqual(['open at 10, shut at 10']);
-    expect(ways(timers, 'entry')).toEqual(['a at 50, b at 50, c at 50']);
-    expect(ways(reads, 'entry')).toEqual(['a at 10, b at 10']);
+    expect(ways(door, 'fifo')).toEqual(['open at 10, shut at 10']);
+    expect(ways(timers, 'fifo')).toEqual(['a at 50, b at 50, c at 50']);
+    expect(ways(reads, 'fifo')).toEqual(['a at 10, b at 10']);
   });
 
   it('can be any if it is random, and takes no time', () => {
     // Who comes to shut it first dies of it, and hears of nothing more.
-    expect(ways(door, 'drawn')).toEqual(['', 'open at 10, shut at 10']);
-    expect(ways(timers, 'drawn')).toEqual([
+    expect(ways(door, 'random')).toEqual(['', 'open at 10, shut at 10']);
+    expect(ways(timers, 'random')).toEqual([
       'a at 50, b at 50, c at 50',
       'a at 50, c at 50, b at 50',
       'b at 50, a at 50, c at 50',
       'b at 50, c at 50',
       'c at 50, b at 50',
     ]);
-    expect(ways(reads, 'drawn')).toEqual(['a at 10, b at 10', 'b at 10, a at 10']);
+    expect(ways(reads, 'random')).toEqual(['a at 10, b at 10', 'b at 10, a at 10']);
   });
 
   it('shows a race that no other random decision shows', () => {
-    const fails = (order: 'entry' | 'drawn') =>
+    const fails = (order: 'fifo' | 'random') =>
       seeds.filter((schedule) => {
         const decisions = new Decisions(schedule, { nameOf });
         return happenings(door, { order, decisions }).notes.contractViolations.length > 0;
       }).length;
-    expect(fails('entry')).toBe(0);
-    expect(fails('drawn')).toBeGreaterThan(5);
+    expect(fails('fifo')).toBe(0);
+    expect(fails('random')).toBeGreaterThan(5);
   });
 
   it('is that of insertion with default values, except for events that an override delays', () => {
     const under = (schedule: Schedule, boots = door) =>
-      happenings(boots, { order: 'drawn', decisions: new Decisions(schedule, { nameOf, record: true }) });
+      happenings(boots, { order: 'random', decisions: new Decisions(schedule, { nameOf, record: true }) });
     expect(under(plain)).toMatchObject({ happened: ['open at 10', 'shut at 10'], recorded: [] });
     const yielding = under({ ...plain, overrides: [{ decision: 'send n1>n3 open #1 order', value: 1 }] });
     expect(yielding.happened).toEqual([]);
@@ -123,7 +123,7 @@ describe('the order of events with equal times', () => {
   it('is that of insertion among events with equal overrides', () => {
     const overrides = ['a', 'b', 'c'].map((name) => ({ decision: `timer n1/1 ${name} #1 order`, value: 3 }));
     const decisions = new Decisions({ base: 'defaults', overrides }, { nameOf });
-    expect(happenings(timers, { order: 'drawn', decisions }).happened).toEqual(['a at 50', 'b at 50', 'c at 50']);
+    expect(happenings(timers, { order: 'random', decisions }).happened).toEqual(['a at 50', 'b at 50', 'c at 50']);
   });
 
   it('is random for packets that a clog releases', () => {
@@ -133,7 +133,7 @@ describe('the order of events with equal times', () => {
       const happened: string[] = [];
       const { simulator } = testSimulator(
         door((what) => happened.push(what)),
-        { order: 'drawn', decisions },
+        { order: 'random', decisions },
       );
       const { links } = simulator;
       simulator.schedule(0, () => undefined);
@@ -162,7 +162,7 @@ describe('the order of events with equal times', () => {
             return { receive: () => undefined };
           },
         ],
-        { order: 'drawn', decisions },
+        { order: 'random', decisions },
       );
       simulator.schedule(30, () => simulator.nodeControl.pause(1));
       simulator.schedule(300, () => simulator.nodeControl.resume(1));

@@ -3,9 +3,9 @@
 import type { Failure } from '../../../machine/failure.ts';
 import { type Answer, type FileStatus, openFlags } from '../../../machine/files/calls.ts';
 import type { SourceNode } from '../../../machine/files/source-tree.ts';
-import { binding, internal, system, systemNoReply } from '../system.ts';
+import { binding, internal, system, systemOneWay } from '../system.ts';
 import { absolute, applyUmask } from './paths.ts';
-import { findIfUnchanged, sourceTree, whilePathsMayChange } from './source.ts';
+import { findIfUnchanged, sourceTree, whileFilesMayChange } from './source.ts';
 import { awaitDisk, type ErrorContext, type FsCoroutine, orThrow, type Path, runNow } from './work.ts';
 
 /** Node itself uses the lower numbers. */
@@ -34,7 +34,7 @@ const tables = [machineFiles, sourceFiles, devices];
  */
 export function* mutatingCall<Value>(call: () => Answer<Value>): FsCoroutine<Value | Failure> {
   for (const fd of sourceFiles.keys()) machineFile(fd);
-  return yield* whilePathsMayChange(awaitDisk(call()));
+  return yield* whileFilesMayChange(awaitDisk(call()));
 }
 
 /** The machine's open file for a descriptor. An unknown descriptor gives -1, for which the machine returns EBADF. */
@@ -43,7 +43,7 @@ export function machineFile(fd: number): number {
   const path = local?.node.path ?? (devices.has(fd) ? `/dev/${devices.get(fd)}` : undefined);
   if (path !== undefined && !machineFiles.has(fd)) {
     const file = orThrow(runNow(awaitDisk(system.files.open(path, local ? 0 : openFlags.O_RDWR, 0))), 'open', path);
-    systemNoReply.files.seek(file, local?.position ?? 0);
+    systemOneWay.files.seek(file, local?.position ?? 0);
     machineFiles.set(fd, file);
     sourceFiles.delete(fd);
   }
@@ -82,7 +82,7 @@ function allocate<Entry>(table: Map<number, Entry>, entry: Entry): number {
 
 export function close(fd: number): void {
   const file = machineFiles.get(fd);
-  if (file !== undefined) systemNoReply.files.close(file);
+  if (file !== undefined) systemOneWay.files.close(file);
   if (tables.filter((table) => table.delete(fd)).length === 0) orThrow({ errno: 'EBADF' }, 'close');
 }
 
@@ -103,7 +103,7 @@ export function* read(fd: number, length: number, offset?: number): FsCoroutine<
 
 export function* write(fd: number, bytes: Uint8Array, offset?: number): FsCoroutine<number> {
   const device = devices.get(fd);
-  if (device === 'stdout' || device === 'stderr') systemNoReply.process.print(Buffer.from(bytes).toString());
+  if (device === 'stdout' || device === 'stderr') systemOneWay.process.print(Buffer.from(bytes).toString());
   if (device !== undefined) return bytes.length;
   // The machine takes ownership of the bytes, and `postMessage` does not copy shared memory.
   const own = bytes.buffer instanceof ArrayBuffer ? bytes : new Uint8Array(bytes);

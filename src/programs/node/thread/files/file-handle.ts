@@ -1,5 +1,5 @@
 /** The native handle of a `FileHandle`. The file is not closed on garbage collection, which is nondeterministic. */
-import { binding, type Internal } from '../system.ts';
+import { binding, type NodeInternal } from '../system.ts';
 import { close, read } from './descriptors.ts';
 import { runAsPromise, runInPool, withoutDiskWait } from './work.ts';
 
@@ -54,7 +54,7 @@ export class FileHandle {
     return 0;
   }
 
-  shutdown(request: Internal): number {
+  shutdown(request: NodeInternal): number {
     this.readStop();
     runInPool(
       'close',
@@ -64,7 +64,7 @@ export class FileHandle {
     return 0;
   }
 
-  reportRead(error: Internal, bytes: Uint8Array = new Uint8Array(0)): void {
+  reportRead(error: NodeInternal, bytes: Uint8Array = new Uint8Array(0)): void {
     const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = binding('stream_wrap');
     this.#isReading = false;
     streamBaseState[kReadBytesOrError] = error?.errno ?? (bytes.length || binding('uv').UV_EOF);

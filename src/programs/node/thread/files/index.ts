@@ -1,5 +1,5 @@
 /** Replaces the bindings of Node's `fs` with the simulated file system. Unknown functions are refused. */
-import { binding, refuse, replace } from '../system.ts';
+import { binding, refuseUnsimulated, replace } from '../system.ts';
 import { copyOperations } from './copies.ts';
 import { close, linuxFlags, open } from './descriptors.ts';
 import { directoryOperations, opendir } from './directories.ts';
@@ -48,7 +48,7 @@ function replacementOf(name: string): unknown {
   if (byPath[name]) return asBindingFunction(name, byPath[name]);
   // An arrow function would fail with another error when it stands for a class.
   function refused(): never {
-    refuse(`${name} of Node's fs binding`, 'use another version of Node');
+    refuseUnsimulated(`${name} of Node's fs binding`, 'use another version of Node');
   }
   return classes[name] ?? refused;
 }

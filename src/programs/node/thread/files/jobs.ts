@@ -2,7 +2,7 @@
  * Node 26 reads, writes and copies whole files in a single job of the thread pool. This file replaces the job classes
  * of the native `fs` binding.
  */
-import { binding, type Internal, internal, replace } from '../system.ts';
+import { binding, internal, type NodeInternal, replace } from '../system.ts';
 import { copyDirectory } from './copies.ts';
 import { bytesOf } from './formats.ts';
 import { readFile, writeFile } from './transfers.ts';
@@ -12,7 +12,7 @@ import { type Operation, runInPool } from './work.ts';
 function jobClass(name: string, operation: Operation, ...extraResults: unknown[]) {
   return class {
     readonly run: () => void;
-    ondone: Internal;
+    ondone: NodeInternal;
 
     constructor(...args: unknown[]) {
       this.run = () => runInPool(name, operation(...args), (...outcome) => this.ondone(...outcome, ...extraResults));

@@ -1,5 +1,5 @@
 /** The parts of Node that read files in C++ without the `fs` binding, and would otherwise reach the real disk. */
-import { beforeLoad, binding, type Internal, internal, replace } from '../system.ts';
+import { beforeBuiltinLoads, binding, internal, type NodeInternal, replace } from '../system.ts';
 import { read } from './descriptors.ts';
 import type { FileHandle } from './file-handle.ts';
 import { offsetOf } from './formats.ts';
@@ -18,10 +18,10 @@ function loadEnvFile(path = '.env'): void {
 /** Sends a file to an HTTP/2 stream in one piece, for `respondWithFile`. */
 class StreamPipe {
   readonly source: FileHandle;
-  readonly sink: Internal;
+  readonly sink: NodeInternal;
   onunpipe: (() => void) | undefined;
 
-  constructor(source: FileHandle, sink: Internal) {
+  constructor(source: FileHandle, sink: NodeInternal) {
     this.source = source;
     this.sink = sink;
   }
@@ -47,5 +47,5 @@ class StreamPipe {
 export function installNativeReaders(): void {
   replace(internal('fs'), { openAsBlob });
   replace(process, { loadEnvFile });
-  beforeLoad('internal/http2/core', () => replace(binding('stream_pipe'), { StreamPipe }));
+  beforeBuiltinLoads('internal/http2/core', () => replace(binding('stream_pipe'), { StreamPipe }));
 }

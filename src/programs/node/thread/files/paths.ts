@@ -5,7 +5,7 @@
 
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry, FileStatus } from '../../../machine/files/calls.ts';
-import { image, internal, replace, system } from '../system.ts';
+import { internal, processSpec, replace, system } from '../system.ts';
 import { findIfUnchanged, sourceTree } from './source.ts';
 import { decodePath, orThrow, type Path } from './work.ts';
 
@@ -15,8 +15,7 @@ let workingDirectory = '/';
 let creationMask = 0o022;
 
 export function installWorkingDirectory(): void {
-  // `image` holds the parameters that the process was started with.
-  workingDirectory = image.cwd;
+  workingDirectory = processSpec.cwd;
   replace(process, { cwd: () => workingDirectory, chdir, umask });
 }
 

@@ -7,7 +7,7 @@
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { find } from '../../../machine/files/resolve-path.ts';
 import { childPath, type RealFiles, type SourceNode, SourceTree } from '../../../machine/files/source-tree.ts';
-import { binding, image, system } from '../system.ts';
+import { binding, processSpec, system } from '../system.ts';
 import type { FsCoroutine } from './work.ts';
 
 const real = { ...binding('fs') };
@@ -40,7 +40,7 @@ let isStale = true;
 let changesInFlight = 0;
 
 export function sourceTree(): SourceTree {
-  tree ??= new SourceTree(realFiles, image.sourceRoot, image.mountPoint);
+  tree ??= new SourceTree(realFiles, processSpec.sourceRoot, processSpec.mountPoint);
   return tree;
 }
 
@@ -81,7 +81,7 @@ export function invalidateChangedPaths(): void {
   isStale = true;
 }
 
-export function* whilePathsMayChange<Value>(work: FsCoroutine<Value>): FsCoroutine<Value> {
+export function* whileFilesMayChange<Value>(work: FsCoroutine<Value>): FsCoroutine<Value> {
   changesInFlight++;
   const result = yield* work;
   changesInFlight--;

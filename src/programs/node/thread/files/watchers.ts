@@ -6,7 +6,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { posix } from 'node:path';
 import { isFailure } from '../../../machine/failure.ts';
 import { keepAlive, queueWork, subscribe } from '../event-loop.ts';
-import { binding, type Internal, internal, replace, system, systemNoReply } from '../system.ts';
+import { binding, internal, type NodeInternal, replace, system, systemOneWay } from '../system.ts';
 import { type Encoding, encodePath, statFields, toStatArray } from './formats.ts';
 import { absolute, statusOf } from './paths.ts';
 import { decodePath, errorNumberOf, type Path } from './work.ts';
@@ -33,7 +33,7 @@ const handleMethods = {
 };
 
 function startWatch(
-  this: Internal,
+  this: NodeInternal,
   path: Path,
   isPersistent: boolean,
   _isRecursive: boolean,
@@ -46,7 +46,7 @@ function startWatch(
   listeners.set(watch, AsyncResource.bind(report));
   active.set(this, () => {
     listeners.delete(watch);
-    systemNoReply.files.unwatch(watch);
+    systemOneWay.files.unwatch(watch);
   });
   replace(this, { initialized: true });
   keepAlive(this, isPersistent);
@@ -54,7 +54,7 @@ function startWatch(
 }
 
 /** uv_fs_poll_t: reports each new error, and each change after the first poll. */
-function startPolling(this: Internal, path: Path, intervalMs: number): number {
+function startPolling(this: NodeInternal, path: Path, intervalMs: number): number {
   const owner = this[binding('symbols').owner_symbol];
   const isBigint = Object.getOwnPropertySymbols(owner).some((key) => key.description === 'kUseBigint' && owner[key]);
   const zeros: readonly number[] = new Array(binding('fs').kFsStatsFieldsNumber).fill(0);

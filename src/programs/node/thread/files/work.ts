@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { type Answer, type FileEvent, isPending, type Pending } from '../../../machine/files/calls.ts';
 import { keepAlive, queueWork, subscribe, withAsyncContext } from '../event-loop.ts';
-import { binding, type Internal, internal } from '../system.ts';
+import { binding, internal, type NodeInternal } from '../system.ts';
 import { blockUntil } from '../time.ts';
 
 /**
@@ -120,12 +120,12 @@ export function runAsPromise<Value>(name: string, work: FsCoroutine<Value>): Pro
   });
 }
 
-export type Operation = (...args: Internal[]) => FsCoroutine<unknown>;
+export type Operation = (...args: NodeInternal[]) => FsCoroutine<unknown>;
 
 /** A request argument makes the call asynchronous. `operation` may throw at once for invalid arguments. */
-export function asBindingFunction(name: string, operation: Operation): (...args: Internal[]) => unknown {
+export function asBindingFunction(name: string, operation: Operation): (...args: NodeInternal[]) => unknown {
   const { FSReqCallback, kUsePromises } = binding('fs');
-  const bindingFunction = (...args: Internal[]) => {
+  const bindingFunction = (...args: NodeInternal[]) => {
     try {
       const work = operation(...args);
       if (args.includes(kUsePromises)) return runAsPromise(name, work);

@@ -5,7 +5,15 @@
 import { isFailure } from '../../../machine/failure.ts';
 import { findIfUnchanged } from '../files/source.ts';
 import { packageNameOf } from '../modules/packages.ts';
-import { binding, execAdvice, type Internal, image, refuse, replace, systemNoReply } from '../system.ts';
+import {
+  binding,
+  execAdvice,
+  type NodeInternal,
+  processSpec,
+  refuseUnsimulated,
+  replace,
+  systemOneWay,
+} from '../system.ts';
 import { afterRealPromise, afterRealWork } from '../thread-pool.ts';
 
 const pureAddons = ['bcrypt', 'argon2', 'bufferutil', 'utf-8-validate'];
@@ -21,7 +29,7 @@ export function installAddons(): void {
       checkAddon(packageNameOf(file) ?? file);
       dlopen(module, realPathOf(file), ...flags);
       const { exports } = module;
-      for (const value of Object.values<Internal>(exports)) if (value?.prototype) wrapMethods(value.prototype);
+      for (const value of Object.values<NodeInternal>(exports)) if (value?.prototype) wrapMethods(value.prototype);
       wrapMethods(exports);
     },
   });
@@ -30,16 +38,17 @@ export function installAddons(): void {
 function checkAddon(name: string): void {
   // Binaries often come in a package for each platform, such as `@scope/name-linux-x64`.
   const base = name.replace(/-(?:linux|darwin|win32).*/, '');
-  // `image` describes this process. Its `addons` are those that the scenario allows.
-  const isListed = [...pureAddons, ...image.addons].some((each) => [name, base, base.split('/')[1]].includes(each));
+  const isListed = [...pureAddons, ...processSpec.addons].some((each) =>
+    [name, base, base.split('/')[1]].includes(each),
+  );
   const doesIo = ioAddons.test(name);
   if (isListed && !doesIo) return;
   const advice = doesIo
     ? `it uses the real disk or network; ${execAdvice()}`
     : `if it only computes, add \`addons: [${base.startsWith('@') ? `'${base}'` : base}]\` to the program`;
-  // The scenario allows an addon that does I/O: `refuse` reports a violation, and throws.
-  if (isListed) refuse(`the native addon of ${name}`, advice);
-  systemNoReply.process.warn(`may not load the native addon of ${name}; ${advice}`);
+  // The scenario allows an addon that does I/O.
+  if (isListed) refuseUnsimulated(`the native addon of ${name}`, advice);
+  systemOneWay.process.warn(`may not load the native addon of ${name}; ${advice}`);
   failToLoad(`the native addon of ${name} is not allowed; ${advice}`);
 }
 
@@ -67,7 +76,7 @@ const { async_id_fields: asyncIds, constants } = binding('async_wrap');
  * Work on real threads completes after a seeded delay. A call has started such work if it returns a promise, or if it
  * takes a callback and advances Node's counter of async ids.
  */
-function callAddon(call: Internal, receiver: unknown, args: Internal[]): unknown {
+function callAddon(call: NodeInternal, receiver: unknown, args: NodeInternal[]): unknown {
   let callback = args.at(-1);
   const hasCallback = typeof callback === 'function';
   const apply = (_callback: unknown, self: unknown, results: unknown[]) => Reflect.apply(callback, self, results);

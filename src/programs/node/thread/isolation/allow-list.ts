@@ -4,7 +4,16 @@
  * *refuse* a call is to report it as a failure of the run, and to throw.
  */
 import { loadBuiltin, resetBuiltin } from '../builtins.ts';
-import { BuiltinModule, binding, execAdvice, type Internal, internal, refuse, replace, whenLoaded } from '../system.ts';
+import {
+  BuiltinModule,
+  binding,
+  execAdvice,
+  internal,
+  type NodeInternal,
+  refuseUnsimulated,
+  replace,
+  whenLoaded,
+} from '../system.ts';
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
@@ -47,8 +56,8 @@ function adviceFor(moduleName: string): string {
 }
 
 /** Wraps a function or class so that it refuses every call, unless `isAllowedNow` returns true. */
-function refusing(real: Internal, moduleName: string, name: string, isAllowedNow = () => false): unknown {
-  const check = () => isAllowedNow() || refuse(`${moduleName}.${name}`, adviceFor(moduleName));
+function refusing(real: NodeInternal, moduleName: string, name: string, isAllowedNow = () => false): unknown {
+  const check = () => isAllowedNow() || refuseUnsimulated(`${moduleName}.${name}`, adviceFor(moduleName));
   return new Proxy(real, {
     apply: (_real, receiver, args) => check() && Reflect.apply(real, receiver, args),
     construct: (_real, args, newTarget) => check() && Reflect.construct(real, args, newTarget),
@@ -59,7 +68,7 @@ function functionsOf(owner: object): string[] {
   return Object.getOwnPropertyNames(owner).filter((name) => typeof Reflect.get(owner, name) === 'function');
 }
 
-function refuseCalls(owner: Internal, moduleName: string, names: readonly string[]): void {
+function refuseCalls(owner: NodeInternal, moduleName: string, names: readonly string[]): void {
   for (const name of names) {
     if (owner[name] !== undefined) replace(owner, { [name]: refusing(owner[name], moduleName, name) });
   }
@@ -74,7 +83,7 @@ const modulesOfBindings: Readonly<Record<string, string>> = {
 };
 
 /** Wraps a binding so that its calls are refused, unless allowed. Calls pass while the importing module loads. */
-function checkedBinding(name: string, real: Internal, isLoading?: () => boolean): Internal {
+function checkedBinding(name: string, real: NodeInternal, isLoading?: () => boolean): NodeInternal {
   if (allowedBindings.has(name)) return real;
   const checked = Object.create(real);
   for (const call of functionsOf(real).filter((each) => !allowedFunctions[name]?.has(each))) {
@@ -86,7 +95,7 @@ function checkedBinding(name: string, real: Internal, isLoading?: () => boolean)
 /** Call this before anything hooks the loading of a module. */
 export function restrictBindings(): void {
   const { compileForInternalLoader } = BuiltinModule.prototype;
-  BuiltinModule.prototype.compileForInternalLoader = function load(this: Internal) {
+  BuiltinModule.prototype.compileForInternalLoader = function load(this: NodeInternal) {
     // Bundled packages have a `require` of their own, and use public modules only.
     if (this.loaded || this.id.startsWith('internal/deps/')) return compileForInternalLoader.call(this);
     const checked = (name: string) => checkedBinding(name, binding(name), () => this.loading);

@@ -5,7 +5,7 @@
 
 import { primordials, resetBuiltin } from '../builtins.ts';
 import { replaceDate } from '../clocks.ts';
-import { beforeEachWaitForEvent, binding, type Internal, internal, replace, systemNoReply } from '../system.ts';
+import { beforeEachWaitForEvent, binding, internal, type NodeInternal, replace, systemOneWay } from '../system.ts';
 import { installAddons } from './addons.ts';
 import { restrictModules } from './allow-list.ts';
 import { fixLocale, fixTimeZone } from './locale.ts';
@@ -40,7 +40,7 @@ function watchTimeZone(): void {
     if (TZ === checked) return;
     checked = TZ;
     if (!/^(?:Etc\/)?(?:UTC|GMT)$/.test(TZ))
-      systemNoReply.process.warn(`has TZ=${TZ}, but every simulated machine uses UTC`);
+      systemOneWay.process.warn(`has TZ=${TZ}, but every simulated machine uses UTC`);
   };
   check();
   beforeEachWaitForEvent(check);
@@ -80,14 +80,14 @@ function isolateContexts(): void {
 }
 
 /** Properties of the sandbox hide the context's globals. Node keeps a replaced global there too, not enumerable. */
-function isolateContext(global: Internal, sandbox: object): void {
+function isolateContext(global: NodeInternal, sandbox: object): void {
   const own = Object.getOwnPropertyDescriptors(sandbox);
   const unshadow = (name: string) => Reflect.deleteProperty(sandbox, name) && !(name in sandbox);
   if (Object.isExtensible(sandbox) && changedGlobals.every(unshadow)) {
     replaceDate(global);
     isolateGlobals(global);
   } else
-    systemNoReply.process.warn(
+    systemOneWay.process.warn(
       'makes a context of `vm` whose globals cannot be replaced, so it may read the real clock',
     );
   for (const name of changedGlobals) if (own[name] !== undefined) Reflect.defineProperty(sandbox, name, own[name]);

@@ -1,23 +1,23 @@
 /**
  * Fixes the time zone to UTC and the locale to `en-US`. ICU shares both among all threads, including tutti's own, so
- * the defaults are replaced in JavaScript. `Internal` is an alias of `any`.
+ * the defaults are replaced in JavaScript.
  */
-import { type Internal, replace } from '../system.ts';
+import { type NodeInternal, replace } from '../system.ts';
 
 type Global = typeof globalThis;
 
 /** `en-US` is also the fallback for locales that ICU does not know. */
-const withDefault = (locales: Internal) =>
+const withDefault = (locales: NodeInternal) =>
   locales === undefined ? 'en-US' : [...Intl.getCanonicalLocales(locales), 'en-US'];
 
-function inUtc(options: Internal): object {
+function inUtc(options: NodeInternal): object {
   return options?.timeZone === undefined ? { __proto__: options, timeZone: 'UTC' } : options;
 }
 
 /** Changes the arguments of a function or a class. */
-function adapt(owner: Internal, name: string, change: (...args: Internal[]) => unknown[]): void {
+function adapt(owner: NodeInternal, name: string, change: (...args: NodeInternal[]) => unknown[]): void {
   const real = owner[name];
-  const adapted: Internal = new Proxy(real, {
+  const adapted: NodeInternal = new Proxy(real, {
     apply: (_real, receiver, args) => Reflect.apply(real, receiver, change(...args)),
     construct: (_real, args, newTarget) =>
       Reflect.construct(real, change(...args), newTarget === adapted ? real : newTarget),
@@ -55,7 +55,7 @@ function formatVirtualNow(global: Global): void {
 }
 
 /** Since Node 26. */
-function fixTemporal({ Temporal }: Internal): void {
+function fixTemporal({ Temporal }: NodeInternal): void {
   if (Temporal === undefined) return;
   const instant = () => Temporal.Instant.fromEpochMilliseconds(Date.now());
   const zoned = (zone = 'UTC') => instant().toZonedDateTimeISO(zone);
@@ -77,7 +77,7 @@ function fixTemporal({ Temporal }: Internal): void {
 
 export function fixTimeZone(global: Global): void {
   const { UTC } = global.Date;
-  const prototype: Internal = global.Date.prototype;
+  const prototype: NodeInternal = global.Date.prototype;
   for (const name of Object.getOwnPropertyNames(prototype)) {
     if (/^[gs]etUTC/.test(name)) replace(prototype, { [name.replace('UTC', '')]: prototype[name] });
   }

@@ -4,21 +4,20 @@
  */
 import { queueWork } from '../event-loop.ts';
 import {
-  beforeBinding,
+  beforeBindingUse,
   binding,
-  type Internal,
-  image,
   internal,
+  type NodeInternal,
+  processSpec,
   replace,
-  systemNoReply,
+  systemOneWay,
   whenLoaded,
 } from '../system.ts';
 import { warnOnUse } from './warnings.ts';
 
 /** PractRand's sfc32. With its 128 bits of state, the sequences of two processes do not overlap. */
 function generator(stream: number): () => number {
-  // `image` holds the settings that the process was started with.
-  let [a, b, c, counter] = [stream, image.seed | 0, (image.seed / 2 ** 32) | 0, 1];
+  let [a, b, c, counter] = [stream, processSpec.seed | 0, (processSpec.seed / 2 ** 32) | 0, 1];
   const next = () => {
     const result = (a + b + counter) | 0;
     counter = (counter + 1) | 0;
@@ -37,7 +36,7 @@ let nextForBytes: () => number;
 export function installRandomness(): void {
   nextForMath = generator(1);
   nextForBytes = generator(2);
-  beforeBinding('crypto', () => {
+  beforeBindingUse('crypto', () => {
     replaceJobs(binding('crypto'));
     warnAboutOpenSsl(binding('crypto'));
   });
@@ -54,29 +53,29 @@ function fill(bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-function fillRange(target: Internal, offset: number, size: number): void {
+function fillRange(target: NodeInternal, offset: number, size: number): void {
   fill(new Uint8Array(target.buffer ?? target, (target.byteOffset ?? 0) + offset, size));
 }
 
 /** Even a minor release of Node may take its random bytes from a new function of the binding. */
-function checkSeeding({ randomFillSync }: Internal): void {
+function checkSeeding({ randomFillSync }: NodeInternal): void {
   const seeded = nextForBytes;
   nextForBytes = () => 1;
   const sample: Uint8Array = randomFillSync(new Uint8Array(16));
   nextForBytes = seeded;
   if (sample.every((byte) => byte === 1)) return;
-  systemNoReply.process.warn(
+  systemOneWay.process.warn(
     `gets real random bytes, because tutti cannot seed them on Node ${process.version}; use an older Node`,
   );
 }
 
-function replaceJobs(crypto: Internal): void {
+function replaceJobs(crypto: NodeInternal): void {
   const { kCryptoJobSync, kCryptoJobAsync } = crypto;
-  const replaceJob = (name: string, compute: (...args: Internal[]) => unknown) => {
-    const construct = (Job: Internal, [mode, ...args]: unknown[]) => {
+  const replaceJob = (name: string, compute: (...args: NodeInternal[]) => unknown) => {
+    const construct = (Job: NodeInternal, [mode, ...args]: unknown[]) => {
       if (mode === kCryptoJobSync) return { run: () => [undefined, compute(...args)] };
       if (mode !== kCryptoJobAsync) return new Job(mode, ...args);
-      const job: Internal = { run: () => queueWork('crypto', () => job.ondone(undefined, compute(...args))) };
+      const job: NodeInternal = { run: () => queueWork('crypto', () => job.ondone(undefined, compute(...args))) };
       return job;
     };
     crypto[name] = new Proxy(crypto[name], { construct });
@@ -92,7 +91,7 @@ function replaceJobs(crypto: Internal): void {
 }
 
 /** Newer versions of Node make the whole `CryptoKey` in C++. The real key gives the parameters for a seeded one. */
-function replaceWebKeys(subtle: Internal): void {
+function replaceWebKeys(subtle: NodeInternal): void {
   if (binding('crypto').kCryptoJobWebCrypto === undefined) return;
   const { generateKey, importKey } = subtle;
   replace(subtle, {
@@ -106,7 +105,7 @@ function replaceWebKeys(subtle: Internal): void {
   });
 }
 
-function warnAboutOpenSsl(crypto: Internal): void {
+function warnAboutOpenSsl(crypto: NodeInternal): void {
   const warning = (action: string, advice: string) => `${action}, so runs with the same seed may differ; ${advice}`;
   const keys = warning('generates a key pair or a prime with real randomness', 'load a fixed key instead');
   const keyJobs = Object.keys(crypto).filter((name) => name.endsWith('KeyPairGenJob'));
@@ -129,7 +128,7 @@ function warnAboutOpenSsl(crypto: Internal): void {
 }
 
 /** The arguments begin with the key, as a handle or in an encoding. The padding is among the others. */
-function isRandomSignature([key, ...rest]: Internal[]): boolean {
+function isRandomSignature([key, ...rest]: NodeInternal[]): boolean {
   const { createPrivateKey, constants } = internal('crypto');
   try {
     const type = key.getAsymmetricKeyType?.() ?? createPrivateKey({ key, passphrase: rest[2] }).asymmetricKeyType;

@@ -1,8 +1,13 @@
-/**
- * Fixed resource statistics: one idle CPU, constant memory, and no observable garbage collection. `image` has the
- * settings with which the simulated process starts.
- */
-import { beforeLoad, binding, type Internal, image, replace, systemNoReply, whenLoaded } from '../system.ts';
+/** Fixed resource statistics: one idle CPU, constant memory, and no observable garbage collection. */
+import {
+  beforeBuiltinLoads,
+  binding,
+  type NodeInternal,
+  processSpec,
+  replace,
+  systemOneWay,
+  whenLoaded,
+} from '../system.ts';
 import { monotonicUs, startUs } from '../time.ts';
 import { warnOnUse } from './warnings.ts';
 
@@ -18,12 +23,12 @@ const ignore = () => undefined;
 const processorUs = (): number => Math.floor((monotonicUs() - startUs) / 100);
 
 export function installResources(): void {
-  const userInfo = () => ({ uid: 0, gid: 0, username: 'root', homedir: image.env.HOME, shell: '/bin/sh' });
+  const userInfo = () => ({ uid: 0, gid: 0, username: 'root', homedir: processSpec.env.HOME, shell: '/bin/sh' });
   replaceOs();
   whenLoaded('os', (os) => replace(os, { userInfo }));
   replaceUsage();
   clearNewBuffers();
-  beforeLoad('v8', replaceHeapStatistics);
+  beforeBuiltinLoads('v8', replaceHeapStatistics);
   whenLoaded('internal/process/report', ({ report }) => replaceReport(report));
   const performance = binding('performance');
   const { createELDHistogram } = performance;
@@ -53,7 +58,7 @@ function clearNewBuffers(): void {
 function replaceOs(): void {
   let priority = 0;
   replace(binding('os'), {
-    getHostname: () => image.hostName,
+    getHostname: () => processSpec.hostName,
     getOSInformation: () => ['Linux', '#1 SMP', '6.1.0', 'x86_64'],
     getUptime: () => monotonicUs() / 1e6,
     getLoadAvg: ignore,
@@ -61,7 +66,7 @@ function replaceOs(): void {
     getFreeMem: () => freeBytes,
     getAvailableParallelism: () => 1,
     getCPUs: () => ['simulated', 1_000, Math.floor(processorUs() / 1_000), 0, 0, Math.floor(monotonicUs() / 1_000), 0],
-    getHomeDirectory: () => process.env.HOME ?? image.env.HOME,
+    getHomeDirectory: () => process.env.HOME ?? processSpec.env.HOME,
     getPriority: () => priority,
     setPriority(_pid: number, value: number) {
       priority = value;
@@ -70,14 +75,16 @@ function replaceOs(): void {
     getInterfaceAddresses: () =>
       [
         ['lo', '127.0.0.1', '255.0.0.0', 'IPv4', '00:00:00:00:00:00', true, -1],
-        ['eth0', image.address, '255.0.0.0', 'IPv4', macAddress(), false, -1],
+        ['eth0', processSpec.address, '255.0.0.0', 'IPv4', macAddress(), false, -1],
       ].flat(),
   });
 }
 
 /** Derived from the IP address, as in Docker. Id generators rely on distinct MAC addresses. */
 function macAddress(): string {
-  return [2, 0x42, ...image.address.split('.')].map((byte) => Number(byte).toString(16).padStart(2, '0')).join(':');
+  return [2, 0x42, ...processSpec.address.split('.')]
+    .map((byte) => Number(byte).toString(16).padStart(2, '0'))
+    .join(':');
 }
 
 function replaceUsage(): void {
@@ -115,7 +122,7 @@ function replaceHeapStatistics(): void {
     updateHeapSpaceStatisticsBuffer: ignore,
     // Flags would apply to all threads. The warning is a one-way call to the simulator.
     setFlagsFromString: (flags: string) =>
-      systemNoReply.process.warn(`sets ${flags} in V8, which the simulator ignores`),
+      systemOneWay.process.warn(`sets ${flags} in V8, which the simulator ignores`),
   });
 }
 
@@ -123,7 +130,7 @@ function replaceHeapStatistics(): void {
  * Packages read `process.report` to choose the addon for the real C library. Its settings, such as `reportOnSignal`,
  * become plain properties, because the real setters would affect all threads.
  */
-function replaceReport(report: Internal): void {
+function replaceReport(report: NodeInternal): void {
   const { getReport } = binding('report');
   replace(report, { ...report });
   report.getReport = () => {

@@ -1,9 +1,9 @@
 /**
  * Compiles modules with V8's code cache from earlier processes of the same program, and leaves a cache for later ones.
- * A process is a worker thread here. `system` and `systemNoReply` call the simulator's thread, which keeps the caches.
+ * A process is a worker thread here. `system` and `systemOneWay` call the simulator's thread, which keeps the caches.
  */
 import type { CachedCode } from '../../modules/calls.ts';
-import { beforeEachWaitForEvent, binding, type Internal, internal, system, systemNoReply } from '../system.ts';
+import { beforeEachWaitForEvent, binding, internal, type NodeInternal, system, systemOneWay } from '../system.ts';
 import { keepDefaultExport } from './typescript.ts';
 
 const { compileFunctionForCJSLoader } = binding('contextify');
@@ -45,7 +45,7 @@ function cachedCode(name: string, checksum: number): CachedCode | undefined {
 
 function save(events: number): void {
   if ((bundleCode?.events ?? 0) < events)
-    systemNoReply.modules.saveBundleCode({ events, bytes: bundle.createCachedData() });
+    systemOneWay.modules.saveBundleCode({ events, bytes: bundle.createCachedData() });
   const isStale = ({ name, checksum }: CompiledModule) => (cachedCode(name, checksum)?.events ?? 0) < events;
   if (!compiled.some(isStale)) return;
   cache = system.modules.loadCode();
@@ -59,7 +59,7 @@ function save(events: number): void {
     offset += code.length;
     entries.set(name, { checksum, events, bytes });
   }
-  systemNoReply.modules.saveCode(entries);
+  systemOneWay.modules.saveCode(entries);
 }
 
 /** Like `compileFunctionForCJSLoader`, but as a script: only a script can be serialized after it has run. */
@@ -67,7 +67,7 @@ export function compileCommonJs(source: string, name: string, ...options: unknow
   const checksum = crc32(source, 0);
   const wrapped = `(function (exports, require, module, __filename, __dirname) {\n${source.replace(/^#!/, '//')}\n})`;
   const bytes = cachedCode(name, checksum)?.bytes;
-  let script: Internal;
+  let script: NodeInternal;
   try {
     script = makeContextifyScript(wrapped, name, -1, 0, bytes, false, undefined, defaultImport, defaultImport);
   } catch {
@@ -81,7 +81,7 @@ export function compileCommonJs(source: string, name: string, ...options: unknow
 /** `ModuleWrap` takes either cached code or the id by which Node finds the loader. `import.meta` needs that id. */
 const needsLoader = /\bimport\s*\.\s*meta\b/;
 
-function compileEsModule(args: Internal[]): object {
+function compileEsModule(args: NodeInternal[]): object {
   const [name, context, source, line, column] = args;
   if (typeof source !== 'string' || !name.startsWith('file:') || needsLoader.test(source)) {
     return new ModuleWrap(...args);

@@ -4,7 +4,7 @@
  * compiled. It also finds the modules that tutti provides without an installation, such as `tutti/user`.
  */
 import { resetBuiltin } from '../builtins.ts';
-import { BuiltinModule, binding, type Internal, image, internal, whenLoaded } from '../system.ts';
+import { BuiltinModule, binding, internal, type NodeInternal, processSpec, whenLoaded } from '../system.ts';
 import { compileCommonJs, installCodeCache, moduleWrapBinding } from './code-cache.ts';
 import { readNodeOptions } from './node-options.ts';
 import { memoize, readText } from './package-cache.ts';
@@ -19,7 +19,7 @@ const { getOptionValue } = internal('internal/options');
 /** The replaced exports that the loaders see, by module or binding name. */
 type Overrides = Readonly<Record<string, object>>;
 
-function withOverrides(load: (name: string) => Internal, overrides: Overrides): (name: string) => Internal {
+function withOverrides(load: (name: string) => NodeInternal, overrides: Overrides): (name: string) => NodeInternal {
   return (name) => (name in overrides ? { __proto__: load(name), ...overrides[name] } : load(name));
 }
 
@@ -67,9 +67,9 @@ function memoizeImport<Found>(verb: string, specifier: string, importer: string 
   return importer && !/^(?:\/|file:)/.test(specifier) ? memoize(importer, `${verb} ${specifier}`, find) : find();
 }
 
-function extendRequire({ Module }: Internal): void {
+function extendRequire({ Module }: NodeInternal): void {
   const resolve = Module._resolveFilename;
-  Module._resolveFilename = (specifier: string, parent?: NodeJS.Module, isMain?: boolean, options?: Internal) => {
+  Module._resolveFilename = (specifier: string, parent?: NodeJS.Module, isMain?: boolean, options?: NodeInternal) => {
     const importer = options?.paths === undefined ? parent?.filename : undefined;
     const source = usesTypeScriptResolution(specifier, importer) ? resolveTypeScript(specifier, importer) : undefined;
     const find = () => resolve.call(Module, source ?? specifier, parent, isMain, options);
@@ -77,7 +77,7 @@ function extendRequire({ Module }: Internal): void {
   };
 }
 
-function extendImport(resolver: Internal): void {
+function extendImport(resolver: NodeInternal): void {
   const { defaultResolve } = resolver;
   const resolveFile = (path: string, context: object) => {
     const resolved = defaultResolve(pathToFileURL(path).href, context);
@@ -103,7 +103,7 @@ function extendImport(resolver: Internal): void {
   };
 }
 
-function extendFormats(formats: Internal): void {
+function extendFormats(formats: NodeInternal): void {
   for (const name of ['defaultGetFormat', 'defaultGetFormatWithoutErrors']) {
     const formatOf = formats[name];
     formats[name] = (url: URL, context: object) =>
@@ -132,6 +132,6 @@ export function installModules(): () => void {
   internal('internal/modules/esm/utils').initializeESM();
   return () => {
     if (options.require.length > 0) Module._preloadModules(options.require);
-    Module.runMain(image.file);
+    Module.runMain(processSpec.file);
   };
 }

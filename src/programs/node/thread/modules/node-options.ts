@@ -1,5 +1,5 @@
-/** The options of `NODE_OPTIONS` that concern modules. `image` has the start parameters of the process. */
-import { image, systemNoReply } from '../system.ts';
+/** The options of `NODE_OPTIONS` that concern modules. */
+import { processSpec, systemOneWay } from '../system.ts';
 
 /** TypeScript loaders are skipped, because tutti compiles TypeScript itself. */
 const compilers = /^(?:tsx|ts-node|tsconfig-paths|jiti|esbuild-register|@swc-node)(?:\/|$)/;
@@ -16,11 +16,11 @@ export function readNodeOptions(): Readonly<Record<'require' | 'import' | 'condi
     '-C': options.conditions,
     '--conditions': options.conditions,
   };
-  const given = (image.env.NODE_OPTIONS ?? '').matchAll(/(-[\w-]+)(?:(?:=| +)(?:"([^"]*)"|([^-\s]\S*)))?/g);
+  const given = (processSpec.env.NODE_OPTIONS ?? '').matchAll(/(-[\w-]+)(?:(?:=| +)(?:"([^"]*)"|([^-\s]\S*)))?/g);
   for (const [, name = '', quoted = '', value = quoted] of given) {
     if (compilers.test(value) || harmless.test(name)) continue;
     if (lists[name] === undefined)
-      systemNoReply.process.warn(`has ${name} in NODE_OPTIONS, which the simulator ignores`);
+      systemOneWay.process.warn(`has ${name} in NODE_OPTIONS, which the simulator ignores`);
     else lists[name].push(value);
   }
   return options;

@@ -5,7 +5,7 @@
  */
 import { isFailure } from '../../../machine/failure.ts';
 import { findIfUnchanged, listChangedPaths } from '../files/source.ts';
-import { internal, system, systemNoReply } from '../system.ts';
+import { internal, system, systemOneWay } from '../system.ts';
 
 const { readFileSync } = internal<typeof import('node:fs')>('fs');
 
@@ -37,7 +37,7 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
     const value = compute();
     const hostFile = findIfUnchanged(path, true);
     const realPath = hostFile === undefined || isFailure(hostFile) ? undefined : hostFile.realPaths[0];
-    if (!hasWarned) systemNoReply.modules.saveLookup(key, value, realPath);
+    if (!hasWarned) systemOneWay.modules.saveLookup(key, value, realPath);
     return value;
   } finally {
     process.emitWarning = emitWarning;

@@ -1,6 +1,6 @@
 /** TypeScript as `tsx` runs it: imports may leave out the extension, say `.js` for `.ts`, and use tsconfig `paths`. */
 import type { CompiledSource } from '../../modules/calls.ts';
-import { type Internal, image, internal, system } from '../system.ts';
+import { internal, type NodeInternal, processSpec, system } from '../system.ts';
 import { isFile, packageTypeOf } from './packages.ts';
 
 const { dirname, join } = internal<typeof import('node:path')>('path');
@@ -11,9 +11,9 @@ const compiled = new Map<string, CompiledSource>();
 
 export const isTypeScript = (path: string): boolean => /\.(?:[cm]?ts|[tj]sx)$/.test(path);
 
-/** If the main file (`image.file`) is TypeScript, JavaScript outside `node_modules` also imports as under `tsx`. */
+/** If the main file is TypeScript, JavaScript outside `node_modules` also imports as under `tsx`. */
 export function importsLikeTypeScript(importer: string): boolean {
-  return isTypeScript(importer) || (isTypeScript(image.file) && !importer.includes('/node_modules/'));
+  return isTypeScript(importer) || (isTypeScript(processSpec.file) && !importer.includes('/node_modules/'));
 }
 
 export function compile(file: string): CompiledSource {
@@ -53,10 +53,10 @@ export function withExtension(path: string): string | undefined {
  * Adapts the arguments of a `ModuleWrap`. Node imports all of a CommonJS module as its default export, but the author
  * of a file that tutti compiled to CommonJS means its `export default`.
  */
-export function keepDefaultExport(args: Internal[]): Internal[] {
+export function keepDefaultExport(args: NodeInternal[]): NodeInternal[] {
   const [url, , , evaluate, module] = args;
   if (typeof evaluate !== 'function' || !/\.(?:ts|[tj]sx)$/.test(url)) return args;
-  return args.with(3, function evaluateCompiled(this: Internal) {
+  return args.with(3, function evaluateCompiled(this: NodeInternal) {
     evaluate.call(this);
     if (module.exports?.__esModule && 'default' in module.exports) this.setExport('default', module.exports.default);
   });

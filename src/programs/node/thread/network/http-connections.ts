@@ -2,7 +2,7 @@
  * The list of an HTTP server's connections (src/node_http_parser.cc). The native one measures `requestTimeout` and
  * `headersTimeout` on the real clock, and sorts idle connections by their addresses in memory.
  */
-import { binding, type Internal, replace } from '../system.ts';
+import { binding, type NodeInternal, replace } from '../system.ts';
 import { monotonicUs } from '../time.ts';
 
 interface IncompleteRequest {
@@ -51,7 +51,7 @@ export function installHttpConnections(): void {
   const { initialize } = prototype;
   replace(binding('http_parser'), { ConnectionsList });
   replace(prototype, {
-    initialize(this: Internal, ...args: unknown[]) {
+    initialize(this: NodeInternal, ...args: unknown[]) {
       const list = args.find((each) => each instanceof ConnectionsList);
       initialize.call(this, ...args.map((each) => (each === list ? undefined : each)));
       if (list === undefined) return;
@@ -68,7 +68,7 @@ export function installHttpConnections(): void {
   });
 }
 
-function watch(parser: Internal): void {
+function watch(parser: NodeInternal): void {
   const { kOnHeadersComplete, kOnMessageComplete } = binding('http_parser').HTTPParser;
   const { [kOnHeadersComplete]: onHeaders, [kOnMessageComplete]: onComplete } = parser;
   watched.add(parser);

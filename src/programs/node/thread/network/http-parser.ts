@@ -3,7 +3,7 @@
  * src/node_http_parser.cc). Node's fallback on `data` events has another order of callbacks.
  */
 import { runTask } from '../event-loop.ts';
-import { binding, type Internal, replace } from '../system.ts';
+import { binding, type NodeInternal, replace } from '../system.ts';
 import { readResult } from './stream-handle.ts';
 
 const releases = new WeakMap<object, () => void>();
@@ -11,7 +11,7 @@ let currentBytes: Uint8Array = new Uint8Array(0);
 
 export function installHttpParser(): void {
   replace(binding('http_parser').HTTPParser.prototype, {
-    consume(this: object, handle: Internal) {
+    consume(this: object, handle: NodeInternal) {
       releases.set(this, consume(this, handle));
     },
     unconsume(this: object) {
@@ -23,7 +23,7 @@ export function installHttpParser(): void {
 }
 
 /** Returns a function that gives the handle back to its socket. */
-function consume(parser: Internal, handle: Internal): () => void {
+function consume(parser: NodeInternal, handle: NodeInternal): () => void {
   const { kOnBody, kOnExecute } = binding('http_parser').HTTPParser;
   const { onread } = handle;
   const onBody = parser[kOnBody];

@@ -3,7 +3,7 @@
  * Node sends its frames from the real event loop.
  */
 import { queueTask, requestRealTurns } from '../event-loop.ts';
-import { binding, type Internal, replace } from '../system.ts';
+import { binding, type NodeInternal, replace } from '../system.ts';
 import { monotonicUs } from '../time.ts';
 import { isWritePending, readResult, StreamHandle, writeRequest } from './stream-handle.ts';
 
@@ -21,24 +21,24 @@ export function installHttp2(): void {
       consume.call(this, handle instanceof StreamHandle ? nativeStreamOf(handle) : handle);
     },
     // The default payload is the real time.
-    ping(payload: Uint8Array | undefined, callback: Internal) {
+    ping(payload: Uint8Array | undefined, callback: NodeInternal) {
       const time = new Uint8Array(BigUint64Array.of(BigInt(monotonicUs())).buffer);
       return ping.call(this, payload ?? time, withVirtualDuration(callback));
     },
-    settings(callback: Internal) {
+    settings(callback: NodeInternal) {
       return settings.call(this, withVirtualDuration(callback));
     },
   });
   for (const { prototype } of [Http2Session, Http2Stream, binding('js_stream').JSStream]) flushAfterCalls(prototype);
 }
 
-function withVirtualDuration(callback: Internal): unknown {
+function withVirtualDuration(callback: NodeInternal): unknown {
   const startUs = monotonicUs();
   return (isAcknowledged: boolean, _realMs: number, payload: unknown) =>
     callback(isAcknowledged, (monotonicUs() - startUs) / 1_000, payload);
 }
 
-function flushAfterCalls(prototype: Internal): void {
+function flushAfterCalls(prototype: NodeInternal): void {
   for (const [name, { value, writable }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
     if (typeof value !== 'function' || !writable || name === 'constructor') continue;
     prototype[name] = function (...args: unknown[]) {
@@ -49,7 +49,7 @@ function flushAfterCalls(prototype: Internal): void {
 }
 
 /** The socket still gets errors, the end of the stream, and all bytes after the end of the session. */
-function nativeStreamOf(handle: Internal): object {
+function nativeStreamOf(handle: NodeInternal): object {
   const stream = new (binding('js_stream').JSStream)();
   const passToSocket = handle.onread.bind(handle);
   handle.onread = (buffer?: ArrayBuffer) =>

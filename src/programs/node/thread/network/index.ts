@@ -1,6 +1,6 @@
 /** Replaces the bindings of `net`, `dns`, `tls` and `http` with simulated sockets. `fetch` builds on these. */
 import { subscribe } from '../event-loop.ts';
-import { BuiltinModule, beforeLoad, binding, internal, replace } from '../system.ts';
+import { BuiltinModule, beforeBuiltinLoads, binding, internal, replace } from '../system.ts';
 import { installDns } from './dns.ts';
 import { installHttpConnections } from './http-connections.ts';
 import { installHttpParser } from './http-parser.ts';
@@ -17,11 +17,11 @@ export function installNetwork(): void {
   subscribe('socket', dispatchSocketEvent);
   skipIPv6Pattern();
   installDns();
-  beforeLoad('_http_common', installHttpParser);
-  beforeLoad('_http_common', installHttpConnections);
+  beforeBuiltinLoads('_http_common', installHttpParser);
+  beforeBuiltinLoads('_http_common', installHttpConnections);
   const tlsModule = BuiltinModule.map.has('internal/tls/wrap') ? 'internal/tls/wrap' : '_tls_wrap';
-  beforeLoad(tlsModule, installTls);
-  beforeLoad('internal/http2/core', installHttp2);
+  beforeBuiltinLoads(tlsModule, installTls);
+  beforeBuiltinLoads('internal/http2/core', installHttp2);
 }
 
 /** V8 takes 10 ms to compile Node's pattern for IPv6, in each process that connects to a host name. */

@@ -2,7 +2,7 @@
 import { isFailure } from '../../../machine/failure.ts';
 import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions } from '../../../machine/network/calls.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
-import { system, systemNoReply } from '../system.ts';
+import { system, systemOneWay } from '../system.ts';
 import { type Request, StreamHandle, statusOf, uvError } from './stream-handle.ts';
 
 const maxReadBytes = 65_536;
@@ -83,7 +83,7 @@ export abstract class SocketHandle extends StreamHandle {
     if (this.#isClosed) return;
     const cancelled = [this.#connecting, ...this.#writes.splice(0).map(({ complete }) => complete), this.#shuttingDown];
     if (this.socket !== undefined) {
-      systemNoReply.sockets.close(this.socket);
+      systemOneWay.sockets.close(this.socket);
       handles.delete(this.socket);
     }
     this.socket = this.#connecting = this.#shuttingDown = undefined;
@@ -132,13 +132,13 @@ export abstract class SocketHandle extends StreamHandle {
   protected ensureSocket(family: Family): SocketId {
     if (this.socket !== undefined) return this.socket;
     const socket = this.#adopt(system.sockets.socket(family));
-    systemNoReply.sockets.setOptions(socket, this.#options);
+    systemOneWay.sockets.setOptions(socket, this.#options);
     return socket;
   }
 
   protected setOptions(options: SocketOptions): number {
     if (this.socket === undefined) this.#options = { ...this.#options, ...options };
-    else systemNoReply.sockets.setOptions(this.socket, options);
+    else systemOneWay.sockets.setOptions(this.socket, options);
     return 0;
   }
 

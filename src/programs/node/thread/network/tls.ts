@@ -4,7 +4,7 @@
  * Certificates are not exchanged, and every peer counts as authorized.
  */
 import { queueTask, withAsyncContext } from '../event-loop.ts';
-import { binding, type Internal, replace } from '../system.ts';
+import { binding, type NodeInternal, replace } from '../system.ts';
 import { isWritePending, type Request, readResult, StreamHandle, uvError, writeRequest } from './stream-handle.ts';
 
 interface Hello {
@@ -17,7 +17,7 @@ const helloPrefix = 'TLS hello ';
 class TLSWrap extends StreamHandle {
   declare onhandshakedone: () => void;
   declare onerror: (error: Error) => void;
-  readonly #stream: Internal;
+  readonly #stream: NodeInternal;
   readonly #isServer: boolean;
   #name: string | undefined;
   /** The offered ALPN protocols; after the handshake, the negotiated one. */
@@ -28,7 +28,7 @@ class TLSWrap extends StreamHandle {
   /** Requests that wait for the handshake. Each gets its status. */
   readonly #waiting: ((status: number) => void)[] = [];
 
-  constructor(stream: Internal, isServer: boolean) {
+  constructor(stream: NodeInternal, isServer: boolean) {
     super('TLSWRAP');
     this.#stream = stream;
     this.#isServer = isServer;

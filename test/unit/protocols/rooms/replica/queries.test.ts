@@ -14,7 +14,10 @@ const status = { kind: 'sessionStatus', client: 9, nonce: 1, room, session: 1, f
 /** 3,000 messages, of which the first `own` belong to the forgotten session 1. */
 function replica(own = 0) {
   const host = new FakeHost<Packet>(1);
-  const state = initialState({ rules: correctRules, retention: Infinity, sessionUses: 1 }, new Map([[room, []]]));
+  const state = initialState(
+    { rules: correctRules, retention: Infinity, sessionExpiryRequests: 1 },
+    new Map([[room, []]]),
+  );
   for (let index = 1; index <= 3_000; index++) state.rooms.get(room)?.add(index);
   const entryAt = (index: number) => {
     const sender = { client: 9, nonce: 1, session: index <= own ? 1 : 2, number: index, digest: index };

@@ -11,7 +11,7 @@ const sender = { client: 9, nonce: 5, session: 1, number: 1, digest: 7 };
 
 function shard(members: ReadonlyMap<string, readonly number[]>) {
   const host = new FakeHost<Packet>(1);
-  const options = { rules: correctRules, retention: Number.POSITIVE_INFINITY, sessionUses: 10 };
+  const options = { rules: correctRules, retention: Number.POSITIVE_INFINITY, sessionExpiryRequests: 10 };
   const state = initialState(options, members);
   const apply = (body: EntryBody) => state.apply(makeEntry(state.applied + 1, 1, body), host.observe)?.change.kind;
   const say = (nth: number) => {

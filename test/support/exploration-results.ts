@@ -1,7 +1,7 @@
-/** Findings of explorations, for tests of summaries and reports. */
+/** Results of explorations, for tests of summaries and reports. */
 
 import type { CaughtFailure, RunRecord } from '../../src/batch/records.ts';
-import type { Findings, Subject } from '../../src/explore/findings.ts';
+import type { ExplorationResults, Subject } from '../../src/explore/results.ts';
 import type { RunResult } from '../../src/index.ts';
 import { resultWith, violationOf } from './results.ts';
 
@@ -34,7 +34,7 @@ export function failingAt(place: number, signature: string, event: number, subje
   return ranAt(place, { violations: [{ ...violationOf(signature), event }] }, subject);
 }
 
-export function findingsWith(given: Partial<Findings> = {}): Findings {
+export function explorationWith(given: Partial<ExplorationResults> = {}): ExplorationResults {
   return {
     tool: 'tutti 0.1.0',
     plan: '0123456789abcdef',
@@ -74,7 +74,7 @@ export function caughtAt(ran: RunRecord, acts?: readonly string[]): CaughtFailur
     seedIndex,
     seed: result.seed,
     signature,
-    group: `${subject} ${signature}`,
+    groupKey: `${subject} ${signature}`,
     events: event,
     failure: {
       format: 2,

@@ -6,9 +6,9 @@ import { deriveKey, hashText, mix32, uniformBelow } from '../random/hash.ts';
 import { formatDuration, formatShare } from '../scenario/index.ts';
 
 /** A part of a scenario file, as data. */
-export type Section = Readonly<Record<string, unknown>>;
+export type ScenarioFragment = Readonly<Record<string, unknown>>;
 
-export class Draws {
+export class RandomStream {
   readonly #key: number;
   #count = 0;
 
@@ -16,14 +16,14 @@ export class Draws {
     this.#key = key;
   }
 
-  static ofSeed(seed: string): Draws {
+  static ofSeed(seed: string): RandomStream {
     const { a: firstWord } = deriveKey(seed, 'chaos');
-    return new Draws(firstWord);
+    return new RandomStream(firstWord);
   }
 
   /** An independent stream. It depends on the name, and not on the values drawn so far. */
-  fork(name: string): Draws {
-    return new Draws(mix32(this.#key ^ hashText(name)));
+  fork(name: string): RandomStream {
+    return new RandomStream(mix32(this.#key ^ hashText(name)));
   }
 
   /** Both bounds are inclusive. */

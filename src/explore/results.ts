@@ -1,4 +1,4 @@
-/** The findings of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
+/** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
 import type { BatchSubject, CaughtFailure, LostRun, RunRecord } from '../batch/records.ts';
 import { inputHashOf } from '../failures/failure.ts';
@@ -69,7 +69,7 @@ export interface Timing {
   readonly workers: number;
 }
 
-export interface Findings {
+export interface ExplorationResults {
   /** The name and version of tutti. */
   readonly tool: string;
   /** A hash of scenarios, code and options, equal for all shards of an exploration. */
@@ -85,7 +85,7 @@ export interface Findings {
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died. */
   readonly lost: readonly LostRun[];
-  /** The recorded failures, in order of subject, `group`, number of events up to the violation, and seed index. */
+  /** The recorded failures, in order of subject, `groupKey`, number of events up to the violation, and seed index. */
   readonly caught: readonly CaughtFailure[];
   readonly canaries: readonly Canary[];
   readonly errors: readonly ScenarioError[];
