@@ -86,7 +86,8 @@ function performCommand(name: string, query: URLSearchParams, { cluster, self, p
   const known = cluster.protocol.commands?.[self.spec.role] ?? [];
   const spec = known.find((one) => commandName(one) === name);
   if (spec === undefined) return [404, `The commands of ${self.spec.name} are: ${known.map(commandName).join(', ')}.`];
-  for (const [key, kind] of Object.entries((spec as CommandSpec).arguments ?? {})) {
+  const kinds = new Map(Object.entries((spec as CommandSpec).arguments ?? {}));
+  for (const [key, kind] of kinds) {
     const value = query.get(key);
     if (!value) return [400, `The argument "${key}" is missing.`];
     const chosen = kind === 'replicas' ? value.split(/[ ,]/) : [value];
@@ -97,12 +98,18 @@ function performCommand(name: string, query: URLSearchParams, { cluster, self, p
         `The argument "${key}" is ${kind === 'replicas' ? `some of ${choices.join('+')}` : `one of ${choices.join(', ')}`}.`,
       ];
   }
-  const values = [...query].map(([key, value]) => [key, /^\d+$/.test(value) ? Number(value) : value]);
+  const values = [...query].map(([key, value]) => [key, parseArgument(value, kinds.get(key))]);
   perform({ kind: 'command', name, arguments: Object.fromEntries(values) });
   return [
     202,
     `${self.spec.name} has accepted the command. If the node restarts before the command is done, send it again.`,
   ];
+}
+
+/** Gives the value the type that it has in a simulation. An undeclared argument of only digits is a number. */
+function parseArgument(text: string, kind: CommandArgument | undefined): unknown {
+  if (typeof kind === 'object') return kind.find((choice) => String(choice) === text);
+  return kind === 'shard' || (kind === undefined && /^\d+$/.test(text)) ? Number(text) : text;
 }
 
 /** Undefined if any value is allowed. */

@@ -7,12 +7,14 @@ import https from 'node:https';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
 import tls from 'node:tls';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import type { Protocol } from '../../../src/contract/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { adminListener } from '../../../src/server/admin.ts';
 import { subprotocol } from '../../../src/server/client/login.ts';
+import type { Monitor } from '../../../src/server/monitor.ts';
 import { opensslPath } from '../../support/executables.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { newCluster, secret, spawnTutti, tokenOf, until } from './cluster.ts';
@@ -87,6 +89,17 @@ it('an operator replaces a replica by a spare', async () => {
   await stopFirst?.();
   await ann.say('after');
   await (await cluster.join('bob')).hears('before', 'between', 'after');
+});
+
+it('an argument of a command has the type that the protocol declares', async () => {
+  const { config, node, admin } = await newCluster();
+  const [self, perform] = [node('gw1'), vi.fn()];
+  const listener = adminListener({ cluster: config, self, monitor: {} as Monitor, unreachable: () => [], perform });
+  await listener.listen(self.admin!.host, self.admin!.port, () => undefined);
+  onTestFinished(() => listener.close());
+  for (const command of ['create?room=007', 'move?room=general&to=1'])
+    await admin('gw1', `/commands/${command}`, { method: 'POST', headers: { authorization: `Bearer ${secret}` } });
+  expect(perform.mock.calls.map(([each]) => each.arguments)).toEqual([{ room: '007' }, { room: 'general', to: 1 }]);
 });
 
 it.skipIf(opensslPath === undefined)('all ports use TLS (skipped without openssl)', async () => {
