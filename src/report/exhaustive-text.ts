@@ -103,7 +103,7 @@ function describeBound({ result, deviations, found }: ExhaustiveReport): readonl
   const bound = deviations === 0 ? 'no deviation' : `at most ${describeDeviations(deviations)}`;
   if (result.isComplete) return [`completed: ${bound}${found.length === 0 ? ', and everything holds' : ''}`];
   if (result.isInterrupted) return [`not completed (${bound}): interrupted`];
-  if (found.length === 0) return [`not completed (${bound}): a worker died`];
+  if (result.lost.length > 0) return [`not completed (${bound}): a worker died`];
   const fewer = result.runs.length - 2;
   const held = fewer < 0 ? [] : [`with ${describeDeviations(fewer)} everything holds`];
   return [`not completed (${bound}): the search ended with the first failure`, ...held];

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { searchExhaustively } from '../../../src/explore/exhaustive/index.ts';
+import { replay } from '../../../src/failures/replay.ts';
+import { prepare } from '../../../src/loader/prepare.ts';
+import { exhaustiveText } from '../../../src/report/exhaustive-text.ts';
+import { colorsAt } from '../../../src/report/format.ts';
+
+it('does not say that everything holds with fewer deviations if a worker died', async () => {
+  const text = `{ summary: One word., protocol: chat-server, mutant: ack-before-sync,
+    topology: { clients: 1, rooms: 1 }, workload: { broadcasts: 1 } }`;
+  const prepared = prepare({ file: 'a.yaml', text });
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  const ignore = () => undefined;
+  const search = { deviations: 1, workers: 0 };
+  const result = await searchExhaustively(prepared, {
+    ...search,
+    keepsGoing: false,
+    tool: 'tutti',
+    heartbeatTimeoutMs: 120_000,
+    memoryMb: undefined,
+    signal: undefined,
+    onOutput: ignore,
+    onShrinkStatus: ignore,
+    onProgress: ignore,
+  });
+  const found = result.found.map((each) => ({ replay: replay(each.failure, each.prepared), file: 'a.json' }));
+  const report = { ...search, scenario: 'a', protocol: 'chat-server', mutant: null, notes: [], found, wallMs: 1 };
+  const textWith = (lost: readonly string[]) =>
+    exhaustiveText({ ...report, result: { ...result, lost } }, colorsAt(0), { command: 'explore', file: 'a.yaml' });
+  expect(textWith([])).toContain('everything holds');
+  expect(textWith(['out of memory'])).not.toContain('everything holds');
+  expect(textWith(['out of memory'])).toContain('a worker died');
+});
