@@ -89,6 +89,11 @@ static void edges(void) {
   wait(NULL);
 }
 
+static void wildcard_after_loopback(void) {
+  bound(SOCK_DGRAM);
+  SHOW(bind(socket(AF_INET, SOCK_DGRAM, 0), &(struct sockaddr_in){AF_INET, name.sin_port}, sizeof name));
+}
+
 static void datagrams(void) {
   struct sockaddr_in source;
   server = bound(SOCK_DGRAM);
@@ -130,5 +135,6 @@ int main(void) {
   closing();
   edges();
   datagrams();
+  wildcard_after_loopback();
   interfaces();
 }

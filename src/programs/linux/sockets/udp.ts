@@ -27,8 +27,19 @@ class UdpPorts {
 
   socketAt({ address, port }: InetAddress): UdpSocket | undefined {
     return [...this.bound].find(
-      ([{ options }, each]) => each.port === port && covers(each.address, address, options.get('IPV6_V6ONLY') !== 0),
+      ([socket, each]) => each.port === port && covers(each.address, address, isIpv6Only(socket)),
     )?.[0];
+  }
+
+  /** The sockets that would get some of the same datagrams as `socket` at this address. */
+  overlapping(socket: UdpSocket, { address, port }: InetAddress): UdpSocket[] {
+    return [...this.bound]
+      .filter(([, each]) => each.port === port)
+      .filter(
+        ([other, each]) =>
+          covers(each.address, address, isIpv6Only(other)) || covers(address, each.address, isIpv6Only(socket)),
+      )
+      .map(([other]) => other);
   }
 
   freePort(): number {
@@ -60,9 +71,9 @@ export class UdpSocket extends Socket {
     if (this.#ports.bound.has(this)) fail('EINVAL');
     const { address, port } = this.#decode(name);
     if (!isWildcard(address) && !this.#isOwn(address)) fail('EADDRNOTAVAIL');
-    const other = this.#ports.socketAt({ address, port });
+    const others = this.#ports.overlapping(this, { address, port });
     const shares = ({ options }: Socket) => options.get('SO_REUSEADDR') || options.get('SO_REUSEPORT');
-    if (other !== undefined && !(shares(this) && shares(other))) fail('EADDRINUSE');
+    if (others.some((other) => !(shares(this) && shares(other)))) fail('EADDRINUSE');
     this.#ports.bound.set(this, { address, port: port || this.#ports.freePort() });
   }
 
@@ -162,6 +173,10 @@ export class UdpSocket extends Socket {
   #encode({ address, port }: InetAddress): Buffer {
     return encodeInet({ address: mapIpv4(address, this.family === AF_INET ? 'inet' : 'inet6'), port });
   }
+}
+
+function isIpv6Only({ options }: Socket): boolean {
+  return options.get('IPV6_V6ONLY') !== 0;
 }
 
 /** A connected socket takes datagrams only from its peer. */
