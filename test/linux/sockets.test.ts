@@ -1,10 +1,19 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { runAlone } from '../support/single-program.ts';
-import { describeLinux, expectSameOutput } from './compare.ts';
+import { compile, describeLinux, expectSameOutput } from './compare.ts';
 
 describeLinux('descriptors and sockets behave as on the real kernel', ['gcc'], () => {
   it.each(['descriptors.c', 'unix-sockets.c', 'inet-sockets.c'])('%s', (file) => void expectSameOutput(file));
+});
+
+// Not compared with the real kernel, where port 53 needs privileges.
+describeLinux('a UDP socket on port 53', ['gcc', 'sleep'], () => {
+  it('gets its datagrams, and names still resolve', () => {
+    const programs = { main: { exec: './main' }, peer: { exec: 'sleep 1000' } };
+    const { lines } = runAlone(compile('name-server.c'), '', { scenario: { programs } });
+    expect(lines).toEqual(['recv(server, buffer, 9, MSG_DONTWAIT): 3', 'gethostbyname("peer") != NULL: 1']);
+  });
 });
 
 describeLinux('sockets between machines', ['/usr/bin/python3'], () => {

@@ -9,6 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../../contract/maps.ts';
 import type { SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
+import { nameServerAddress } from '../../machine/network/addresses.ts';
 import { programUid } from '../kernel/kernel.ts';
 
 const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/nix/store', '/etc/ssl/certs'];
@@ -58,7 +59,7 @@ export function systemLayer({ binaries, hostName, address }: Omit<ProcessSpec, '
       '/etc/hostname': `${hostName}\n`,
       '/etc/hosts': `127.0.0.1 localhost\n${address} ${hostName}\n`,
       '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\n',
-      '/etc/resolv.conf': 'nameserver 127.0.0.53\n',
+      '/etc/resolv.conf': `nameserver ${nameServerAddress}\n`,
       '/etc/timezone': 'Etc/UTC\n',
       // Node looks here last, so the client API `tutti/user` loads even if the project has not installed tutti.
       '/node_modules/tutti/package.json': JSON.stringify({ type: 'module', exports: { './user': './user.js' } }),

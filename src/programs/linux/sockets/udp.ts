@@ -6,6 +6,7 @@ import {
   isWildcard,
   loopbackFor,
   mapIpv4,
+  nameServerAddress,
   unmapIpv4,
 } from '../../machine/network/addresses.ts';
 import type { InetAddress } from '../../machine/network/calls.ts';
@@ -96,7 +97,7 @@ export class UdpSocket extends Socket {
     const to = name === undefined ? (this.#peer ?? fail('EDESTADDRREQ')) : this.#destination(name);
     if (bytes.length > maxDatagramBytes) fail('EMSGSIZE');
     orFail(this.takeError());
-    if (to.port === dnsPort) {
+    if (this.#isForNameServer(to)) {
       const answer = answerQuery(Buffer.from(bytes), sockets);
       if (answer !== undefined) this.#deliver(answer, to);
     } else if (this.#isOwn(to.address)) this.#sendLocally(bytes, to);
@@ -128,6 +129,12 @@ export class UdpSocket extends Socket {
 
   get #local(): InetAddress {
     return this.#ports.bound.get(this) ?? { address: this.family === AF_INET ? '0.0.0.0' : '::', port: 0 };
+  }
+
+  /** A program's own socket comes first, except at the address in /etc/resolv.conf, so that names still resolve. */
+  #isForNameServer(to: InetAddress): boolean {
+    if (to.port !== dnsPort) return false;
+    return to.address === nameServerAddress || !this.#isOwn(to.address) || this.#ports.socketAt(to) === undefined;
   }
 
   #sendLocally(bytes: Uint8Array, to: InetAddress): void {

@@ -2,6 +2,9 @@
 import type { NodeId } from '../../../contract/index.ts';
 import type { Family } from './calls.ts';
 
+/** The name server in /etc/resolv.conf. */
+export const nameServerAddress = '127.0.0.53';
+
 /** `10.0.0.7` for node 7. */
 export function addressOf(node: NodeId): string {
   return `10.${(node >> 16) & 255}.${(node >> 8) & 255}.${node & 255}`;
