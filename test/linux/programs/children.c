@@ -40,6 +40,11 @@ static void groups(void) {
   SHOW(setpgid(0, 0));
   pid_t first = CHILD(pause()), second = CHILD(pause());
   SHOW(getpgid(first) == getpgrp() && getsid(first) == getpid());
+  siginfo_t info;
+  for (int id = -1; id <= 1; id++) {
+    SHOW(waitid(P_PID, id, &info, WEXITED | WNOHANG));
+    SHOW(waitid(P_PGID, id, &info, WEXITED | WNOHANG));
+  }
   SHOW(setpgid(second, first));
   SHOW(setpgid(first, 0));
   SHOW(setpgid(second, first));

@@ -47,7 +47,7 @@ export const waitCalls: CallTable = {
 
 /** wait4(2) */
 function* wait4(call: Call): Blocking<Result> {
-  const found = yield* waitForChild(call, call.int(0), call.int(2) | WEXITED);
+  const found = yield* waitForChild(call, (tree) => tree.select(call.process, call.int(0)), call.int(2) | WEXITED);
   if (found === undefined) return 0;
   if (call.pointer(1) !== 0) call.memory.set(call.pointer(1), i32, statusWord(found.change));
   if (call.pointer(3) !== 0) call.memory.set(call.pointer(3), rusage, {});
@@ -56,10 +56,12 @@ function* wait4(call: Call): Blocking<Result> {
 
 /** waitid(2) */
 function* waitid(call: Call): Blocking<Result> {
-  const pid = { [P_ALL]: -1, [P_PID]: call.int(1), [P_PGID]: -call.int(1) }[call.int(0)];
-  const options = call.int(3);
-  if (pid === undefined || !(options & (WEXITED | WSTOPPED | WCONTINUED))) return -errno.EINVAL;
-  const found = yield* waitForChild(call, pid, options);
+  const [idType, id, options] = [call.int(0), call.int(1), call.int(3)];
+  const isValidId = { [P_ALL]: true, [P_PID]: id > 0, [P_PGID]: id >= 0 }[idType];
+  if (!isValidId || !(options & (WEXITED | WSTOPPED | WCONTINUED))) return -errno.EINVAL;
+  const select = (tree: ProcessTree) =>
+    idType === P_PGID && id > 0 ? tree.group(id) : tree.select(call.process, idType === P_ALL ? -1 : id);
+  const found = yield* waitForChild(call, select, options);
   const info = found === undefined ? encode(siginfo, {}) : childInfo(found.child, found.change);
   if (call.pointer(2) !== 0) call.memory.write(call.pointer(2), info);
   if (call.pointer(4) !== 0) call.memory.set(call.pointer(4), rusage, {});
@@ -68,12 +70,12 @@ function* waitid(call: Call): Blocking<Result> {
 
 function* waitForChild(
   { kernel, process }: Call,
-  pid: number,
+  select: (tree: ProcessTree) => readonly Process[],
   options: number,
 ): Blocking<{ child: Process; change: StateChange } | undefined> {
   const tree = kernel.get(ProcessTree);
   for (;;) {
-    const children = tree.select(process, pid).filter((child) => child.parent === process);
+    const children = select(tree).filter((child) => child.parent === process);
     if (children.length === 0) fail('ECHILD');
     for (const child of children) {
       const change = stateChange(child);
