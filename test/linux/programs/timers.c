@@ -41,6 +41,9 @@ static void alarms(void) {
   SHOW(sigwaitinfo(only(SIGALRM), NULL));
   getitimer(ITIMER_REAL, &value);
   SHOW(value.it_interval.tv_sec == 500 && value.it_value.tv_sec > 400);
+  SHOW(syscall(SYS_setitimer, ITIMER_REAL, NULL, &value));
+  SHOW(value.it_interval.tv_sec);
+  SHOW(alarm(0));
 }
 
 static void posix_timers(void) {

@@ -126,9 +126,12 @@ function getitimer(call: Call, address: number): Result {
   return 0;
 }
 
-/** setitimer(2) */
+/** setitimer(2). Linux treats NULL as zero, which disarms the timer. */
 function setitimer(call: Call): Result {
-  const { value, interval } = call.memory.get(call.pointer(1), itimerval);
+  const { value, interval } =
+    call.pointer(1) === 0
+      ? { value: toTimeval(0), interval: toTimeval(0) }
+      : call.memory.get(call.pointer(1), itimerval);
   if (call.pointer(2) !== 0) getitimer(call, call.pointer(2));
   itimer(call, call.int(0)).set(timevalNs(value), timevalNs(interval));
   return 0;
