@@ -89,6 +89,15 @@ static void edges(void) {
   wait(NULL);
 }
 
+// The limits differ between machines.
+static void buffer_size(int which) {
+  int descriptor = socket(AF_INET, SOCK_STREAM, 0);
+  setsockopt(descriptor, SOL_SOCKET, which, &(int){1 << 30}, sizeof(int));
+  int largest = option(descriptor, SOL_SOCKET, which);
+  SHOW(setsockopt(descriptor, SOL_SOCKET, which, &(int){-1}, sizeof(int)));
+  SHOW(option(descriptor, SOL_SOCKET, which) == largest);
+}
+
 static void wildcard_after_loopback(void) {
   bound(SOCK_DGRAM);
   SHOW(bind(socket(AF_INET, SOCK_DGRAM, 0), &(struct sockaddr_in){AF_INET, name.sin_port}, sizeof name));
@@ -137,4 +146,6 @@ int main(void) {
   datagrams();
   wildcard_after_loopback();
   interfaces();
+  buffer_size(SO_SNDBUF);
+  buffer_size(SO_RCVBUF);
 }

@@ -82,8 +82,9 @@ function timeoutNsOf({ seconds, microseconds }: ValueOf<typeof timeval>): number
 
 function checkedValue(name: OptionName, value: number): number {
   if (name in computed) fail('ENOPROTOOPT');
+  // Linux reads a buffer size as unsigned.
   if (name === 'SO_SNDBUF' || name === 'SO_RCVBUF')
-    return 2 * Math.max(bufferBytes.min, Math.min(bufferBytes.max, value));
+    return 2 * Math.max(bufferBytes.min, Math.min(bufferBytes.max, value >>> 0));
   const isTooSmall = name.startsWith('TCP_KEEP') ? value < 1 : name === 'TCP_USER_TIMEOUT' && value < 0;
   return isTooSmall ? fail('EINVAL') : value;
 }
