@@ -64,6 +64,19 @@ static void rights(int room) {
   SHOW(ready(ends[0]));
 }
 
+static void credentials(int room) {
+  socketpair(AF_UNIX, SOCK_DGRAM, 0, ends);
+  setsockopt(ends[1], SOL_SOCKET, SO_PASSCRED, &(int){1}, sizeof(int));
+  write(ends[0], "a", 1);
+  struct { struct cmsghdr header; struct ucred sender; } control = {};
+  struct msghdr message = {NULL, 0, &(struct iovec){buffer, 1}, 1, &control, room};
+  SHOW(recvmsg(ends[1], &message, 0));
+  SHOW(message.msg_flags & MSG_CTRUNC);
+  SHOW(message.msg_controllen);
+  SHOW(control.header.cmsg_len);
+  SHOW(control.sender.pid == getpid());
+}
+
 int main(void) {
   pairs(SOCK_STREAM);
   pairs(SOCK_DGRAM);
@@ -74,4 +87,5 @@ int main(void) {
   names(abstract);
   rights(CMSG_SPACE(sizeof(int)));
   rights(0);
+  for (int room = 12; room <= 32; room += 4) credentials(room);
 }

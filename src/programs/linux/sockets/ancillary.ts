@@ -48,11 +48,12 @@ export class ControlBuffer {
   }
 
   #add(type: number, value: Buffer): void {
-    const length = cmsghdr.size + value.length;
+    const length = Math.min(cmsghdr.size + value.length, this.#capacityBytes - this.bytes.length);
+    this.isTruncated ||= length < cmsghdr.size + value.length;
+    if (length < cmsghdr.size) return;
     const end = this.bytes.length + length;
     const parts = [this.bytes, encode(cmsghdr, { length, level: SOL_SOCKET, type }), value];
-    if (end > this.#capacityBytes) this.isTruncated = true;
-    else this.bytes = Buffer.concat(parts, Math.min(this.#capacityBytes, alignUp(end, cmsghdr.alignment)));
+    this.bytes = Buffer.concat(parts, Math.min(this.#capacityBytes, alignUp(end, cmsghdr.alignment)));
   }
 }
 
