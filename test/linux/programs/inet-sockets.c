@@ -89,6 +89,19 @@ static void edges(void) {
   wait(NULL);
 }
 
+static void discarding(void) {
+  listener = bound(SOCK_STREAM);
+  listen(listener, 1);
+  connect_pair();
+  write(client, "abcde", 5);
+  char letters[] = "xyz";
+  SHOW(recv(server, letters, 2, MSG_TRUNC | MSG_WAITALL));
+  SHOW(recvmsg(server, &(struct msghdr){NULL, 0, &(struct iovec){letters, 1}, 1}, MSG_TRUNC));
+  SHOW(letters[0]);
+  SHOW(recv(server, NULL, 1, MSG_TRUNC));
+  SHOW(read(server, letters, 1) + letters[0]);
+}
+
 // The limits differ between machines.
 static void buffer_size(int which) {
   int descriptor = socket(AF_INET, SOCK_STREAM, 0);
@@ -143,6 +156,7 @@ int main(void) {
   connecting();
   closing();
   edges();
+  discarding();
   datagrams();
   wildcard_after_loopback();
   interfaces();

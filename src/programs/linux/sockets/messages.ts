@@ -18,6 +18,7 @@ import { i32, i64, struct, u32 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { ControlBuffer, decodeRights } from './ancillary.ts';
 import { type Message, readName, releaseRights, SOCK_STREAM, type Socket, socketOf, writeName } from './socket.ts';
+import { TcpSocket } from './tcp.ts';
 
 const MSG_OOB = 0x1;
 const MSG_PEEK = 0x2;
@@ -91,11 +92,11 @@ function send(call: Call, message: Message, flags: number): Blocking<Result> {
 
 /** recvfrom(2) */
 function* recvfrom(call: Call): Blocking<Result> {
-  const [vectors, flags] = [singleVector(call), call.int(3)];
-  const message = yield* receive(call, socketOf(call), totalLength(vectors), flags);
+  const [vectors, flags, socket] = [singleVector(call), call.int(3), socketOf(call)];
+  const message = yield* receive(call, socket, totalLength(vectors), flags);
   releaseRights(message);
   if (call.pointer(4) !== 0) writeName(call, 4, message.name ?? noName);
-  return store(call, vectors, message, flags);
+  return store(call, socket, vectors, message, flags);
 }
 
 /** recvmsg(2) */
@@ -122,11 +123,12 @@ function* recvmsg(call: Call, address: number, flags: number): Blocking<Result> 
     controlLength: control.bytes.length,
     flags: truncations | (flags & MSG_CMSG_CLOEXEC),
   });
-  return store(call, vectors, message, flags);
+  return store(call, socket, vectors, message, flags);
 }
 
-function store({ memory }: Call, vectors: Vectors, { bytes }: Message, flags: number): Result {
-  scatter(memory, vectors, bytes);
+/** With `MSG_TRUNC`, TCP discards the bytes. */
+function store({ memory }: Call, socket: Socket, vectors: Vectors, { bytes }: Message, flags: number): Result {
+  if (!(flags & MSG_TRUNC && socket instanceof TcpSocket)) scatter(memory, vectors, bytes);
   return flags & MSG_TRUNC ? bytes.length : Math.min(bytes.length, totalLength(vectors));
 }
 
