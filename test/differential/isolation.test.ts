@@ -26,6 +26,12 @@ it('keeps a hostile program from the real machine, and names call, line and reme
   expect(violation).toContain(`main.cjs:${source.split('\n').findIndex((line) => line.includes('execSync')) + 1}:`);
 });
 
+it('leaves the length of stack traces as it was after a refused call', () => {
+  const { lines } = runSource(`Error.stackTraceLimit = 7;
+    try { require('node:child_process').execSync('true') } catch { console.log(Error.stackTraceLimit) }`);
+  expect(lines).toEqual(['7']);
+});
+
 it('prints the same in another folder, time zone and locale', async () => {
   const traceIn = async (environment: Record<string, string>) => {
     const folder = temporaryFolder({ 'main.cjs': fixture('unrepeatable'), 'tutti.yaml': scenario });

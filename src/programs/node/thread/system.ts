@@ -207,8 +207,10 @@ export function execAdvice(): string {
 /** Reports a call that cannot be simulated (the violation `banned`), and throws an error in the program. */
 export function refuseUnsimulated(call: string, advice: string): never {
   // The program's own line may lie below many frames of Node and of packages.
+  const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 100;
   const error = new RefusedCall(`${call} cannot be simulated; ${advice}`);
+  Error.stackTraceLimit = stackTraceLimit;
   systemOneWay.process.reportViolation('banned', `calls ${call}, which cannot be simulated; ${advice}`, errorOf(error));
   throw error;
 }
