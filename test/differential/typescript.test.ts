@@ -74,3 +74,14 @@ it('preloads the modules of NODE_OPTIONS, except for compilers', () => {
   const env = { NODE_OPTIONS: '--import tsx --import=./b.mts -r ./a.cjs' };
   expect(runAlone(folder, 'main.ts', { program: { env } }).lines).toEqual(['1', '2', '3']);
 });
+
+it('keeps a condition of NODE_OPTIONS that has the name of a compiler', () => {
+  const folder = temporaryFolder({
+    'package.json': JSON.stringify({ imports: { '#x': { tsx: './a.cjs', default: './b.cjs' } } }),
+    'a.cjs': 'console.log("tsx")',
+    'b.cjs': 'console.log("default")',
+    'main.cjs': 'require("#x")',
+  });
+  const env = { NODE_OPTIONS: '--conditions=tsx' };
+  expect(runAlone(folder, 'main.cjs', { program: { env } }).lines).toEqual(['tsx']);
+});

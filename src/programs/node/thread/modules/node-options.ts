@@ -18,7 +18,7 @@ export function readNodeOptions(): Readonly<Record<'require' | 'import' | 'condi
   };
   const given = (processSpec.env.NODE_OPTIONS ?? '').matchAll(/(-[\w-]+)(?:(?:=| +)(?:"([^"]*)"|([^-\s]\S*)))?/g);
   for (const [, name = '', quoted = '', value = quoted] of given) {
-    if (compilers.test(value) || harmless.test(name)) continue;
+    if ((lists[name] !== options.conditions && compilers.test(value)) || harmless.test(name)) continue;
     if (lists[name] === undefined)
       systemOneWay.process.warn(`has ${name} in NODE_OPTIONS, which the simulator ignores`);
     else lists[name].push(value);
