@@ -12,3 +12,12 @@ it('treats standard output as a stream of bytes that stays open', () => {
     setTimeout(() => console.log('open'), 1);`;
   expectSameOutput('main.cjs', { files: { 'main.cjs': source } });
 });
+
+it('keeps the messages of a referenced port until it has a listener', () => {
+  const source = `const { port1, port2 } = new MessageChannel();
+    port1.postMessage('kept');
+    port2.ref();
+    setTimeout(() => port2.on('message', console.log), 5);
+    setTimeout(() => port1.close(), 50);`;
+  expectSameOutput('main.cjs', { files: { 'main.cjs': source } });
+});

@@ -17,7 +17,8 @@ const turnsToClose = 3;
 /** The real ports clone and transfer. Each message is taken out at once, before the real loop can deliver it. */
 function replacePorts(): void {
   const { MessagePort, receiveMessageOnPort } = internal('internal/worker/io');
-  const { postMessage, close, ref, unref, dispatchEvent } = MessagePort.prototype;
+  const { kNewListener } = internal('internal/event_target');
+  const { postMessage, close, ref, unref, dispatchEvent, [kNewListener]: onNewListener } = MessagePort.prototype;
   const listening = new Set<NodeInternal>();
   const closed = new WeakSet<object>();
   const collect = (port: NodeInternal) => {
@@ -37,7 +38,11 @@ function replacePorts(): void {
       ref.call(this);
       keepAlive(this, true);
       listening.add(this);
-      collect(this);
+    },
+    // Node calls this after `ref`, and before `listenerCount` includes the listener.
+    [kNewListener](size: number, type: string, ...rest: unknown[]) {
+      onNewListener.call(this, size, type, ...rest);
+      if (type === 'message' && listening.has(this)) collect(this);
     },
     unref() {
       unref.call(this);
