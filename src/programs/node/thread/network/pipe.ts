@@ -31,6 +31,7 @@ export class Pipe extends SocketHandle {
   }
 
   fchmod(flags: number): number {
+    if (this.socket === undefined) return uvError('EBADF');
     const added = (flags & constants.UV_READABLE ? 0o444 : 0) | (flags & constants.UV_WRITABLE ? 0o222 : 0);
     return this.#useFile((fs, file) => fs.chmodSync(file, fs.statSync(file).mode | added));
   }
