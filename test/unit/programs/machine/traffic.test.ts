@@ -23,6 +23,8 @@ const examples = [
   ['PUB room hello world; PING', 'PUB room _INBOX.1 11\r\nhello world\r\nPING\r\n'],
   ['HPUB room hi', 'HPUB room 12 14\r\nNATS/1.0\r\n\r\nhi\r\n'],
   ['RMSG $NRG.AE <2 bytes>', 'RMSG $SYS $NRG.AE reply7 2\r\n\0\0\r\n'],
+  ['RMSG room hi', 'RMSG APP room _INBOX.1 2\r\nhi\r\n'],
+  ['RMSG $NRG.AE hi', 'RMSG $NRG.AE reply7 2\r\nhi\r\n'],
   ['CONNECT', '\x10\x0c\0\x04MQTT\x04\x02\0\x3c\0\0'],
   ['PUBLISH a/b QoS 1 #7 hi; PUBACK #6', '\x32\x09\0\x03a/b\0\x07hi\x40\x02\0\x06'],
   ['PUBLISH a/b five', '\x30\x0a\0\x03a/b\0five'],

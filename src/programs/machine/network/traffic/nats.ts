@@ -10,8 +10,10 @@ export const decodeNats: Decoder = (bytes) => {
   const sizes = verb.startsWith('H') ? /^(\S+) (?:(\S+) .*?)??(\d+) (\d+)$/ : /^(\S+) (?:(\S+) .*?)??()(\d+)$/;
   const [, first, second = '', headerBytes, totalBytes] = sizes.exec(fields) ?? [];
   if (first === undefined) return undefined;
-  // Between servers, the account comes before the subject.
-  const subject = /^\$[A-Z]+$/.test(first) ? second : first;
+  // Between servers, the account comes before the subject. A route for a single account (NATS 2.10) omits the account,
+  // so a name with a dot counts as a subject.
+  const isAccount = /^\$[A-Z]+$/.test(first) || (verb === 'RMSG' && second !== '' && !first.includes('.'));
+  const subject = isAccount ? second : first;
   const end = line.length + Number(totalBytes);
   const payload = bytes.slice(line.length + Number(headerBytes), end) || bytes.slice(line.length, end);
   return { text: `${verb} ${subject} ${textOrSize(payload)}`, length: end + '\r\n'.length };
