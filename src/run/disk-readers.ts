@@ -204,7 +204,7 @@ function areSameSets(a: readonly (readonly NodeId[])[], b: readonly (readonly No
 }
 
 function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return a.length === b.length && a.every((voter, at) => voter === b[at]);
+  return a.length === b.length && a.every((voter) => b.includes(voter)) && b.every((voter) => a.includes(voter));
 }
 
 function slotText(slot: Slot | undefined): string {

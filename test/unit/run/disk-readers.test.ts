@@ -54,6 +54,18 @@ describe('a disk reader', () => {
     expect(violationsWith(() => ({}))).toEqual([]);
   });
 
+  it('may list the voters in any order, but must list the same ones', () => {
+    const withVoters = (first: number[], later: number[]) => {
+      let readers = 0;
+      return violationsWith(() => {
+        const voters = ++readers === 1 ? first : later;
+        return { votersAt: () => [voters] };
+      }).filter((violation) => violation.startsWith('contract/misread'));
+    };
+    expect(withVoters([1, 2], [2, 1])).toEqual([]);
+    expect(withVoters([1, 1], [1, 2])).toEqual([expect.stringContaining('who votes')]);
+  });
+
   /** Says after some syncs that it has nothing. */
   const forgetful = (reader: DiskReader): Partial<DiskReader> => {
     let told = 0;
