@@ -157,7 +157,7 @@ const diskFaults = entriesOf('disk', [
   {
     name: 'lost-sector',
     summary: 'An unsynced sector is lost in a power loss.',
-    setting: 'follows from power-loss; disk: { sector: 512B }',
+    setting: 'follows from power-loss and roll-back; disk: { sector: 512B }',
     default: '512B',
     decisionId: 'write NODE FILES #n sector i kept, truncate NODE FILES #n kept',
     causes: ['power-loss', 'roll-back'],
@@ -166,7 +166,7 @@ const diskFaults = entriesOf('disk', [
   {
     name: 'kept-sector',
     summary: 'An unsynced sector survives a power loss.',
-    setting: 'follows from power-loss',
+    setting: 'follows from power-loss and roll-back',
     decisionId: 'write NODE FILES #n sector i kept, truncate NODE FILES #n kept',
     causes: ['power-loss', 'roll-back'],
     scenario: 'power-loss',
@@ -174,14 +174,14 @@ const diskFaults = entriesOf('disk', [
   {
     name: 'torn-write',
     summary: 'Some sectors of a write survive a power loss, others are lost.',
-    setting: 'follows from power-loss',
+    setting: 'follows from power-loss and roll-back',
     causes: ['power-loss', 'roll-back'],
     scenario: 'power-loss',
   },
   {
     name: 'lost-name',
     summary: 'A power loss undoes creating, renaming or removing a file, because the directory was not synced.',
-    setting: 'follows from power-loss',
+    setting: 'follows from power-loss and roll-back',
     decisionId: 'write NODE FILES #n name kept, rename …, remove …',
     causes: ['power-loss', 'roll-back'],
     scenario: 'small-log',
@@ -380,7 +380,7 @@ const linkFaults = entriesOf('network', [
   {
     name: 'cut',
     summary: 'A packet is lost to a partition.',
-    setting: 'follows from partition',
+    setting: 'follows from partition, flap and half-open',
     causes: ['partition', 'flap', 'half-open'],
     scenario: 'partition',
   },
@@ -395,7 +395,7 @@ const linkFaults = entriesOf('network', [
   {
     name: 'held',
     summary: 'A packet is held by a clog.',
-    setting: 'follows from clog and swizzle',
+    setting: 'follows from clog, hold and swizzle',
     causes: ['clog', 'hold', 'swizzle'],
     scenario: 'clogs',
   },
@@ -479,7 +479,7 @@ const nodeFaults = entriesOf('node', [
   {
     name: 'restart',
     summary: 'A new process boots on a node that was down.',
-    setting: 'follows from crash and power-loss',
+    setting: 'follows from crash, power-loss and roll-back',
     causes: ['crash', 'power-loss', 'roll-back'],
     scenario: 'leader-crash',
   },

@@ -50,3 +50,11 @@ it('region shows as a higher latency between regions than within one', () => {
 it('the faults of the catalogue have distinct names', () => {
   expect(new Set(catalogue.map(({ name }) => name)).size).toBe(catalogue.length);
 });
+
+it('the setting of a consequence names all its causes', () => {
+  // The setting of `queued` is called `bandwidth`.
+  const omitted = catalogue.flatMap(({ name, setting, causes = [] }) =>
+    causes.filter((cause) => cause !== 'queued' && !setting.includes(cause)).map((cause) => `${name}: ${cause}`),
+  );
+  expect(omitted).toEqual([]);
+});
