@@ -54,8 +54,8 @@ export class WorkloadChoices {
     if (senders === 'even') return this.client(decisionId, nth);
     if (senders === 'skewed') {
       return this.#decisions.decide(decisionId, roundRobin(nth, this.#clients), (word) => {
-        const fractionPpm = uniformBelow(word, wholePpm) / wholePpm;
-        return 1 + Math.floor(fractionPpm * fractionPpm * fractionPpm * this.#clients);
+        const fraction = uniformBelow(word, wholePpm) / wholePpm;
+        return 1 + Math.floor(fraction * fraction * fraction * this.#clients);
       });
     }
     const defaultSender = senders[roundRobin(nth, senders.length) - 1] as number;

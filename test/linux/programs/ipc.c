@@ -56,6 +56,9 @@ static void shared_memory(void) {
   int id = shmget(IPC_PRIVATE, 100, 0600);
   sem_t *here = shmat(id, NULL, 0), *there = shmat(id, NULL, 0);
   SHOW(shmctl(id, IPC_STAT, &status) ?: status.shm_nattch + status.shm_segsz);
+  struct shmid_ds by_index;
+  for (int index = 0; index < 4096 && shmctl(index, SHM_STAT, &by_index) != id; index++);
+  SHOW(by_index.shm_ctime == status.shm_ctime);
   SHOW(shmctl(id, IPC_RMID, NULL));
   sem_init(here, 1, 0);
   CHILD(usleep(2000); sem_post(there));

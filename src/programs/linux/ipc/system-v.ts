@@ -12,7 +12,9 @@ import { maxMemoryMb } from '../tracer/watchdog.ts';
 import { ipcTimes, pageBytes } from '../x86-64.ts';
 
 const IPC_STAT = 2;
-const SHM_INFO = 14;
+const [MSG_STAT, MSG_STAT_ANY] = [11, 13];
+const [SHM_STAT, SHM_INFO, SHM_STAT_ANY] = [13, 14, 15];
+const [SEM_STAT, SEM_STAT_ANY] = [18, 20];
 const IPC_NOWAIT = 0o4000;
 
 const shmInfo = struct({ segments: i32, totalPages: i64, residentPages: i64, rest: chars(24) });
@@ -26,13 +28,13 @@ export const systemVCalls: CallTable = {
   shmget,
   shmat: 'passed',
   shmdt: 'passed',
-  shmctl: control(1, ipcTimes.sharedMemory),
+  shmctl: control(1, [IPC_STAT, SHM_STAT, SHM_STAT_ANY], ipcTimes.sharedMemory),
   semget: 'passed',
-  semctl: control(2, ipcTimes.semaphores),
+  semctl: control(2, [IPC_STAT, SEM_STAT, SEM_STAT_ANY], ipcTimes.semaphores),
   semop: (call) => semop(call, undefined),
   semtimedop: (call) => semop(call, deadlineAfter(call, call.pointer(3))),
   msgget: 'passed',
-  msgctl: control(1, ipcTimes.messages),
+  msgctl: control(1, [IPC_STAT, MSG_STAT, MSG_STAT_ANY], ipcTimes.messages),
   msgsnd: msgop(3),
   msgrcv: msgop(4),
   mq_open: 'ENOSYS',
@@ -61,10 +63,14 @@ function shmget(call: Call): Result {
 }
 
 /** shmctl(2), semctl(2) and msgctl(2). The buffer follows the command. */
-function control(commandIndex: number, times: { offset: number; size: number }): Handler {
+function control(
+  commandIndex: number,
+  statCommands: readonly number[],
+  times: { offset: number; size: number },
+): Handler {
   return (call) => {
     const result = call.runInRealKernel();
-    if (result === 0 && call.int(commandIndex) === IPC_STAT) {
+    if (result >= 0 && statCommands.includes(call.int(commandIndex))) {
       call.memory.write(call.pointer(commandIndex + 1) + times.offset, Buffer.alloc(times.size));
     }
     call.kernel.get(SystemV).changes.wake();
