@@ -164,7 +164,7 @@ function failureText(run: Run, { shrinkRuns, failures }: FailureTextOptions): st
   if (failureFound === undefined) {
     return `${runText(run)}\n\nthe failure did not happen again: does the protocol keep state between runs, for example in a variable of its module?`;
   }
-  // A run has no digest (hash) if a time limit ended it. Shrinking would wait for that limit in every run.
+  // `digest`, the run's hash, is missing if a time limit ended the run. Shrinking would wait that long in every run.
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
   const isStopped = () => (currentTimeLimit()?.usedShare() ?? 0) >= 1;
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;

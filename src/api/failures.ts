@@ -1,4 +1,4 @@
-/** Failures for programs and tests: load, replay, shrink and save them. */
+/** The API to load, replay, shrink and save failures. */
 import { dirname, join } from 'node:path';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';

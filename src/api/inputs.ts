@@ -43,7 +43,7 @@ export interface LoadOptions {
 
 /** A valid scenario. */
 export class LoadedScenario {
-  /** With all defaults. Times are microseconds, shares are parts per million. */
+  /** With all defaults. Times are microseconds, fractions are parts per million. */
   readonly scenario: Scenario;
   /** @internal */
   readonly input: ScenarioInput;

@@ -38,7 +38,7 @@ export interface LostRun {
   readonly why: string;
 }
 
-/** A recorded failure. */
+/** A failure with the random choices that replay it. */
 export interface CaughtFailure {
   readonly subject: number;
   readonly seedIndex: number;

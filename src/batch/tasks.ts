@@ -56,7 +56,7 @@ export interface RecordTask extends Pick<RunRequest, 'subject' | 'seedIndex'> {
   readonly kind: 'record';
   /** The result of the original run. */
   readonly found: CheckedResult;
-  /** The name of the violated rule: a property and one of its clauses, such as `contract/endless`. */
+  /** The violated guarantee and the part of it that failed, such as `contract/endless`. */
   readonly signature: string;
   /** The name and version of tutti. */
   readonly tool: string;
@@ -96,6 +96,7 @@ export type SeedReply =
 /** A loaded scenario or regression. */
 export type LoadedSubject = Regression | { readonly prepared: PreparedScenario };
 
+/** With `keepGoing`, a run continues after a violation. */
 export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'> {
   /** Polled during a run. True gives the run up. */
   isStopped?(): boolean;

@@ -11,7 +11,8 @@ import { RandomStream } from './random-stream.ts';
  * The faults of each class, by their names in scenario files and reports. A `straggler` is a late copy of a packet.
  * A `clog` holds back the packets of a link for a time, and a `hold` until a chosen event. A `swizzle` clogs nodes one
  * by one, and releases them in another order. A `grey` link is slow and lossy. In a `storm` many clients reconnect at
- * once. A `queued` packet waits for bandwidth. `rot` flips bits on a disk, and `wipe` erases it.
+ * once. A `queued` packet waits for bandwidth. `rot` flips bits on a disk, and `wipe` erases it. A `slow` node takes
+ * time for each event that it handles.
  */
 const faultsOfClass: Readonly<Record<FaultClass, readonly string[]>> = {
   network: [

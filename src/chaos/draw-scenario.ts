@@ -60,7 +60,7 @@ function withoutOtherClasses(
 ): ScenarioFragment {
   const statedRules = (stated.faults ?? []) as readonly ScenarioFragment[];
   const isAllowed = (rule: ScenarioFragment, index: number) =>
-    index < statedRules.length || allowed.some((name) => verbsOf(rule).every((verb) => classOfFault(verb) === name));
+    index < statedRules.length || allowed.some((name) => faultsOf(rule).every((key) => classOfFault(key) === name));
   const kept: Record<string, unknown> = {
     ...drawn,
     faults: ((drawn.faults ?? []) as ScenarioFragment[]).filter(isAllowed),
@@ -74,7 +74,7 @@ function withoutOtherClasses(
 }
 
 /** The keys of a rule that name a fault, such as `crash`. */
-function verbsOf(rule: ScenarioFragment): readonly string[] {
+function faultsOf(rule: ScenarioFragment): readonly string[] {
   return Object.keys(rule)
     .sort()
     .filter((key) => classOfFault(key) !== undefined);

@@ -1,6 +1,6 @@
 /**
  * Random values for one part of a scenario. Each part has its own key, so a change in one part leaves the others as
- * they are. The arithmetic is exact, because JavaScript engines differ in the last digit of logarithms.
+ * they are. The code avoids `Math.log`, because JavaScript engines differ in the last digit of its result.
  */
 import { deriveKey, hashText, mix32, uniformBelow } from '../random/hash.ts';
 import { formatDuration, formatShare } from '../scenario/index.ts';

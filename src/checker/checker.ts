@@ -107,7 +107,8 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   #expiredDeadlineText = '';
   readonly #history: HistoryRecorder;
   /**
-   * In the order in which they get events. `ClusterHealth` is last, so that the others see its state before the event.
+   * In the order in which they get events. `history.health`, which tracks leaders and connections, is last, so that
+   * the others see its state before the event.
    */
   readonly #properties: Property[];
   #broadcastListeners: readonly Property[] = [];
@@ -238,7 +239,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     const undelivered = all.some(({ kind }) => kind === 'lost') ? verdict.counts.violated['not-delivered'] : undefined;
     const folded =
       undelivered === undefined || (this.checksByPosition && !isFinished) ? {} : { 'not-delivered': undelivered };
-    // If retention hides old messages from reads, the parsed disks still show persistence.
+    // If retention hides old messages from reads, the files on the replicas' disks still show persistence.
     const isReadFromDisks = verdict.persistence === 'untestable' && this.#history.durability.hasReadableDisks;
     return {
       ...verdict,
@@ -285,7 +286,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     return {
       violations: [],
       counts: { sent: sent.length, confirmed, violated: {}, tolerated: {} },
-      // A restart tests persistence too: a replica that has lost messages reuses their positions for the probes.
+      // A restart tests persistence too: a replica that lost messages reuses their positions, which is a violation.
       persistence: durability.hasReadableDisks || hasRestarted ? 'tested' : 'not-exercised',
       hasDelivered: sent.some(({ delivered }) => delivered),
     };

@@ -1,9 +1,9 @@
 /**
- * Turns the violations of a run into its findings: one for each root cause, without follow-up errors. If messages have
- * *positions* (sequence numbers in their room), the *cursor* of each client (its last position) only detects that
- * deliveries are wrong. `missing-message.ts` then finds out what happened.
+ * Turns the violations of a run into its findings: one for each root cause, without follow-up errors. A gap in the
+ * *positions* (sequence numbers in a room) that a client gets shows only that a message is missing. The rest of the run
+ * shows whether it is lost or late.
  *
- * A *clause* is one rule of a property, written `property/clause`. The files in `properties/` state each rule.
+ * A *property* checks one guarantee, and a *clause* is one of its rules, written `property/clause`.
  */
 import type { FindingKind, Violation } from '../contract/index.ts';
 import { messageClauses } from './messages/anomalies.ts';
@@ -13,7 +13,7 @@ import type { MessageVerdict } from './messages/events.ts';
  * The kind of finding for each clause about positions that clients deliver or read. The message checker, which follows
  * each message by its id, may replace the kind later.
  */
-const cursorClauses: Readonly<Record<string, FindingKind>> = {
+const positionClauses: Readonly<Record<string, FindingKind>> = {
   'ordered/gap': 'not-delivered',
   // Two clients got different messages at one position.
   'ordered/differs': 'out-of-order',
@@ -49,7 +49,7 @@ function kindOfDeliveryClause({ property, clause }: ClauseName): FindingKind | u
   const [owner, kind] = Object.hasOwn(messageClauses, clause)
     ? messageClauses[clause as keyof typeof messageClauses]
     : [];
-  return owner === property ? kind : cursorClauses[`${property}/${clause}`];
+  return owner === property ? kind : positionClauses[`${property}/${clause}`];
 }
 
 /** The kind of finding of a built-in clause, if it has one. */
@@ -71,8 +71,8 @@ export function isMissingKind(kind: FindingKind | undefined): boolean {
 }
 
 /**
- * After a violation about a message, positions and the deadlines for deliveries and answers mean nothing. Violations of
- * these properties follow from it.
+ * The properties about messages. One lost or misplaced message shifts later positions and makes deadlines expire, so
+ * only their first violation is a root cause.
  */
 const dependentProperties = [
   'ordered',
@@ -88,7 +88,7 @@ function isDependent({ property }: Violation): boolean {
   return dependentProperties.includes(property);
 }
 
-/** A deadline has no event of its own, so the time counts too. */
+/** Also compares times: a deadline expires between events, so its violation shares the number of an event. */
 export function isSameMoment(a: Violation, b: Violation): boolean {
   return a.event === b.event && a.atUs === b.atUs;
 }

@@ -36,10 +36,7 @@ export type * from './messages/events.ts';
 export { MessageChecker } from './messages/message-checker.ts';
 export { nameOfMessage, RunHistory } from './messages/run-history.ts';
 
-/**
- * The properties that need no consecutive sequence numbers (positions) of messages. They run beside the message
- * checker.
- */
+/** Replaces `commonProperties` when `MessageChecker` checks deliveries by id, and not by sequence number (position). */
 export function propertiesWithoutPositions({ persisted: isPersisted }: Guarantees): readonly PropertyFactory[] {
   return [...(isPersisted ? [durableConfirmations] : []), oneLeader, contract];
 }

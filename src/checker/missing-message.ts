@@ -27,8 +27,8 @@ export class MissingMessage {
   #decided: Violation | undefined;
   /** Set if the check of *persisted* reports the message as lost, at the deadline for recovery. */
   #loss: Violation | undefined;
-  /** Whether the message was due to the client, and the client never got it, not even before a restart. */
-  readonly #wasLacking: boolean;
+  /** Whether the client had to get the message and had not got it at detection, not even before a restart. */
+  readonly #wasUndelivered: boolean;
   #hasArrived = false;
 
   constructor(detected: Violation, options: MissingMessageOptions) {
@@ -40,9 +40,9 @@ export class MissingMessage {
       messageId = '',
     } = detected;
     const position = options.history.positionOf(messageId);
-    this.#wasLacking =
+    this.#wasUndelivered =
       room !== undefined && position !== undefined && options.history.room(room).members.lacks(client, position);
-    if (this.#wasLacking && detected.clause === 'gap') options.onSkipped(client, messageId);
+    if (this.#wasUndelivered && detected.clause === 'gap') options.onSkipped(client, messageId);
   }
 
   get isDecided(): boolean {
@@ -93,14 +93,14 @@ export class MissingMessage {
 
   #byCursor(): Violation {
     const { property, kind, messageId, related, description } = this.#detected;
-    const isSkipped = messageId !== undefined && (kind === 'not-delivered' || this.#wasLacking);
+    const isSkipped = messageId !== undefined && (kind === 'not-delivered' || this.#wasUndelivered);
     if (property !== 'ordered' || !isSkipped || this.#hasArrived) return this.#detected;
     return {
       ...this.#detected,
       property: 'all-or-nothing',
       clause: 'undelivered',
       kind: 'not-delivered',
-      description: this.#wasLacking
+      description: this.#wasUndelivered
         ? `${this.#clientName} never got ${messageId}, and went on with ${related}`
         : description,
     };

@@ -34,7 +34,7 @@ export type MissingStep =
   | { readonly client: NodeId | undefined; readonly position: number; readonly message?: MessageId | undefined }
   | { readonly messageId: MessageId; readonly outcome: Outcome | undefined };
 
-/** This many clients that lack a message are searched for the lowest missing position. */
+/** The search for the lowest missing position stops after this many lagging clients. */
 const maxSearchedClients = 64;
 
 export class ClusterStatus {

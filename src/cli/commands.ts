@@ -116,6 +116,7 @@ const commands: readonly CommandEntry[] = [
 
 /** Runs the command line of this process. */
 export function main(words: readonly string[]): Promise<ExitCode> {
+  // The sandbox records a nondeterministic call of a protocol, and throws. In async code, that rejects a promise.
   ignoreSandboxRejections();
   return runCommandLine(words, processTerminal());
 }

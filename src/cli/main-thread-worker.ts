@@ -1,7 +1,7 @@
 /**
  * Runs the tasks of `tutti run` in the main thread, which can write a trace and show the progress within a run. Ctrl-C
  * ends the task in progress, and SIGTERM ends a run after its current batch of events. A task runs one seed or
- * regression (the failure file of a fixed bug), or records a failure.
+ * regression (the failure file of a fixed bug), or repeats a failed run to make its failure file.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SeedWorkers } from '../batch/seed-loop.ts';

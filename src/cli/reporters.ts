@@ -72,7 +72,6 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
   const { results, failures, batches } = exploration;
   const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
   output.removeWrittenExcept(names);
-  // `caught` is the recording of a failed run.
   for (const { file } of failures) if (file !== undefined) saveFailure(output, file.name, file.caught.failure);
   // `results.bug` is a bug in tutti itself.
   const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
@@ -142,7 +141,7 @@ function explorationPage(
   const notes = [
     ...(results.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
     ...errors.map(({ file, message }) => `${file}: ${message}`),
-    // `lost` runs are those whose worker died.
+    // `lost` runs are those whose worker thread died.
     ...results.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
     ...results.canaries
       .filter(isMissed)

@@ -131,9 +131,9 @@ export function watchInterrupts(
 }
 
 /**
- * Watches `stopSignals` for a command that makes runs in this thread. The `polled` ones set `isInterrupted` even
- * during a run. A command that calls `withInterrupts` must not poll SIGINT: `node:vm` replaces the handler of the
- * process, and libuv installs its own again only if no other thread listens.
+ * Watches `stopSignals` while runs block this thread. A worker thread listens for the `polled` ones, so they set
+ * `isInterrupted` even during a run. With `withInterrupts`, leave SIGINT out of `polled`: `node:vm` replaces the
+ * handler of the process, and libuv installs its own again only if no other thread listens.
  */
 export async function watchInterruptsDuringRuns(
   polled: readonly NodeJS.Signals[],

@@ -19,6 +19,7 @@ export function traceFiles({ trace }: { readonly trace?: string | undefined }): 
 /** Characters to collect before writing. */
 const maxPendingCharacters = 1 << 18;
 
+/** `schedule` holds the random decisions of the run. */
 export interface TracedRun extends Pick<RunOptions, 'scenario' | 'protocol' | 'schedule'> {
   /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | undefined;

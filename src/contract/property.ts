@@ -20,7 +20,7 @@ export interface NodeInfo {
 
 /** Time limits in virtual microseconds. */
 export interface Deadlines {
-  /** From the request of a broadcast to its outcome. */
+  /** From the request to send a message (`broadcast`) to its outcome: accepted, refused or unknown. */
   readonly responseUs: number;
   /** The limit for delivering a message, and for establishing a requested connection. */
   readonly deliveryUs: number;
@@ -129,7 +129,7 @@ export interface ContractViolation {
    * - `banned`: a call of a nondeterministic function, such as `Date.now`
    * - `misused`: an invalid call of the `Host`, a process's API for packets, timers and disk
    * - `impure`: a packet is not plain data, or a packet or message was mutated
-   * - `misread`: a codec or a disk reader gave a wrong result, or none
+   * - `misread`: a codec or the parser of a node's log (`DiskReader`) gave a wrong result, or none
    */
   readonly clause:
     | 'asserted'

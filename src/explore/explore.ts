@@ -1,8 +1,8 @@
 /**
  * Runs scenarios with many seeds on all workers. Regressions (failure files of fixed bugs) run first, then canaries
  * (known bugs that the checks must catch), then all scenarios with the first seed, all with the second, and so on. At
- * the end, failures are recorded and shrunk. With a fixed number of seeds, the results do not depend on the number of
- * workers.
+ * the end, failures are *recorded* (run again to save their random choices) and shrunk. With a fixed number of seeds,
+ * the results do not depend on the number of workers.
  *
  * A *subject* is one scenario or regression. A *group* is the failures of a subject that violate the same rule; the
  * *signature* is the name of that rule. For programs under `chaos`, each class of faults has its own groups.
@@ -116,7 +116,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     canaryResults = await runCanaries(canaries, subjects.length, pool, signal);
     if (!canaryResults.some(isMissed)) await runSeeds(loop, subjects, { ...options, endMs });
     await recordFailures(loop, pool, subjects, { ...options, endMs });
-    // Shrinking removes faults, which can move all recorded failures of a group to other groups. Records another one.
+    // Shrinking can change a failure's class of faults, and so its group. Each group still needs a recorded failure.
     await loop.record(failedRunsIn(regrouped(subjects, loop), 0, 1));
   } finally {
     signal?.removeEventListener('abort', stop);

@@ -25,7 +25,7 @@ export interface Subject extends BatchSubject {
   readonly reachable: readonly string[];
   /**
    * The fault classes that `chaos` may draw for its programs: the rows of the table of results. Null for a protocol,
-   * without `chaos`, and if a failure is expected.
+   * without `chaos`, and unless the expected verdict is `held` (no violation).
    */
   readonly faultClasses: readonly FaultClass[] | null;
 }
@@ -59,7 +59,7 @@ export interface Canary {
   readonly scenario: string | null;
   readonly seed: string | null;
   readonly isCaught: boolean;
-  /** The property that caught it, or why it was not caught or run. */
+  /** The check that caught it, or why it was not caught or run. */
   readonly description: string;
 }
 
@@ -85,7 +85,7 @@ export interface ExplorationResults {
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died. */
   readonly lost: readonly LostRun[];
-  /** The recorded failures, in order of subject, `groupKey`, number of events up to the violation, and seed index. */
+  /** The recorded failures, by subject, table cell, violated rule, events up to the violation, and seed index. */
   readonly caught: readonly CaughtFailure[];
   readonly canaries: readonly Canary[];
   readonly errors: readonly ScenarioError[];

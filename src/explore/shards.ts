@@ -88,9 +88,9 @@ function joinResults(
 }
 
 /**
- * Of each group of equal failures, keeps those with the fewest events: as many as one machine would record. All
- * failures of programs (which have a `folder`) stay: their group depends on the classes of faults that are left after
- * shrinking, so `groupKey` may be out of date.
+ * Of the failures with the same subject and violated rule (`groupKey`), keeps those with the fewest events: as many as
+ * one machine would record. All failures of programs (which have a `folder`) stay: their key also includes the classes
+ * of faults, and shrinking may have removed some.
  */
 function shortestFailures(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
   const sorted = [...caught].sort(

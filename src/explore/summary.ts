@@ -2,9 +2,10 @@
  * Summarizes the raw results of an exploration: results by scenario, distinct failures, and coverage.
  *
  * A *subject* is one scenario or regression (the failure file of a fixed bug), and a *batch* is all its runs. A
- * failure's *signature* is the name of the violated rule. It is *caught* once its seed has failed again and is
- * recorded. For programs under `chaos`, the *survival table* has a row for each class of faults and a column for each
- * *kind of finding*, such as lost or duplicated.
+ * failure's *signature* is the name of the violated rule. A failure is *caught* once a second run of its seed has
+ * reproduced it and recorded its random choices. For programs under `chaos`, the *survival table* has a row for each
+ * class of faults and a column for each *kind of finding*, such as lost or duplicated. A *coverage point* (`sometimes`)
+ * is a named rare event that some run should reach.
  */
 
 import type { CaughtFailure, RunRecord } from '../batch/records.ts';
@@ -48,7 +49,7 @@ export interface FoundFailure {
 
 export interface ExplorationSummary {
   readonly results: ExplorationResults;
-  /** One for each subject with at least one run. An aborted subject has not passed, and has one only if it failed. */
+  /** One for each subject with runs. A subject that a scenario error aborted is left out, unless its runs failed. */
   readonly batches: readonly { readonly subject: Subject; readonly batch: Batch }[];
   readonly failures: readonly FoundFailure[];
   readonly coverage: Coverage;
@@ -89,7 +90,7 @@ export function caughtFileName(
 
 type UnmarkedFailure = Omit<FoundFailure, 'isSameAsEarlier'>;
 
-/** A failure that needs no fault, or one that several classes of faults include, shows up in many rows of a table. */
+/** A failure repeats in several rows of a table if it needs no fault, or only a fault that those rows share. */
 function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailure[] {
   const keys = failures.map(({ subject, signature, cell, file }) => {
     const isComparable = cell !== undefined && file?.caught.failure.counterexample !== undefined;
@@ -219,7 +220,7 @@ function elementKindOf(label: string): string {
   );
 }
 
-/** The coverage points (`sometimes`: named rare events) that a protocol reached in all its scenarios. */
+/** The coverage points that a protocol reached in all its scenarios. */
 export interface ProtocolCoverage {
   readonly protocol: string;
   /** The deliberate bug in the protocol, if any. */

@@ -203,7 +203,7 @@ function greenClasses({ faultClasses }: Subject, rows: readonly SurvivalRow[]): 
   );
 }
 
-/** Leaves out each class that has no row, and each class that is left in one of the `failures`: any may be the cause. */
+/** Leaves out each class that has no row, or whose faults happened in one of the `failures`: any may be the cause. */
 function passingSettings(
   subject: Subject,
   results: readonly RunResult[],

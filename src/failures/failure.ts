@@ -24,6 +24,7 @@ export const failureFormat = 2;
 
 /** `nodes` are names. */
 export interface FailureViolation extends Omit<Finding, 'nodes'> {
+  /** The check that failed, such as a guarantee. */
   readonly property: string;
   /**
    * `property/clause`, where a clause is one condition of the property. Failures with the same signature count as the
@@ -61,7 +62,7 @@ export interface Failure {
   readonly events?: number;
   /** The hash of the whole run. Undefined if a time limit ended the run. */
   readonly digest?: string;
-  /** Set once the bug is fixed: the run must have no violation. The file is then a regression test. */
+  /** Set once the bug is fixed: the verdict must be `held` (no violation). The file is then a regression test. */
   readonly expect?: 'held';
   /** Set by shrinking. */
   readonly counterexample?: Counterexample;
@@ -114,6 +115,7 @@ export function recordFailure(
   tool: string,
   onProgress?: RunOptions['onProgress'],
 ): ExplainedFailure | undefined {
+  // A run may have several kinds of violation, such as lost and duplicated. Report the same kind as before.
   const prepared = withKindReportedFirst(scenarioForSchedule(given, schedule), first);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
   const ran = runWithCauses(options, first ?? {}, { checkpoints: { every: 1 } });
@@ -127,6 +129,7 @@ function failureOfRun(
   tool: string,
   { result, execution }: ReturnType<typeof runWithDetails>,
 ): Failure | undefined {
+  // Id 0, printed as `environment`, stands for no particular node.
   const violation = violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'environment');
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder, scenario } = prepared;
@@ -155,6 +158,7 @@ function failureOfRun(
 
 function nodeCountsOf({ nodes }: Simulator): NodeCounts {
   const counts: Partial<Record<Role, number>> = {};
+  // A final reader is an extra client that tutti starts at the end of a run, to read what was persisted.
   for (const node of nodes)
     if (node !== undefined && !node.spec.isFinalReader) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
   return counts;

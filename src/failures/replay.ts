@@ -47,13 +47,13 @@ export interface Replay {
   readonly unusedDecisions: readonly string[];
 }
 
-/** Both runs are the same up to and including event `after`, and differ after event `by`. */
+/** The first difference between the two runs is later than event `after`, and no later than event `by`. */
 export interface ReplayDivergence {
   readonly after: number;
   readonly by: number;
   /** Whether the recorded run ended before `by`. */
   readonly hadEnded: boolean;
-  /** The steps of the new run in event `by`, if `by` is `after + 1`. Empty if the run has ended. */
+  /** The new run's timeline lines for event `by`, if `by` is `after + 1`. Empty if the run has ended. */
   readonly steps: readonly TimelineStep[];
 }
 
@@ -69,8 +69,8 @@ export function replayOptionsOf({ schedule, violation }: Failure, prepared: Prep
  */
 export function replay(failure: Failure, prepared: PreparedScenario, tracer?: Tracer): Replay {
   const options = replayOptionsOf(failure, prepared);
-  // The number of checkpoints is limited, so `every` doubles as a run gets longer. With no checkpoints past the end of
-  // the recorded run, a longer replay still has them at the same events.
+  // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
+  // longer replay from spacing them wider than the recorded run did.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
   const { result, execution } = runWithDetails(options, {
     tracer,

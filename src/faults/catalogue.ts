@@ -267,6 +267,7 @@ const diskFaults = entriesOf('disk', [
     summary: 'Bits of one stored byte flip, in any file.',
     setting: 'faults: [{ every: 1s..2s, rot: replica, exempt: last-batch }]',
     default: 'no rule; exempt: budget',
+    // `place` is the offset of the byte.
     decisionId: 'fault rot-TARGET #n happens, … gap, … target, … file, … place, … bits',
     budget: 'bad-copy',
     scenario: 'rot',
@@ -292,6 +293,7 @@ const diskFaults = entriesOf('disk', [
 
 const networkFaults = entriesOf('network', [
   {
+    // `zone` is a preset: the latency between availability zones.
     name: 'latency',
     summary: 'A packet takes more or less time than the median.',
     setting: 'network: { latency: zone }',
@@ -368,6 +370,8 @@ const networkFaults = entriesOf('network', [
 
 const linkFaults = entriesOf('network', [
   {
+    // A zone is a `region` here. The decision `other` picks the nodes opposite the target, `side` a node's half, and
+    // `place` its position in the ring.
     name: 'partition',
     summary:
       'Nodes are cut off from others: both ways, one way, in halves with a bridge, in a ring, at random, by zone. Packets in flight still arrive.',
@@ -556,6 +560,7 @@ const allPpm = 1_000_000;
 
 /** The random faults of a scenario, with their probability per packet or disk operation in parts per million. */
 export function randomFaultRates({ network, disk }: Scenario): readonly (readonly [string, number])[] {
+  // A gateway is a server between clients and replicas.
   const links = [network['client-gateway'], network['gateway-replica'], network['replica-replica']];
   return [
     ['drop', Math.max(...links.map(({ lossPpm }) => lossPpm))],

@@ -70,16 +70,16 @@ export class FaultInjector {
     return this.#context.hasOccurred(pattern);
   }
 
-  /** Whether the target includes this node right now. */
+  /** Whether a fault's target, such as `servers`, includes this node right now. */
   matchesTarget(target: Target, node: NodeId): boolean {
     return this.#context.targets.matchesTarget(target, node);
   }
 
   /**
-   * Injects a fault, and returns false if no node fits its target. The IDs of its random decisions begin with
-   * `decisionId`. `eventNode` is the node of the event that triggered the fault, or 0. `onInjected` is called when the
-   * fault begins. A swizzle, which blocks the links of several nodes one by one, may begin later, or never if `freeze`
-   * comes first.
+   * Injects a fault, and returns false if no node fits its target. `decisionId` prefixes the names under which its
+   * random choices are recorded for replay. `eventNode` is the node of the event that triggered the fault, or 0.
+   * `onInjected` is called when the fault begins. A swizzle, which blocks the links of several nodes one by one, may
+   * begin later, or never if `freeze` comes first.
    */
   inject(action: FaultAction, decisionId: string, eventNode: NodeId, onInjected: () => void): boolean {
     this.#context.targets.eventNode = eventNode;

@@ -29,7 +29,7 @@ export interface NemesisOptions {
   readonly rules: readonly FaultRule[];
   /** Undefined if the protocol does not report leaders. */
   readonly leaderOf: ClusterView['leaderOf'];
-  /** Undefined if the protocol does not report connections. */
+  /** The server that a client is connected to. Undefined if the protocol does not report connections. */
   readonly gatewayOf?: ClusterView['gatewayOf'];
   /** The replicas of a shard that count for its quorums. Default: all. */
   readonly votersOf?: ClusterView['votersOf'];
@@ -57,7 +57,7 @@ export interface NemesisOptions {
  * - `delay`: the time since the event that triggered it
  * - `happens`: whether it is injected; unless overridden, 1 with a seed and 0 without
  * - `target`: the node that it hits
- * - `target led`, `target connected`: the node that was the leader, or the client's gateway, if the rule targets that
+ * - `target led`, `target connected`: replace `target` if the rule hits the current leader, or a client's server
  * - `lasts`: the duration
  *
  * So a replay without a seed has only the faults that it overrides, and removing one fault changes no other.
@@ -108,7 +108,7 @@ export class Nemesis {
     return this.#faultCounts;
   }
 
-  /** Whether the rule held packets for an event that never came, so that a timeout released them. */
+  /** Whether this is a `hold` rule (it delays packets until an event), and that event never came. */
   neverTriggered(rule: number): boolean {
     const faultRule = this.#rules[rule];
     return faultRule?.verb === 'hold' && !this.#injector.hasOccurred(faultRule.releaseOn);
@@ -155,7 +155,7 @@ export class Nemesis {
     if (this.#isFrozen) return;
     this.#eventNames?.onEvent(entry);
     if (isStartup) return;
-    // Faults below cause events too, which change `latest`.
+    // Save this event's name first: injecting a fault causes newer events.
     const event = this.#eventNames?.latest ?? '';
     this.#injector.onEvent(entry);
     if (this.#scheduled === undefined) {

@@ -1,4 +1,4 @@
-/** Finds and describes the lines of a recording that show a finding. */
+/** Finds and describes the lines of a recorded history that show a finding (a violated guarantee). */
 import { type MessageFinding, nameOfMessage } from '../checker/index.ts';
 import type { Recording } from './recording.ts';
 

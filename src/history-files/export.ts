@@ -59,7 +59,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
         // How much of the room's history the read must return.
         extent: event.extent,
         startLine: firstEventLine + event.startedAt,
-        // The result of the same read in a run without faults.
+        // If the system keeps only part of its history: the result of this read in a second run, without faults.
         baseline: event.baseline?.slice(),
       };
     default:

@@ -60,7 +60,8 @@ const lineSchema = z.discriminatedUnion('event', [
       .default('final')
       .describe('everything after the test, the newest part, or any part'),
     startLine: z.int().optional().describe('the first line that was written after the read began; default: this line'),
-    // For a system that keeps only a part of the history. A message outside this list does not count as lost.
+    // For a system that keeps only a part of the history, such as its newest messages.
+    // Only the messages in this list can count as lost.
     baseline: z.array(message).optional().describe('the result of a final read without faults, if that is only a part'),
   }),
   line('options', 'defaults for the options of tutti check', {

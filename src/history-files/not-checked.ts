@@ -95,7 +95,7 @@ function analyzeSessions(recording: Recording) {
     }
     hasDelivered.set(session, kind === 'delivered');
   }
-  // A room's first message needs no predecessor, so `delete` exempts one message per room.
+  // A room's first message needs no predecessor. Skip one message per room: `Map.delete` returns true only once.
   const withoutPredecessor = [...starts].filter(
     (message) => !hasPredecessor[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
   );

@@ -130,9 +130,9 @@ export class Recording {
   readonly #timesUs = doubles();
   readonly #positions = doubles();
   readonly #details = new Map<number, HistoryLine>();
-  /** By message, the event that broadcasts it. */
+  /** By message, its `broadcast` event: a client sends it. */
   readonly #broadcasts = integers();
-  /** By message, the first event that has it accepted or delivered. */
+  /** By message, the first event that delivers it, or confirms it to its sender (`accepted`). */
   readonly #arrivals = integers();
   /** By message, the room in which it was broadcast, or else first delivered. */
   readonly #messageRooms = integers();

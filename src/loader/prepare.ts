@@ -68,11 +68,11 @@ export interface PreparedScenario extends ParsedScenario {
   /** A hash of the protocol's code: 16 hex digits. */
   readonly fingerprint: string;
   /**
-   * A shorter time limit for the protocol's event handlers than the scenario's. Shrinking uses it, and repeats the last
-   * run without it.
+   * A shorter time limit for the protocol's event handlers than the scenario's. It speeds up shrinking when a handler
+   * never returns.
    */
   readonly handlerMs?: number;
-  /** The kind of finding (`lost`, `duplicated`, `stuck`, …) to report first, if a run has several. */
+  /** The kind of violation (`lost`, `duplicated`, `stuck`, …) to report first, if a run has several. */
   readonly leadingKind?: FindingKind | undefined;
   /** Whether `chaos` generated this scenario from a seed. */
   readonly isGenerated?: true;
@@ -207,7 +207,7 @@ export function scenarioForSchedule(
   return { ...prepared, scenario: drawn.scenario, data: drawn.data, isGenerated: true };
 }
 
-/** Makes runs report this kind of finding first. A run of programs may have several, and a failure is about one. */
+/** Makes runs report this kind of violation first. A run of programs may have several; a saved failure names one. */
 export function withKindReportedFirst(
   prepared: PreparedScenario,
   finding: { readonly kind?: FindingKind | undefined } = {},

@@ -33,7 +33,7 @@ const commands = z.array(line.or(command)).refine((all) => {
   return specs.every(({ name, followedBy = name }) => specs.some((other) => other.name === followedBy));
 });
 
-/** A variant with a deliberate bug. It `breaks` these properties, and the run `canary` is known to catch it. */
+/** A variant with a deliberate bug. It `breaks` these properties, and `canary` is a run known to catch it. */
 const mutant = z.object({
   breaks: lines,
   canary: z.object({ scenario: line, seed: line }).optional(),
@@ -62,6 +62,7 @@ const protocolSchema = z.object({
   // The events that the protocol reports to the checker.
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
   // The damage that the protocol claims to survive. `badCopies`: on how many replicas an entry may be corrupted.
+  // `redundantFiles`: files that are copies of each other, so one must stay intact.
   faultBudget: optional(
     z.object({ badCopies: count, lostNodes: count.or(z.literal('minority')), redundantFiles: lines.optional() }),
     '{ badCopies, lostNodes, redundantFiles? } with whole numbers, or lostNodes: minority, and names of files',

@@ -46,7 +46,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     neverQuiescent: true,
     // The optional events that programs may report to the checker.
     observes: ['readReturned', 'subscribed', 'unsubscribed'],
-    // The positions of messages in a room may have gaps, as database ids do.
+    // The sequence numbers of a room's messages may have gaps, as database ids do.
     positions: 'sparse',
     layout({ clients }) {
       const copies = copiesOf(programs, clients);

@@ -1,3 +1,5 @@
+// An override fixes the value of a random decision of a run, by the decision's id or by a wildcard pattern.
+
 import type { NodeId } from '../contract/index.ts';
 import { patternOf } from './decision-id.ts';
 import type { Override } from './schedule.ts';
@@ -20,10 +22,7 @@ export type DecisionRecorder = (decision: Omit<RecordedDecision, 'atUs'>) => voi
 /** Nodes by name; undefined for a name that no node has. */
 export type NodeIdLookup = (name: string) => NodeId | undefined;
 
-/**
- * The random decisions whose values a schedule (the seed of a run, and exceptions to it) fixes, each by its id or by a
- * wildcard pattern. An id takes precedence.
- */
+/** The overrides of a run. An id takes precedence over a pattern. */
 export class Overrides {
   readonly #byId = new Map<string, number | string>();
   readonly #byPattern = new Map<string, number | string>();

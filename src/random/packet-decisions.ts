@@ -1,4 +1,7 @@
-/** The random decisions about packets, such as loss and latency. A hot path, so it hashes without building ids. */
+/**
+ * The random decisions about packets, such as loss and latency. Each has an id, such as `send s1>s3 append #1 loss`.
+ * This is a hot path, so that string is built only to record or replay a decision.
+ */
 import type { NodeId } from '../contract/index.ts';
 import { type NodeNameLookup, packetAspects, packetId } from './decision-id.ts';
 import { hashText, mix32, type RandomKey } from './hash.ts';

@@ -217,7 +217,6 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
   for (const { subject, batch } of batches) {
     const { file, name } = subject;
     const of = { file, scenario: name, protocol: protocolLabel(subject) };
-    // A repeat violates the same rule as an earlier failure, and needs no other kinds of faults.
     const own = failures.filter((failure) => failure.subject === subject && !failure.isSameAsEarlier);
     for (const { report, description, seeds, file: failureFile } of own) {
       const replayLines = failureFile === undefined ? [] : [replayLine(pathInFolder(out, failureFile.name))];

@@ -73,7 +73,7 @@ function failureLines(
   { colors, out, unwritten }: ExplorationTextOptions,
 ): string[] {
   const { subject, report, seed, seeds, file } = failure;
-  // A scenario runs either `programs` or a protocol. Only programs get a table, with a row per class of faults.
+  // Only failures of programs have a `cell` in the table of results. Its row is the class of faults.
   const label = failure.cell?.row ?? protocolLabel(subject);
   const shown = seeds.slice(0, 5).join(', ');
   const all = `${pluralize(seeds.length, 'seed')} (${shown}${seeds.length > 5 ? ', …' : ''})`;

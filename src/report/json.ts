@@ -2,10 +2,11 @@
  * The report that `--json` prints, and its schema. Commands print one such object even if they fail. Fields may be
  * added; renaming one or changing its meaning needs a new major version.
  *
- * A *clause* is one rule of a property. A *mutant* is a protocol with a deliberate bug. `sometimes` names are coverage
- * points. A run is `vacuous` if too little happened to prove anything. An *element* is one fault, operation or random
- * value that a failure needs. A *batch* is all runs of one scenario (the *subject*). A *self-check* repeats a run to
- * test determinism. A *finding* is a violation or a stuck run; its kind is `lost`, `duplicated` and so on.
+ * A *property* is a checked guarantee, and a *clause* one of its rules. A *mutant* is a protocol with a deliberate bug.
+ * `sometimes` names are coverage points. A run is `vacuous` if too little happened to prove anything. An *element* is
+ * one fault, operation or random value that a failure needs. A *batch* is all runs of one scenario (the *subject*). A
+ * *self-check* repeats a run to test determinism. A *finding* is a violation or a stuck run; its kind is `lost`,
+ * `duplicated` and so on.
  */
 import { z } from 'zod';
 import { findingKinds, guaranteeValues, type Violation } from '../contract/index.ts';
@@ -113,7 +114,7 @@ const explorationFields = {
     .nullable()
     .optional()
     .describe('null if all seeds were run'),
-  // A deviation is a lost or late packet, a crash or a power loss.
+  // A deviation from the default order of events is a lost or late packet, a crash or a power loss.
   search: z
     .strictObject({
       ...scenarioFields,
@@ -145,7 +146,7 @@ const violationSchema = z.strictObject({
   atUs: countSchema.describe('virtual time'),
   nodes: z.array(countSchema).describe('ids of the nodes concerned'),
   room: z.string().nullable(),
-  // The sequence number of the message in its room.
+  // The sequence number of the message in its room (a chat room or topic).
   position: countSchema.nullable(),
   messageId: z.string().nullable().describe('the message that the finding is about'),
   related: z.string().nullable().describe('a second message that shows the violation'),
@@ -326,7 +327,7 @@ export function reportOf(outcome: {
     exitCode,
     interrupted,
     errors: [...errors],
-    // `unit` (whether the runs differ by seed or by the point of a power loss) is internal.
+    // `unit` is internal: whether each run has another seed, or loses power after another fsync.
     scenarios: batches.map(({ runs: _, unit: __, problems, selfChecks, ...rest }) => ({
       ...rest,
       problems: problems.map(({ description }) => description),

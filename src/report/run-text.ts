@@ -163,7 +163,7 @@ function runsToShow({ runs, asExpected }: Batch): readonly RunResult[] {
   const bySignature = new Map<string, RunResult>();
   for (const run of unexpected) {
     const [violation] = run.violations;
-    // A clause is one condition of a property.
+    // `property` is the violated guarantee, and `clause` the part of it.
     const signature = violation === undefined ? run.verdict : `${violation.property}/${violation.clause}`;
     if (!bySignature.has(signature)) bySignature.set(signature, run);
   }

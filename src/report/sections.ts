@@ -100,7 +100,7 @@ function deadlineText(deadlineUs: number | null): string {
   return deadlineUs === null ? '' : `delivery within ${shortDuration(deadlineUs)} unless a fault delays it`;
 }
 
-/** For lists of scenarios. Atomic broadcast needs no definition there. */
+/** `checkedLines` as one line, for lists of scenarios. Shortens the guarantees to "atomic broadcast" if they match. */
 export function checkedText(runs: readonly RunResult[]): string {
   const [guarantees, ...rest] = checkedLines(runs);
   return [runs.every((run) => isAtomicBroadcast(run.guarantees)) ? 'atomic broadcast' : guarantees, ...rest].join('; ');

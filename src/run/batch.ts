@@ -1,7 +1,7 @@
 /**
- * Evaluates a batch (the runs of one scenario with many seeds) against what the scenario expects. Random events
- * (deliveries, faults, code paths that the protocol marks) may show up in any of the runs, and so may an expected
- * violation. Forbidden events must show up in none. The verdict `held` means that no property was violated.
+ * Evaluates a batch (the runs of one scenario with many seeds) against what the scenario expects. An expected event
+ * (a delivery, a fault, a code path that the protocol marks, a violation) must by default happen in at least one run.
+ * No run may have an unexpected violation. The verdict `held` means that no property was violated.
  */
 import type { Expectation, Scenario } from '../scenario/index.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expectation.ts';
@@ -120,7 +120,7 @@ function batchProblems(
     problems.push(...unexpectedVerdicts(expect, runs, unit));
     for (const expectation of unmet) problems.push({ kind: 'vacuous', description: expectation });
   }
-  // One violation in the batch is enough, but the scenario's `seed:` must also show it.
+  // Other seeds may miss the expected violation, but the scenario's own `seed:` must show it.
   const own = expect.kind === 'violated' ? runs.find(({ seed }) => seed === scenario.seed) : undefined;
   if (own !== undefined && problems.length === 0) {
     for (const { kind, description } of singleRunProblems(scenario, own)) {
@@ -174,7 +174,7 @@ function unexpectedViolations(expect: Expectation, runs: readonly RunResult[], u
   });
 }
 
-/** The properties that a run violates, or leaves undecided because it is stuck. */
+/** The properties that a run violates, or that it got stuck before checking (`undecidedClause`). */
 export function violatedPropertiesOf({ violations, undecidedClause }: RunResult): readonly string[] {
   const violated = violations.flatMap(({ property, consequences: alsoViolated = [] }) => [property, ...alsoViolated]);
   return undecidedClause === null ? violated : [...violated, undecidedClause.property];
@@ -230,7 +230,7 @@ function describeExpectation(expect: Expectation): string {
   return expect.kind === 'violated' ? `violated (${expect.names.join(', ')})` : expect.kind;
 }
 
-/** For a run that is not as expected. If it is `stuck` and should be, one of the scenario's `limits` ended it. */
+/** Describes an unexpected run. A run that one of the scenario's `limits` ends is unexpected even as `stuck`. */
 function describeVerdict({ verdict, violations }: RunResult, expect: Expectation): string {
   const names = [...new Set(violations.map(nameOfFinding))];
   if (names.length > 0) return `violated (${names.join(', ')})`;

@@ -158,7 +158,7 @@ function copyOn(
 ): readonly ReplicaCopy[] {
   const { files, inFlight } = disk.unsyncedChanges();
   if (reader === undefined || room === undefined) return [];
-  // A retired node is removed for good, so its disk does not count. After a wipe, its reader would be stale.
+  // A retired node is removed for good, so its disk does not count. A disk wipe retires its node too.
   const onDisk = !retired && reader.slotOf(room, messageId) !== undefined;
   return [{ node: name, onDisk, inMemory: isHolder && state !== 'down', unsynced: files, pendingOperations: inFlight }];
 }

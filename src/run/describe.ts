@@ -113,6 +113,7 @@ function describeSlowdown({ what, name, detail }: TraceEntry, node: string): str
   if (what === 'recover') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
   if (name === 'stop-reading') return `${node} stops reading`;
   const { costUs } = detail as { costUs: number };
+  // A slow node spends `costUs` on each event that it handles.
   const each = `each ${name === 'slow' ? 'handler' : 'packet'} takes ${formatDuration(costUs)}`;
   return `${node} ${name === 'slow' ? 'is slow' : 'reads slowly'}: ${each}`;
 }
@@ -245,6 +246,7 @@ export function describeStuckReason(
   const missingStep = status.missingStepIn(room, awaited);
   const missing = missingStep === undefined ? [] : [describeMissing(room, missingStep, nameOf)];
   if (blockers.length > 0) return [...blockers, ...missing].join('; ');
+  // Voters are the servers that count towards the room's quorum.
   const voters = status.votersOf(room);
   const condition = voters.length === 1 ? 'runs' : 'run, and packets pass between them';
   return [`${joinNames(voters, nameOf)} ${condition}`, ...missing].join('; ');

@@ -1,7 +1,7 @@
 /**
  * Guards and checks disk readers: code of the protocol that parses the synced files of a node for the checker. A *slot*
  * locates a log entry by the name of its log, its epoch (Raft's term) and its index. The *head* is the last slot on a
- * disk.
+ * disk. The *voters* at a slot are the Raft configuration: one set of nodes, or two during joint consensus.
  */
 import type {
   ContractViolation,
@@ -91,8 +91,8 @@ export class SafeDiskReader implements DiskReader {
 
 /**
  * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
- * reader that gets the whole disk at once, and its log must cover the slot of every message that it lists. The check of
- * the guarantee *persisted* finds a reader that is wrong in the same way both times.
+ * reader that gets the whole disk at once, and `holds` must be true for the slot of every message in `contents`. A
+ * mistake that both readers make is left to the check of the guarantee *persisted*.
  */
 export interface DiskReaderCheckOptions {
   readonly protocol: SystemUnderTest;
@@ -100,7 +100,7 @@ export interface DiskReaderCheckOptions {
   readonly simulator: Simulator;
   /** By node id; they got every durable change during the run. */
   readonly diskReaders: readonly (DiskReader | undefined)[];
-  /** Every message that was broadcast. */
+  /** Every message that a client sent. */
   readonly messages: readonly { readonly room: RoomId; readonly messageId: MessageId }[];
   /** Milliseconds of processor time for each reader. */
   readonly timeLimitMs: number;

@@ -10,7 +10,7 @@ import { mentions } from './timeline/mentions.ts';
 /** A longer trace keeps only its latest entries. */
 const maxEntries = 2_000_000;
 
-/** One line of the list. `violating` is the number of the violating event. */
+/** One line of the list. `violating` is the number of the event that broke a guarantee. */
 export function stepOf(entry: TraceEntry, nameOf: NameOf, violating: number | undefined): TimelineStep {
   const { atUs, event } = entry;
   // A fault can itself be the violating event.

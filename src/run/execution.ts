@@ -78,9 +78,9 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly onProgress?: ((at: Progress) => void) | undefined;
   /** Called with the result before its causes are known. Finding them takes up to twice as long again. */
   readonly onResult?: ((result: RunResult) => void) | undefined;
-  /** If the run has several findings, the one of this kind comes first. Saved failures and timelines show it. */
+  /** If the run has several violations, one of this kind comes first. Saved failures and timelines show it. */
   readonly leadingKind?: FindingKind | undefined;
-  /** Leaves the result's `timeline` and `copiesBeforeLoss` empty, and saves the executions that find them. */
+  /** Skips the reruns that find the result's `timeline` and `copiesBeforeLoss` (where a lost message was stored). */
   readonly skipsTimeline?: boolean | undefined;
   /** A clock in milliseconds, which fills `wallMs`. Without one `wallMs` is 0. */
   readonly stopwatch?: (() => number) | undefined;
@@ -176,7 +176,10 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
   });
 }
 
-/** `repeatsRead` makes this a baseline: a run without faults that repeats another run's final read of the history. */
+/**
+ * A run ends with a final read of each room's stored messages. `repeatsRead` repeats that of another run in a baseline:
+ * a run without faults, which shows how many messages the system normally keeps.
+ */
 function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, repeatsRead?: FinalReadPlan): Execution {
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const clock = new RunClock();
@@ -476,7 +479,7 @@ function finishChecks(parts: {
   const { plan, checking, simulator, phases } = parts;
   const { protocol, layout, scenario } = plan;
   const { checker, diskReaders } = checking;
-  const messages = phases.performedOperations.flatMap(({ operation }) =>
+  const sentMessages = phases.performedOperations.flatMap(({ operation }) =>
     operation.kind === 'broadcast' ? [{ room: operation.room, messageId: operation.message.id }] : [],
   );
   const areCorrect = checkDiskReaders({
@@ -484,7 +487,7 @@ function finishChecks(parts: {
     layout,
     simulator,
     diskReaders,
-    messages,
+    messages: sentMessages,
     timeLimitMs: scenario.limits.handlerMs,
     onContractViolation: (node, violation) => checker.contractBroken(node, violation),
   });

@@ -8,9 +8,9 @@
  * disks. If that is `minority`, the remaining voters must be a majority, and every majority must include an undamaged
  * voter: then each committed entry has a good copy.
  *
- * Some faults exceed every budget: a lying sync, a misdirected write, a file rolled back, and bit rot in the latest
- * sync. They lose the data synced last, and look like a torn write. The loss of a fixed leader (one that no election
- * replaces) also exceeds every budget.
+ * Some faults exceed every budget: a sync that falsely reports success, a misdirected write, a file rolled back, and
+ * bit rot in the latest sync. They lose the data synced last, and look like a torn write. The loss of a fixed leader
+ * (one that no election replaces) also exceeds every budget.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -28,7 +28,7 @@ const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
   'rot-of-last-batch',
 ]);
 
-/** The deciding voter sets are all those whose majority a shard may still need: several during a reconfiguration. */
+/** `requiredVoterSets` are the sets whose majority a shard may still need: several during a reconfiguration. */
 type BudgetStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;
 
 export class FaultBudgetTracker implements Property {

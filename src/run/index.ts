@@ -1,6 +1,6 @@
 /**
- * One run, from scenario and schedule (its seed, or its faults, operations and random choices) to its verdict, and the
- * evaluation of many runs (a batch). To materialize a run is to write it as a schedule that needs no seed.
+ * Runs a scenario to its verdict, and evaluates batches of runs. A *schedule* fixes all that is random in a run, by a
+ * seed or by a list of faults, operations and random choices. `materialize` turns a seed into that list.
  */
 export {
   type Batch,

@@ -24,7 +24,7 @@ export function materialize(options: RunOptions): Schedule {
 export function materializeExecution({ simulator, nemesis, operations, chaosEndUs }: Execution): Schedule {
   // `determined`: choices that followed from the state of the run, such as which node "crash the leader" hit.
   const { recorded = [], determined = [] } = simulator.decisions;
-  // Decisions whose value was set by the same wildcard `pattern` collapse into one entry.
+  // An override may fix many decisions by a wildcard `pattern`. These collapse into that one override again.
   const values = new Map(
     [...recorded, ...determined].map(({ decisionId, pattern = decisionId, value }) => [pattern, value]),
   );

@@ -1,7 +1,7 @@
 /**
  * Gives the message checker the evidence of persistence at the end of a run: the final reads of each room's history,
  * and messages on disks. Programs do not state how much history they keep. Their final read must return as much as it
- * does in a baseline run: the same operations at the same times, without faults.
+ * does in a baseline run: the same workload operations at the same times, without faults.
  */
 import type { RunHistory } from '../checker/index.ts';
 import type { MessageId, Operation, RoomId } from '../contract/index.ts';

@@ -16,7 +16,7 @@ import type { Symptom } from './stuck.ts';
 /** Between heal and the first probe, and between two probes of a room, so that they do not race. */
 export const probeGapUs = 20_000;
 
-/** The parts of a run that probes and the final read of the history use. */
+/** The parts of a run needed after heal: for probes, and to read every room's messages back. */
 export interface PostHealContext {
   readonly simulator: Simulator;
   readonly checker: Checker;
@@ -129,8 +129,7 @@ export function describeStall(context: PostHealContext, room: RoomId, awaited: r
   const within = `within ${formatDuration(heal.withinUs)} after heal`;
   if (!checker.checksByPosition) return within;
   const state = describeStuckReason(room, awaited, status, (id) => simulator.node(id).name);
-  // The missing step is the delivery or confirmation that the room waits for. If it names a client, so does `state`,
-  // and the pending delivery would repeat that.
+  // If `state` already says which client lacks a message, `checker.pending()` would only repeat it.
   const step = status.missingStepIn(room, awaited);
   const namesClient = step !== undefined && 'client' in step && step.client !== undefined;
   const due = namesClient ? undefined : checker.pending();

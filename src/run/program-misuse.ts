@@ -1,7 +1,7 @@
 /**
  * A client program gets tutti's requests and reports its deliveries through the module `tutti/user`. A misuse of that
- * module is a mistake in the test, and says nothing about the service. So it is an error in the scenario, and no
- * finding. A misuse after a fault or after another finding stays a finding: it may follow from a bug in the service.
+ * module is a mistake in the test, and says nothing about the service. So it is reported as an error in the
+ * scenario. After a fault or another violation it stays a violation: it may follow from a bug in the service.
  */
 import type { Execution } from './execution.ts';
 import { SetupError } from './layout.ts';
@@ -14,8 +14,8 @@ export function rejectProgramMisuse({ violations }: RunResult, { simulator, scen
   const node = violation?.clause === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
   const program = node?.spec.program;
   if (violation === undefined || node === undefined || program === undefined) return;
-  const followsFinding = violations.some(({ event }) => event < violation.event);
-  if (followsFinding || simulator.counters.firstFaultEvent <= violation.event) return;
+  const followsViolation = violations.some(({ event }) => event < violation.event);
+  if (followsViolation || simulator.counters.firstFaultEvent <= violation.event) return;
   const { senders } = scenario.workload;
   const isListed = typeof senders !== 'string' && senders.some((client) => `c${client}` === node.name);
   const isWrongSender = isListed && !program.handledRequests.has('broadcast');

@@ -46,8 +46,8 @@ export class ProgressWatch implements Property {
 
   /** The time of the latest progress, rounded up to a call of this method. */
   poll(): number {
-    // The copying of a room to another shard is progress. But if the checker follows only the ids of messages and not
-    // their positions, the run sends probes again and again after heal, and these are copied too.
+    // Copying a room to another shard counts as progress only if deliveries are checked by position. Otherwise the run
+    // keeps sending probes after heal, and copying them would look like progress forever.
     const isNew =
       this.#hasNewReport || (this.#checker.checksByPosition && this.#status.lastCopyToNewShardUs > this.#latestUs);
     this.#hasNewReport = false;

@@ -64,7 +64,7 @@ export class RepeatedProbes implements Probes {
     const { simulator, roomMembers, checker, heal } = this.#context;
     const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handledRequests.has('broadcast') ?? true;
     for (const [room, nodes] of currentMembers(roomMembers)) {
-      // If the run's history (`checker.messages`) contains a fault, a request to join may be lost.
+      // If the run had faults, a request to join may have been lost, so clients that are still joining are left out.
       const members = nodes
         .map((node) => this.#member(node, room))
         .filter(({ isJoining }) => !(isJoining && checker.messages?.hasFaults));
@@ -91,7 +91,7 @@ export class RepeatedProbes implements Probes {
     }
   }
 
-  /** A stuck client might still get its last messages, so their absence is no violation. */
+  /** Ends the probing and returns what is stuck. Messages that a stuck client lacks may yet come: no violation. */
   giveUp(): Symptom | undefined {
     const { messages } = this.#context.checker;
     const rooms = this.#pendingRooms();
@@ -130,7 +130,8 @@ export class RepeatedProbes implements Probes {
     const isOwn = probe.sender === member;
     member[isOwn ? 'hasGotOwnProbe' : 'hasGotOtherProbe'] = true;
     // A local echo (the sender shows its own message without the system) proves nothing. It comes at the instant of
-    // sending or, without a total order, at any time. In a queue or a room of one, a later delivery counts as real.
+    // sending or, without a total order, at any time. But in a work queue (`to: one`) or a room with one member, the
+    // sender may be the only receiver, so there a later delivery counts as real.
     const mayEchoLate = guarantees.order !== 'total' && guarantees.to !== 'one' && this.#rooms.get(room)?.length !== 1;
     const isLocalEcho = isOwn && (probe.atUs === simulator.nowUs || mayEchoLate);
     probe.sender.isProbeAccepted ||= !isLocalEcho;

@@ -24,8 +24,8 @@ export class Requests {
   }
 
   /**
-   * Sends one message for the fault `burst`. The ids of these messages are `c1-b1`, `c2-b2` and so on. They have the
-   * workload's smallest size.
+   * Sends one message of an injected load spike (the fault `burst`). These messages have the ids `c1-b1`, `c2-b2` and
+   * so on, and the workload's smallest size.
    */
   sendInBurst(node: NodeId, room: RoomId, { sizeBytes, alphabet }: WorkloadPlan): void {
     const messageId = `${this.#simulator.node(node).name}-b${++this.#burstCount}`;

@@ -46,7 +46,7 @@ export interface TimelineStep {
   readonly text: string;
   /** Why the line is highlighted. */
   readonly mark: 'fault' | 'violation' | undefined;
-  /** In a timeline, the event as the trace describes it. */
+  /** The event in low-level terms: packets, timers and disk operations. */
   readonly detail?: string;
 }
 
@@ -76,7 +76,7 @@ export interface CopiesBeforeLoss {
 }
 
 export interface RunViolation extends Violation {
-  /** The name of the client that lacks a message of the kind `not-delivered`. */
+  /** For a `not-delivered` violation, the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;
 }
 
@@ -161,9 +161,9 @@ export interface RunResult {
   readonly warnings: readonly string[];
   /** The program that each client runs. Empty unless the run has failed and has several client programs. */
   readonly clientPrograms: readonly { readonly client: string; readonly program: string }[];
-  /** The rule (clause) that a stuck run could not check. Counts as a violation of its property. */
+  /** The guarantee (`property`) and its part (`clause`) that a stuck run could not check. Counts as not met. */
   readonly undecidedClause: { readonly property: string; readonly clause: string } | null;
-  /** Whether the scenario expects this verdict of a single seed. */
+  /** Whether this run, taken alone, matches the scenario's `expect`. */
   readonly asExpected: boolean;
   /** In order of events; empty unless violated. */
   readonly violations: readonly RunViolation[];

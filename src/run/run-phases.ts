@@ -41,19 +41,19 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
   readonly chaosEndUs: number;
   /** The run ends at this virtual time at the latest. */
   readonly maxVirtualUs: number;
-  /** Set in a baseline run, which has no faults or probes, and shows what another run's final read should return. */
+  /** Another run's final read, to repeat without faults or probes: it shows what the system normally keeps. */
   readonly repeatsRead?: FinalReadPlan | undefined;
-  /** Whether the protocol reports reads. */
+  /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
   readonly protocol: Pick<SystemUnderTest, 'heartbeats' | 'neverQuiescent'>;
 }
 
 /**
  * 1. Chaos: operations and faults. Begins when all nodes have started.
- * 2. Heal: all faults end, except on retired nodes, which stay broken. In core mode only a quorum of each shard (the
- * core) is healed. When all pending messages have arrived, clients send test messages (probes). Every pending
- * delivery and answer must then arrive. The phase times out after `heal.within` without progress.
- * 3. Final read: every room is read once, from its oldest message.
+ * 2. Heal: all faults end, except on permanently failed (retired) nodes. With `heal.mode: core` only a quorum of each
+ * shard (the core) is healed. When all pending messages have arrived, clients send test messages (probes). Every
+ * pending delivery and answer must then arrive. The phase times out after `heal.within` without progress.
+ * 3. Final read: every room is read once, from its oldest message, by a member or else a new client (a final reader).
  * 4. Quiescence: if nothing is broken, disks must stop growing, and only heartbeats may be sent.
  */
 export class RunPhases {
@@ -87,7 +87,7 @@ export class RunPhases {
     const context = { ...options, roomMembers };
     // `checksByPosition`: the checker follows the sequence numbers of each room's messages, and not only their ids.
     const probes = checker.checksByPosition ? new SingleProbes(context) : new RepeatedProbes(context);
-    // While probes repeat, they must not extend their own time limit.
+    // All retries of a probe count as one message. Otherwise each would be progress, and extend the time limit.
     const identify = (messageId: string) =>
       messageId !== withoutProbeRound(messageId) && probes.isPending ? withoutProbeRound(messageId) : messageId;
     this.#requests = requests;
@@ -240,8 +240,8 @@ export class RunPhases {
     const { simulator, checker, budget, maxVirtualUs } = this.#options;
     // The last tenth of the run's time is kept for the probes.
     if (simulator.nowUs * 10 > maxVirtualUs * 9) return undefined;
+    // `budget` is the disk damage that the protocol claims to survive.
     if (checker.checksByPosition || budget.isExceeded || this.#stranded !== undefined) return undefined;
-    // `messages` is the history by message id, which has a checker of its own.
     const pending = checker.messages?.pendingFinding();
     // `at` is the event that proves a violation. A message that may still arrive has none.
     const hasFailed = pending?.at !== undefined || checker.hasViolation || checker.messages?.checker.hasViolation;
@@ -318,8 +318,7 @@ export class RunPhases {
 
   /**
    * The deadline has passed. The run is stuck if probes or reads do not get through. Otherwise, everything still
-   * pending is a violation. Neither is reported if the cause is more disk damage than the protocol claims to survive
-   * (its fault budget).
+   * pending is a violation. Neither is reported if the cause is more disk damage than the protocol claims to survive.
    */
   #onDeadline(): void {
     const [ofProbes, ofReads] = [this.#probes.giveUp(), this.#finalRead.giveUp()];
@@ -371,7 +370,7 @@ export class RunPhases {
     this.#pollQuiescence(
       new QuiescenceWatch({
         simulator,
-        // A request may wait for ever for a missing room, and keep causing packets. So all packets count as heartbeats.
+        // A request to a room that does not exist may cause packets for ever, so any kind of packet is allowed.
         heartbeats: status.isAbsentRoomRequested ? undefined : protocol.heartbeats,
         maxQuietPeriodUs: heal.withinUs,
         logLengthOf: (node) => status.logLengthOf(node),
@@ -418,9 +417,9 @@ export interface CoreOptions {
 
 /**
  * In core mode, heal leaves out all replicas of a shard except a quorum, so that the shard must work without them.
- * (TigerBeetle's simulator also calls that quorum the core, but lets healthy replicas outside it run on.) Clients and
- * gateways are always in the core. So is a replica that the quorum needs: a leader that no election replaces, or one
- * with an intact disk if others are damaged.
+ * (TigerBeetle's simulator also calls that quorum the core, but lets healthy replicas outside it run on.) Nodes that
+ * are not replicas are always in the core. So is a replica that the quorum needs: a leader that no election replaces,
+ * or one with an intact disk if others are damaged.
  *
  * Returns the excluded replicas in order of node id, without those already retired; none if no quorum is left.
  *

@@ -1,8 +1,7 @@
 /**
  * Runs a scenario with a protocol, and explains its first violation. A *schedule* is a seed, or a list of *decisions*
- * (values of random choices) to replay; without a seed, its base is `defaults`. The *causes* of a violation are its
- * timeline, and the state of the disks when its message was lost. A *finding* is a violation, or the end of a stuck
- * run.
+ * (values of random choices) to replay. The *causes* of a violation are its timeline, and the state of the disks when
+ * its message was lost. A *finding* is a violation, or the end of a stuck run.
  */
 
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
@@ -194,7 +193,7 @@ export function causesOf(
     nodes: [],
     event: result.events,
     atUs: result.virtualUs,
-    // If a message was held up until a later one was sent, the timeline follows it, and ends where the wait ended.
+    // A stranded message stalls until a later one is sent. The timeline follows it until the run stops waiting for it.
     ...result.stuck?.stranded,
   };
   const finding = violation ?? (result.undecidedClause === null ? undefined : end);

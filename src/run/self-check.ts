@@ -140,7 +140,7 @@ export function firstDivergence(one: Execute, other: Execute, around = 0): Diver
       both((run) => traceWindow(run, current)),
       current,
     );
-    // The checkpoints are as dense as they get.
+    // Give up if the window no longer shrinks.
     window = part !== undefined && part.by - part.after < current.by - current.after ? part : undefined;
   }
   if (window === undefined) return undefined;

@@ -12,7 +12,7 @@ export class Statistics implements Property {
   deliveries = 0;
   readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
   readonly latenciesUs = new Histogram();
-  /** How often each coverage point was reached. */
+  /** How often the protocol reached each coverage point: a rare code path that it marks with `sometimes`. */
   readonly sometimesCounts = new Map<string, number>();
   readonly #requestedUs = new Map<MessageId, number>();
   readonly #outcomeOf = new Map<MessageId, Outcome>();
@@ -58,13 +58,13 @@ export class Statistics implements Property {
 
 interface Absence {
   readonly sinceUs: number;
-  /** When the client connected again, or delivered something through its restarted gateway; undefined before. */
+  /** When the client connected again, or got a message from its restarted server; undefined before. */
   reconnectedUs: number | undefined;
 }
 
 /**
  * Measures how long clients take to reconnect and catch up. An absence starts when a client's gateway (the server that
- * it connects to) crashes or the client reports `disconnected`. It ends when the client has delivered, in some room,
+ * it connects to) crashes or the client reports `disconnected`. It ends when the client has received, in some room,
  * everything that was there when it reconnected. Clients that missed nothing, or crash meanwhile, are not counted.
  */
 export class ReconnectTimes implements Property {

@@ -32,7 +32,7 @@ interface ProgramNode {
 
 const crashLoopExits = 5;
 
-/** A program that uses the network may exit until another one is ready, or a lock has expired. */
+/** Grace period for a program that uses the network: it may keep exiting until a peer is ready or a lock expires. */
 const crashLoopUs = 30_000_000;
 
 const maxNodesWithOutput = 4;
@@ -153,6 +153,7 @@ function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
   return [...new Set(descriptions)];
 }
 
+/** Leaves out final readers: extra clients that start only at the end of a run, to read what was persisted. */
 function programNodesOf({ nodes }: Simulator): readonly ProgramNode[] {
   return nodes.flatMap((node) => {
     if (node?.spec.program === undefined || node.spec.isFinalReader) return [];

@@ -38,7 +38,7 @@ function missingLinks({ network }: Scenario, { name }: SystemUnderTest, nodes: N
   });
 }
 
-/** The first role is at one end of the link. Any of these roles is at the other end. */
+/** A link joins a node of the first role to another node of any listed role, including the first. */
 const rolesAtEnds: Readonly<Record<LinkClass, readonly [Role, ...Role[]]>> = {
   'client-gateway': ['client', 'gateway', 'replica'],
   'gateway-replica': ['gateway', 'replica'],

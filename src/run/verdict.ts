@@ -14,7 +14,7 @@ interface VerdictInput {
   readonly limit?: string | undefined;
   /** The reason why the run is stuck (makes no progress), if it is. */
   readonly stuck: string | undefined;
-  /** The check, such as liveness, that a stuck run neither passes nor fails. It counts as a finding. */
+  /** The rule that could not be checked because the run got stuck. Like a violation, it is compared with `expect`. */
   readonly undecidedClause?: RunResult['undecidedClause'];
   readonly unmet: readonly UnmetExpectation[];
   readonly expect: Expectation;

@@ -136,6 +136,7 @@ function readNodeRange(value: string, prefix: string, first: number, last: numbe
   return { value: { kind: 'named', names } as const };
 }
 
+/** Replicas store the data. Gateways are the servers between clients and replicas. */
 export const linkClasses: readonly LinkClass[] = ['client-gateway', 'gateway-replica', 'replica-replica'];
 
 /** For classes of links that a file does not name. `stragglePpm`: packets of which a copy arrives much later. */

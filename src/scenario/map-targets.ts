@@ -33,6 +33,6 @@ function mapEvent(event: EventPattern, replace: Replace): EventPattern {
 function mapCut(cut: CutShape, replace: Replace): CutShape {
   if (cut.kind === 'between') return { ...cut, a: replace(cut.a), b: replace(cut.b) };
   if (cut.kind === 'one-way') return { ...cut, from: replace(cut.from), to: replace(cut.to) };
-  // A `zone` cut isolates a region, and names no nodes.
+  // A `zone` cut names a geographic region of the network, not nodes.
   return cut.kind === 'zone' ? cut : { ...cut, target: replace(cut.target) };
 }

@@ -71,8 +71,8 @@ export function parseScenario(
   const faults = parts.faults.filter((rule) => rule !== undefined);
   const network = expandProgramsInRegions(whole.data.network, programs);
   const workload = resolveSenders(whole.data.workload, programs, whole.data.topology.clients);
-  const isDeliveryStated = source.has(['deadlines', 'delivery']);
-  const deadlines = { ...whole.data.deadlines, ...(isDeliveryStated && { isDeliveryStated }) };
+  const hasDeliveryDeadline = source.has(['deadlines', 'delivery']);
+  const deadlines = { ...whole.data.deadlines, ...(hasDeliveryDeadline && { isDeliveryStated: true as const }) };
   return {
     scenario: {
       ...whole.data,

@@ -175,7 +175,7 @@ function isGroup(target: Target): boolean {
   return target.kind === 'named' ? target.names.length >= 3 : !singleNodeKinds.includes(target.kind);
 }
 
-/** The reports of processes that can trigger a fault. Coverage points (`sometimes`) have their own schema below. */
+/** Events that a process reports, such as `becameLeader`. Coverage points (`sometimes`) have their own schema below. */
 const observations = observationNames.filter((name) => name !== 'sometimes' && name !== 'printed');
 
 const observed: z.ZodType<EventPattern> = mapping({

@@ -87,7 +87,7 @@ export interface ClockPlan {
 }
 
 export interface WorkloadPlan {
-  /** Number of messages, over all clients and rooms. */
+  /** Number of messages sent to rooms (broadcasts), over all clients and rooms. */
   readonly broadcasts: number;
   /** Gap between one broadcast and the next. */
   readonly everyUs: Range;
@@ -400,6 +400,7 @@ export type CutShape =
 /** Clients disconnect, because their users do. If `isSilent`, their machines lose every packet instead. */
 export type ClientAction = ActionOnNodes<'disconnect'> & { readonly isSilent?: true };
 
+/** Clients send extra messages. */
 export interface BurstAction extends ActionOnNodes<'burst'> {
   /** For each client, spread evenly over `durationUs`. */
   readonly messages: number;
@@ -432,7 +433,7 @@ export type DiskAction =
 
 /**
  * Data that is exempt from bit rot. `last-batch`: the data of the last sync, because damage there looks like a torn
- * write. `budget`: also any copy whose corruption is more than the protocol claims to survive (its `FaultBudget`).
+ * write. `budget`: also data whose corruption is more than the protocol claims to survive (its `FaultBudget`).
  * `nothing`: any byte may rot.
  */
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';

@@ -1,7 +1,7 @@
 /**
- * Quantities with units: durations in microseconds, shares in parts per million, sizes in bytes, rates in bytes
- * per second, and ranges of each. All are integers. A value that is not a whole number of the smallest unit is an
- * error, never rounded.
+ * Quantities with units: durations in microseconds, shares (fractions of 1) in parts per million, sizes in bytes, rates
+ * in bytes per second, and ranges of each. All are integers. A value that is not a whole number of the smallest unit is
+ * an error, never rounded.
  */
 
 import type { Range } from './types.ts';
@@ -74,7 +74,7 @@ export const rate: QuantityKind = {
   max: 1_073_741_824,
   format: (bytesPerS) => `${formatSize(bytesPerS)}/s`,
 };
-/** Largest drift of a clock. With two such drifts combined, a slow clock still advances. */
+/** Largest drift of a clock. A fault's drift adds to the clock's own, and a slow clock must still advance. */
 export const maxDriftPpm = 400_000;
 
 /** `20ms` as 20000 microseconds, and so on. A bare 0 needs no unit. */

@@ -62,7 +62,7 @@ const configSchema = mapping({
     shards: count(1, 64).prefault(1),
     replicas: count(1, 7).prefault(3),
     gateways: count(0, 1_000).prefault(2),
-    // How many users the cluster can have. Each user takes one slot, by its number.
+    // The number of client nodes, and so the most users. A user's `slot` says which of them it is, from 1.
     slots: count(1, 1_000_000).prefault(100),
     rooms: list('room names', roomName())
       .refine(

@@ -16,7 +16,7 @@ const defaultTolerance = 0.25;
 
 /** Takes 10 to 40 runs. */
 export function reduceCoarsely(shrinker: Shrinker): void {
-  // After an early heal all runs are short. Exact timing may matter less with few faults, so decisions are tried twice.
+  // An early heal shortens all later runs. Decisions are dropped again last: with fewer faults, timing may matter less.
   const dropAnyDecisions = () => dropDecisions(shrinker) || dropDecisionsAfterHeal(shrinker);
   const passes = [
     dropAnyDecisions,
@@ -49,7 +49,7 @@ function isRandomDecision({ kind }: Element): boolean {
   return kind === 'random';
 }
 
-/** Removes the random decisions and the random faults of packets, or else only the decisions. Returns whether it did. */
+/** Removes the random decisions and the random faults of packets, or else only the decisions. True if it did. */
 function dropDecisions(shrinker: Shrinker): boolean {
   if (dropAll(shrinker, (element) => isRandomDecision(element) || element.link !== undefined)) return true;
   if (dropAll(shrinker, isRandomDecision)) return true;
@@ -82,7 +82,7 @@ function keepLateDecisions(shrinker: Shrinker): void {
 
 /**
  * Bisects the time of heal, at which faults end. The run stays the same until then, so this works even if exact timing
- * matters. If the failure needs random decisions, later passes remove little, so the bisection has no tolerance.
+ * matters. If the failure needs random decisions, later passes remove little, so this one finds the exact time.
  */
 function healEarlier(shrinker: Shrinker): void {
   const timesUs = plannedTimesUs(shrinker);

@@ -30,7 +30,7 @@ function packetElement(aspect: string): { readonly elementClass: string; readonl
   return { elementClass: aspect.replaceAll(' ', '-'), kind: 'fault' };
 }
 
-/** The element that a decision belongs to. Undefined if it only modifies other elements. */
+/** The element that a decision belongs to. Undefined for a `fault` id that names no single fault. */
 export function elementOf(decisionId: string): Element | undefined {
   const [first = ''] = decisionId.split(' ', 1);
   switch (first) {

@@ -1,5 +1,5 @@
 /**
- * Distinguishes failures of the same clause (one condition of a property), so that shrinking does not replace one bug
+ * Distinguishes failures of the same clause (one condition of a guarantee), so that shrinking does not replace one bug
  * by another. Failures of one kind break the same clause on nodes of the same role. Errors in the protocol's code
  * also have the same message and source location.
  */
@@ -7,7 +7,7 @@ import { isProbe } from '../contract/index.ts';
 import type { FailureViolation } from '../failures/failure.ts';
 import type { Execution, RunResult } from '../run/index.ts';
 
-/** Equal for failures of one kind. `signature` is the violated `property/clause`. */
+/** Equal for failures of one kind. `signature` names the violated guarantee and clause. */
 export function kindOfFailure(violation: FailureViolation): string {
   const { signature, kind: symptom, nodes, related, where, error = '' } = violation;
   const role = nodes[0]?.replace(/\d+/g, '');
@@ -20,8 +20,8 @@ export function kindOfFailure(violation: FailureViolation): string {
 /**
  * Equal for runs that are stuck for the same reason: the same program has exited with the same error. The result also
  * covers two reasons that shrinking itself can introduce, so that such runs are rejected: more damage than the protocol
- * claims to survive (its `budget`), and a node that an operator leaves out of service. Undefined if the run is not
- * stuck, and ended before the recovery deadline.
+ * claims to survive (its `budget`), and an admin command that lacks its follow-up. Undefined if the run ended before
+ * the recovery deadline without getting stuck.
  */
 export function stuckCauseOf({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;
@@ -34,7 +34,7 @@ export function stuckCauseOf({ stuck, virtualUs }: RunResult, execution: Executi
   return [program?.name, error, budget.isExceeded, hasUnfollowedCommand(execution)].join(' ');
 }
 
-/** Whether an operator's command lacks the one that must follow it, such as `create` after `delete`. */
+/** Whether an admin command lacks the one that must follow it, such as `create` after `delete`. */
 function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): boolean {
   const awaited = new Set<string>();
   for (const { node, operation } of operations) {

@@ -1,10 +1,10 @@
 /**
- * Shrinks a failure to the few elements (faults, operations, and *decisions*: the values of random choices) that it
- * needs. First every decision becomes explicit in the schedule, the list of all that happens to a run. Then classes of
- * elements (such as all lost packets), spans of time, halves and single elements are removed until each remaining one
- * is needed, and the rest is simplified. If the result stays long, other seeds and smaller scenarios are tried.
- * Shrinking is deterministic, with a bounded number of runs. A *candidate* is a scenario with a schedule, and a *trial*
- * is a run of a candidate. *Heal* is the time at which faults end.
+ * Shrinks a failure to the few elements (faults, client operations, and *decisions*: the values of random choices) that
+ * it needs. First every decision becomes explicit in the schedule, the list of all that happens to a run. Coarse passes
+ * remove classes of elements (such as all lost packets) and spans of time. Then halves and single elements are removed
+ * until each remaining one is needed, and the rest is simplified. If the result stays long, other seeds and smaller
+ * scenarios are tried. Shrinking is deterministic, with a bounded number of runs. A *candidate* is a scenario with a
+ * schedule, and a *trial* is a run of a candidate. *Heal* is the time at which faults end.
  */
 import {
   type CounterexampleElement,
@@ -342,7 +342,7 @@ function toFailure(
   const { handlerMs: _, ...withOwnTimeLimit } = prepared;
   const shrunk = recordFailure(withOwnTimeLimit, schedule, failing.result, failure.tool);
   if (shrunk === undefined) return undefined;
-  // The order of keys in failure files.
+  // `checkpoints`, the hashes taken during the run, stay the last key of the failure file.
   const { checkpoints, ...fields } = shrunk.failure;
   const hasDecisions = isMinimal && elements.some(({ kind }) => kind === 'random');
   const elementsBefore = listedElements(original, hasDecisions).length;

@@ -129,6 +129,7 @@ function shrinkWindows(shrinker: Shrinker): void {
 
 /** Keeps the operations and faults, and draws all other random choices from the seed. */
 export function withNewSeed(schedule: Schedule, seed: number): Schedule {
+  // An override fixes the value of one random choice (a decision).
   const overrides = schedule.overrides.filter(({ decision }) => decision.startsWith('fault '));
   return { ...schedule, base: { seed: String(seed) }, overrides };
 }
@@ -156,7 +157,6 @@ export class ResampledTrials implements TrialRunner {
   }
 
   reproduce({ prepared, schedule }: Candidate, maxEvents: number): FailingCandidate | undefined {
-    // An override fixes the value of one random choice (a decision). The seed in `base` draws all others.
     for (let nth = 0; nth <= this.#seeds; nth++) {
       const seed = nth === 0 ? this.#lastSeed : nth;
       if (nth === this.#lastSeed) continue;

@@ -1,8 +1,8 @@
 /**
- * Passes of the shrinker that make a schedule simpler without removing elements. A schedule lists the elements of a
- * run: its faults, operations of clients (a `broadcast` sends a message) and overrides. An override sets the value of
- * one random choice (a *decision*), by an id such as `sync s2 log #17 latency`; an id with `*` is a pattern.
- * `elementOf` gives the element that a decision belongs to, such as the loss of one packet.
+ * Passes of the shrinker that make a schedule simpler, rather than shorter. A schedule lists a run's faults, operations
+ * of clients (a `broadcast` sends a message) and overrides. An override sets the value of one random choice (a
+ * *decision*), by an id such as `sync s2 log #17 latency`; an id with `*` is a pattern. An *element* is a unit that
+ * shrinking removes as a whole, such as a duplicated packet with all its decisions.
  * `shrinker.failing` is the simplest failing run so far, and `tryCandidate` replaces it if the candidate fails too.
  */
 

@@ -122,12 +122,13 @@ export type DescribeElement = (element: Element) => string;
 export function describeElements(candidate: Candidate): DescribeElement {
   const { schedule } = candidate;
   const { execution, entries } = traceUntilHeal(candidate);
+  // Events of no particular node have the id 0, printed as `the environment`.
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the environment';
   const { workloadStartUs = 0 } = execution.phases;
   const descriptions = new Map<string, string>();
   // The nemesis injects the faults. `observe` entries are reports of nodes to the checker, and no effect of a fault.
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
-    // `after` and `until` bound the events that the fault caused. `other === 0` leaves out events of packets.
+    // `after` and `until` bound the events that the fault caused. Only events of packets have an `other` node.
     const faultEntries = entries.filter(
       ({ event, what, other }) => event > after && event <= until && what !== 'observe' && other === 0,
     );

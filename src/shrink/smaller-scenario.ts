@@ -181,7 +181,7 @@ function topologyPlanOf(shrinker: Shrinker): TopologyPlan {
   return shrinker.failing.prepared.scenario.topology;
 }
 
-/** The clients and rooms of the operations, and the violation's room. A recreated `general~2` counts as `general`. */
+/** The clients and rooms of the operations, and the violation's room. A recreated room counts as the original. */
 function usedBy({ failing: { schedule, result } }: Shrinker) {
   const clients = new Set<number>();
   const rooms = new Set<string>();

@@ -1,8 +1,8 @@
 /**
  * Runs candidates (smaller versions of a failing run) up to their first violation. Each such run is a *trial*. This
  * file accepts the candidates that fail like the original. A candidate with a changed scenario (fewer nodes, other
- * settings) is rejected if that scenario gains a failure without any faults or client operations: that is another bug.
- * Caches the results.
+ * settings) is also run without faults and client operations. If it fails then, and the original scenario does not
+ * fail that way, it shows another bug and is rejected. Caches the results.
  */
 import { createHash } from 'node:crypto';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failures/failure.ts';
@@ -49,11 +49,9 @@ export interface TrialRunner {
 const endlessFactor = 20;
 const endlessEvents = 100_000;
 
-/**
- * The most events of all runs together: about 40 seconds of processor time. A failure after very many events gets this
- * many runs of its length.
- */
+/** The budget of events for all runs together: about 40 seconds of processor time. */
 const maxTotalEvents = 4_000_000;
+/** The budget is raised, if needed, to allow this many runs as long as the original. */
 const minFullRuns = 20;
 
 /**
@@ -78,8 +76,9 @@ export class Trials implements TrialRunner {
   runs: number;
   /** Events of all runs together. */
   events = 0;
-  /** The violated rule, such as `persisted/accepted-lost`. `#kind` also has the node's role and the error. */
+  /** The violated rule, such as `persisted/accepted-lost`. */
   readonly #signature: string;
+  /** What a candidate's failure must match: the rule, the symptom, the node's role, and any exception. */
   readonly #kind: string;
   /** The first failure that was reproduced: as it was found, or in a smaller cluster if that run is too long. */
   #original: (Candidate & { readonly isAboutProbe: boolean; readonly cause: string | undefined }) | undefined;
@@ -211,7 +210,7 @@ export class Trials implements TrialRunner {
 
   /**
    * `held` if nothing failed, or the violated rule, such as `persisted/accepted-lost`. Undefined if the candidate was
-   * not tried without a limit on events.
+   * not rejected, or if a longer run might end differently.
    */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate));

@@ -168,6 +168,7 @@ export class EventDispatcher {
     if (outcome === undefined || !node.awaitsDisk(incarnation)) return undefined;
     if ((outcome.failure === 'io' || outcome.failure === 'full') && !node.hasDiskFailure && node.state !== 'down') {
       node.hasDiskFailure = true;
+      // Tells the checker of guarantees that the node runs, but may fail to serve in time.
       this.#log.observer.degraded(node.id);
     }
     return outcome;

@@ -262,9 +262,7 @@ export interface SimulatorOptions {
   /** Initial disks, in the order of the layout. */
   readonly initialFiles?: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly codec?: Codec<AnyPacket> | undefined;
-  /**
-   * The kinds of reports (such as `delivered`) that the protocol declares, including the required ones; default: all.
-   */
+  /** The kinds of events (such as `delivered`) that the protocol may report to the checker; default: all. */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
   /** The names of the rare code paths that the protocol may report as reached; default: any. */
   readonly sometimes?: readonly string[] | undefined;

@@ -9,8 +9,8 @@ import type { Timers } from './nodes/timers.ts';
 /**
  * A hash of the state of a run: the time, the history of each process (its inputs since it booted), each disk with its
  * pending operations, and every pending event with its time. Two runs of one scenario in the same state stay equal as
- * long as their random decisions are equal. Computed from scratch at each call, so that only exhaustive search pays for
- * it. Left out: link faults, slowed processes, changed clocks, and the order of a rescheduled timer within its
+ * long as their random decisions are equal. Computed from scratch at each call, so that runs that never compare states
+ * pay nothing. Left out: link faults, slowed processes, changed clocks, and the order of a rescheduled timer within its
  * microsecond.
  */
 export class StateHasher {

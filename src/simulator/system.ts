@@ -10,7 +10,7 @@ import type { ProgramStatus } from './nodes/program-status.ts';
 export interface SystemUnderTest extends Omit<Protocol, 'layout'> {
   /** Lists the nodes. Each run calls this once, so the nodes may hold state of the run. */
   layout(topology: Topology): readonly SimNodeSpec[];
-  /** The names of its coverage points (`observe.sometimes`) are not known before the run. */
+  /** The names of its coverage points (rare code that some runs should reach) are not known before the run. */
   readonly hasDynamicCoveragePoints?: boolean;
 }
 

@@ -6,7 +6,7 @@ import { getOrCreate } from '../contract/maps.ts';
 import { formatTime } from './diagram.ts';
 import type { Row, Timeline } from './timeline.ts';
 
-/** The pseudo-node for events of the environment. Real node names have no parentheses. */
+/** The pseudo-node for events of no single node, such as a partition. Real node names have no parentheses. */
 const environment = '(environment)';
 
 /** Chrome's trace event format, for ui.perfetto.dev. Each node is a process, and each packet that arrives is a flow. */

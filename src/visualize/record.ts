@@ -1,6 +1,6 @@
 /**
- * Executes a run again, up to its first violation, and keeps the end of its trace as a timeline: the rows of a
- * sequence diagram, and its spans (faults with a duration).
+ * Executes a run again, up to its first violation, and keeps the end of its trace as a `Timeline`: the rows of a
+ * sequence diagram, and its spans (faults with a duration). A result's `timeline` has only the causes of the failure.
  */
 import type { NodeId, Operation } from '../contract/index.ts';
 import { failureTitle, formatCount, pluralize } from '../report/index.ts';
@@ -98,7 +98,10 @@ class Recorder {
     return this.#count > this.#limits.entries;
   }
 
-  /** Shows the involved nodes, and the first ones of each role. */
+  /**
+   * Shows the involved nodes, and the first ones of each role. A final reader (a client that starts at the end, to read
+   * what was persisted) is shown only if it is involved.
+   */
   follow(simulator: Simulator): void {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };

@@ -22,8 +22,8 @@ type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };
 const maxContentLength = 1_500;
 
 /**
- * Words of a row that may be message ids: generated (`c1-7`), scripted (`c1-s7`), of a burst of messages (`c1-b7`), or
- * of a test message that tutti sends once all faults have ended (`probe-…`). Only the ids that the run has sent count.
+ * Words that may be ids of messages: generated (`c1-7`), listed in the scenario (`c1-s7`), sent in a burst (`c1-b7`),
+ * or sent as a test once all faults have ended (`probe-…`). Only the ids that the run has sent count.
  */
 const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
 
@@ -69,7 +69,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const label = isPacket
       ? packetLabel(entry, kind, messageIds)
       : withoutNodeName(step ?? description + unsynced, nameOf(node));
-    // A negative number marks an entry within an event, such as a lost packet.
+    // Kinds with the `number` -1, such as a packet loss, are not events: they happen while an event is handled.
     if (eventKinds[what].number >= 0) rowOfEvent.set(event, rows.length);
     rows.push({
       event,

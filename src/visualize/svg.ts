@@ -64,7 +64,7 @@ export function mainRows(timeline: Timeline): number[] {
   const observationEvents = new Set(
     rows.flatMap((row) => (row.kind === 'observation' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
   );
-  // A span is a fault with a duration: of nodes, or of network links.
+  // The events that end a fault of a node, such as a restart.
   const endsOfFaults = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'link' ? [] : toEvent)));
   const groups: readonly ((row: Row) => boolean)[] = [
     ({ rank }) => rank === 'cause',

@@ -1,7 +1,7 @@
 /**
  * The random choices of a workload, each with its own key (`decisionId`, such as `broadcast #17 sender`), by which a
- * replay can override it. Defaults apply in a run without a seed. No choice depends on another: a sender, for example,
- * is drawn without regard to the room, and its membership is checked later. `word` is 32 random bits.
+ * replay can override it. A shrunk failure has no seed: it uses overrides and defaults. No choice depends on another: a
+ * sender, for example, is drawn without regard to the room, and membership is checked later. `word` is 32 random bits.
  */
 
 import type { NodeId, Operation, RoomId, RoomSpec } from '../contract/index.ts';

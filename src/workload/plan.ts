@@ -175,7 +175,7 @@ function membershipIntent(options: WorkloadOptions, choices: WorkloadChoices, nt
   };
 }
 
-/** The chosen client in the chosen room, or the nearest member there, or a member of the next room that has any. */
+/** The first member from `wantedClient` upwards, in the first room from `wantedRoom` that has one. Numbers wrap. */
 function nearestMember(
   membership: Membership,
   rooms: readonly RoomSpec[],

@@ -123,7 +123,7 @@ function drawMember(
   decisionId: string,
 ): number | undefined {
   if (membership.size(room) === 0) return undefined;
-  const wanted = decisions.decide(decisionId, 1, (word) => 1 + uniformBelow(word, clients.length));
+  const wanted = decisions.decide(decisionId, 1, (randomBits) => 1 + uniformBelow(randomBits, clients.length));
   // If that client is no member, the member with the next higher number is taken.
   return membership.nearest(room, wrapOneBased(wanted, clients.length));
 }

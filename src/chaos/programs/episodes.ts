@@ -30,7 +30,7 @@ export interface EpisodeOptions {
   readonly roundTripUs: number;
   /** The first message waits until the clients have connected. */
   readonly startUs: number;
-  /** No episode begins later, and none waits much beyond it. */
+  /** No episode begins later. Outages and silences are shortened to end not long after it. */
   readonly lastStartUs: number;
   /** Messages and faults that would end later are left out. */
   readonly endUs: number;

@@ -132,8 +132,8 @@ export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: Progra
 
 /**
  * One or two kinds of the class, for the whole run. None if the class has nothing to hit. `seedsBefore` counts the
- * earlier seeds of the class. It steps through the kinds by the golden ratio, so that a few seeds cover them in
- * proportion to their weights.
+ * earlier seeds of the class. It picks the first kind from a low-discrepancy sequence (multiples of 0.618, modulo 1),
+ * so that a few seeds cover the kinds in proportion to their weights.
  */
 export function drawOutageKinds(
   random: RandomStream,

@@ -28,7 +28,7 @@ export interface ProfiledNode {
 }
 
 export interface ProgramProfile {
-  /** Without the final readers, and without programs that did their work and exited. */
+  /** Without final readers (extra clients that read what was persisted), and programs that finished and exited. */
   readonly nodes: readonly ProfiledNode[];
   /** The rooms in which a message was delivered. */
   readonly rooms: ReadonlySet<string>;

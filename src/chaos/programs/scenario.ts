@@ -1,7 +1,7 @@
 /**
  * Generates a random scenario for programs. The seed's number decides the fault classes and the size; the *profile*
- * (the timing that a short run has measured) decides the times. The *focus* is the few features that the seed makes
- * frequent. An *episode* is one outage with the messages around it.
+ * (the timing that a short run has measured) decides the times. The *focus* is the few conditions, such as bursts or
+ * slow links, that the seed makes frequent. An *episode* is one outage with the messages around it.
  */
 import { type FaultClass, formatDuration, type Scenario } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
@@ -25,12 +25,12 @@ const secondUs = 1_000_000;
 const defaultSizeBytes = { min: 0, max: 100_000 };
 
 /**
- * Seeds come in rounds: blocks of consecutive seeds that cover all fault classes. The first two rounds have few
- * episodes. That repeats after this many rounds, so a search may start at any multiple.
+ * Seeds come in rounds: blocks of consecutive seeds that cover all fault classes. The first two rounds of each cycle
+ * have few episodes, so a search that starts at a later cycle also begins with small runs.
  */
 const roundsPerCycle = 100;
 
-/** How many events one episode may spend on idle time and long outages. */
+/** Limits the CPU cost of idle time and long outages: about this many simulator events per episode. */
 const idleEventsPerEpisode = 800;
 
 /**

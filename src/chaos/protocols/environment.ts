@@ -1,7 +1,7 @@
 /**
- * Draws the quality of links, disks and clocks. A random fault is frequent if it is one of the few features that the
- * seed concentrates on (its *focus*), and otherwise mostly off, because faults mask each other. The *profile* is the
- * timing of the protocol, measured in a short run.
+ * Draws the quality of links, disks and clocks. Each seed concentrates on a few kinds of faults (`Focus.features`).
+ * Those are frequent, and the others mostly off, because faults mask each other. The *profile* is the timing of the
+ * protocol, measured in a short run.
  */
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Feature, Focus } from './focus.ts';
@@ -15,7 +15,7 @@ export function drawLatencies(random: RandomStream): ScenarioFragment {
   };
 }
 
-/** The latency within a city: between the presets `zone` and `wan`. */
+/** The latency within a city: between the presets `zone` (one availability zone) and `wan`. */
 const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 
 /** Between `ssd` and `hdd`, with a long tail. */

@@ -9,8 +9,8 @@ import { type RuleContext, RuleGenerator } from './rules.ts';
 
 /**
  * By feature, the rules that it adds. The other features change only the workload or the environment. `cuts` are
- * partitions and disconnects, `short-terms` cuts off each new leader, `commands` interrupts commands of operators, and
- * `rot` flips bits on disks.
+ * partitions and disconnects, `short-terms` cuts off each new leader, `commands` interrupts commands of operators,
+ * `stalls` pause a process, its disk or its socket reads, and `rot` flips bits on disks.
  */
 const rulesOf: Partial<Record<Feature, (rules: RuleGenerator) => readonly ScenarioFragment[]>> = {
   restarts: (rules) => rules.restarts(),
@@ -33,6 +33,6 @@ export function drawFaults(random: RandomStream, context: RuleContext): readonly
   // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
   const count = Math.max(0, random.integer(1, 3) - focused.length);
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
-  // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.
+  // `atLeast: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
   return [...focused, ...others].map((rule) => ({ ...rule, atLeast: 0 }));
 }

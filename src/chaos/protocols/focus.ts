@@ -37,7 +37,7 @@ const weights = {
   reads: [2, 2, 2],
   /** Clients join and leave rooms. */
   membership: [1, 4, 4],
-  /** Small values for the protocol's settings, and a short retention. */
+  /** Small values for the protocol's settings, and rooms that keep only their last few messages. */
   'small-limits': [4, 5, 5],
 } as const;
 

@@ -15,7 +15,7 @@ export interface Profile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
-  /** Without the final readers. */
+  /** Without clients that boot only to read the stored messages at the end. A fixed leader is never replaced. */
   readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
   /** From a broadcast to its first delivery. */
   readonly broadcastUs: number;

@@ -4,7 +4,7 @@
  * from sending a message to its first delivery.
  *
  * A rule is an entry of `faults:` in a scenario file. The target `it` is the node at which the triggering event
- * (`after`) happened. A *cut* is the set of links that a fault blocks. `sometimes` names a coverage point of the
+ * (`after`) happened. A *cut* is the set of links that a fault blocks. `sometimes` names a rare code path of the
  * protocol. `clog`, `hold` and `swizzle` keep packets and deliver them later. A `grey` link is slow and lossy. In a
  * `storm` many clients reconnect at once. `rot` flips bits on a disk, and `wipe` destroys the disk.
  */
@@ -38,7 +38,7 @@ export interface RuleContext {
   readonly focus: Focus;
   /** The duration of the workload. */
   readonly durationUs: number;
-  /** The operators' commands in the workload, in order of time. */
+  /** The admin commands in the workload, such as draining a node, in order of time. */
   readonly commands: readonly FocusedCommand[];
 }
 
@@ -128,7 +128,7 @@ export class RuleGenerator {
     return [{ at: '0s', grey: this.#allOfRole(), loss: '0%', delay, for: length }];
   }
 
-  /** Hits a node at a step of the recovery from another fault: in an election, a reconnect, or a repair. */
+  /** Hits a node at a step of the recovery from another fault: in an election or a reconnect, for example. */
   secondFault(): readonly ScenarioFragment[] {
     const random = this.#random;
     const { protocol, nodes, recoveryEvents, sometimes, usesDisks, failoverUs, broadcastUs } = this.#profile;
@@ -157,7 +157,7 @@ export class RuleGenerator {
   }
 
   /**
-   * Interrupts commands after a few of their steps, and leaves time to recover between them. Replicas that a command
+   * Injects a fault soon after admin commands, and leaves time to recover between faults. Replicas that a command
    * names are mostly cut off from the others, if they are a `minority` of their shard.
    */
   duringCommands(): readonly ScenarioFragment[] {

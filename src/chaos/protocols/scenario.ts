@@ -1,6 +1,7 @@
 /**
- * Generates a random scenario for a protocol. First it draws the focus (a few features to make frequent) and a cluster.
- * A profiling run with one crash measures that cluster, and workload and faults are scaled to fit.
+ * Generates a random scenario for a protocol. First it draws the focus (a few features, such as restarts or slow links,
+ * to make frequent) and a cluster. A profiling run with one crash measures that cluster, and workload and faults are
+ * scaled to fit.
  */
 import { randomFaultRates } from '../../faults/index.ts';
 import { layOut, SetupError, topologyOf } from '../../run/index.ts';
@@ -49,7 +50,7 @@ export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragme
     operations,
     faults: drawFaults(random.fork('faults'), { profile, focus, durationUs, commands }),
     deadlines: { response: within, delivery: within },
-    // When the faults end (heal), `core` mode repairs only a quorum. The others stay broken: the fault `retire`.
+    // When the faults end, `core` mode repairs only a quorum. Each other replica counts as a `retire` fault.
     heal: { within, ...(healsOnlyQuorum && { mode: 'core' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     atLeast: Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),

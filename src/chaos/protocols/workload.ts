@@ -8,8 +8,8 @@ import { commandsOf, type Focus } from './focus.ts';
 import type { Profile } from './profile.ts';
 
 /**
- * Bounds the events of a run. Their rate is known from a short run that measures the protocol (its *profile*), so a
- * protocol with many heartbeats gets a shorter run.
+ * Limits the workload to about this many simulator events, so a protocol with many heartbeats gets a shorter run.
+ * A short trial run of the protocol (its *profile*) measures the event rate.
  */
 const maxProfiledEvents = 4_000;
 

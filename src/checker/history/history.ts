@@ -86,8 +86,8 @@ export class HistoryRecorder implements History, Property {
   /** The log entry at the position of the latest delivery; undefined if there was none before. */
   deliveredEntry: LogEntry | undefined;
   /**
-   * Whether the latest `applied` or `delivered` was at its node's next position, and some node had already reported the
-   * same for that message. A delivery must also be within the latency limit.
+   * Whether the latest `applied` or `delivered` was at its node's next position, and some node had already applied (or
+   * delivered) that message. A delivery must also be within the latency limit.
    */
   isFastPath = false;
   /** The time of the client's previous delivery in the room of the latest delivery. Not kept on the fast path. */
@@ -162,7 +162,7 @@ export class HistoryRecorder implements History, Property {
     const nowUs = this.context.nowUs();
     this.isFastPath = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
     if (!this.isFastPath) this.previousDeliveryUs = room.lastDeliveryUs.get(client);
-    // The time only matters to later messages that exist: in the log, or accepted and still without a position.
+    // The next delivery's deadline counts from now if a later message is already in the log or accepted.
     if (position < room.length || room.unpositioned.size > 0) room.lastDeliveryUs.set(client, nowUs);
   }
 
@@ -360,7 +360,7 @@ export class HistoryRecorder implements History, Property {
 
   /** Handles a delivery that is not simply the client's next one. */
   #compareDelivery(client: NodeId, room: RoomRecord, position: number, message: Message): MessageAnalysis {
-    // A delivery fills an empty position only if no replica reports, and the message has no position yet.
+    // A delivery fills an empty position only if replicas do not report `applied`, and the message has no position.
     const assignWhen = this.#appliedIsReported ? 'never' : 'when new';
     const compared = compareWithLog({ room, position, message }, this.broadcasts, assignWhen);
     const { broadcast, match } = compared;
@@ -375,7 +375,7 @@ export class HistoryRecorder implements History, Property {
     return { room, broadcast, digest: compared.digest, match, isFirst, placement, isRepeat, expected };
   }
 
-  /** The position just got its message (the match is `assigned`). The deadline for its deliveries starts. */
+  /** Starts the deadline for deliveries of the message that was just assigned to this position. */
   #setDueTime({ log }: RoomRecord, position: number): void {
     const entry = log[position] as LogEntry;
     entry.dueSinceUs = Math.min(this.context.nowUs(), entry.broadcast.acceptedUs);

@@ -122,7 +122,7 @@ export class RoomMembers {
   readonly #activeClients = new Set<NodeId>();
   /** The sequence number of each client's latest request to leave. */
   readonly #leaveRequests = new Map<NodeId, number>();
-  /** How many records are due, and how many of those have reached `highestDelivered`. */
+  /** How many clients with a record must deliver, and how many of those have reached `highestDelivered`. */
   #dueCount = 0;
   #caughtUpCount = 0;
   /** Clients that joined after a message that nobody has delivered yet. */
@@ -359,7 +359,7 @@ export class RoomMembers {
     return { first, count };
   }
 
-  /** How many due records have reached this position, which nobody has delivered: they joined after it. */
+  /** How many of the clients in `#dueCount` have reached this undelivered position, by joining after it. */
   #countAhead(position: number): number {
     let count = 0;
     for (const client of this.#joinedAhead) {

@@ -277,9 +277,7 @@ export class MembershipHistory {
     return undefined;
   }
 
-  /**
-   * Like `firstMissing` for a single position with a message, except that deliveries at wrong positions do not count.
-   */
+  /** Like `firstMissing` for one position, but a message delivered only at a wrong position counts as missing. */
   isMissing(position: number): boolean {
     const interval = this.#intervalAt(position);
     if (interval?.due !== true || this.#everTruncated.has(position)) return false;

@@ -42,7 +42,7 @@ export class Reads {
     if (record !== undefined) this.#records.set(read, { ...record, start: readStartNow(record.room) });
   }
 
-  /** The read returned messages up to `highest`, or reported that there are as many. */
+  /** `highest`: the highest position that the read returned, or reported as the room's newest. */
   finish(read: number, client: NodeId, highest: number): void {
     const room = this.of(read, client)?.room;
     if (room !== undefined && highest > room.highestRead) room.highestRead = highest;

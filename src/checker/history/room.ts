@@ -1,8 +1,8 @@
 /**
  * One room as the checker knows it: its log (the agreed order of its messages), the progress of its replicas, and the
- * state of each broadcast. A *position* is an index of that log. A message is *accepted* once it is confirmed to its
- * sender. Nodes *report* to the checker which messages they apply and deliver. An *incarnation* is one process of a
- * node, from boot to crash.
+ * state of each *broadcast* (one message sent to the room). A *position* is an index of that log. A message is
+ * *accepted* once it is confirmed to its sender. Nodes *report* to the checker which messages they apply and deliver.
+ * An *incarnation* is one process of a node, from boot to crash.
  */
 
 import { digest, messageIdOf } from '../../bytes/index.ts';
@@ -100,7 +100,7 @@ export class RoomRecord {
     this.#advance(node, position, true);
   }
 
-  /** A node begins a new incarnation. A durable client remembers its deliveries. */
+  /** A node begins a new incarnation. `durable`: it is a client that keeps its deliveries across restarts. */
   reboot(node: NodeId, durable: boolean): void {
     this.members.reboot(node, durable);
     const progress = this.#replicas.get(node);
@@ -212,9 +212,9 @@ export interface MessageAnalysis extends LogComparison, DeliveryOrder {
 }
 
 /**
- * Compares a reported message with the room's agreed order. If the position is still open, this report decides it:
- * `applied` always may, `delivered` only if the protocol reports no `applied`. In that case a message already seen at
- * another position counts as misplaced, not as a duplicate. A deleted room has no positions after its end.
+ * Compares a reported message with the room's log. `assignWhen` says whether the message takes an empty position. With
+ * `when new`, it does so only if it has no position yet; otherwise the result is `differs`. A deleted room has no
+ * positions after its end.
  */
 export function compareWithLog(
   report: { readonly room: RoomRecord; readonly position: number; readonly message: Message },
@@ -360,8 +360,8 @@ export class Broadcasts {
 }
 
 /**
- * The deliveries that a client's store really holds: those with a place (slot) in the log on its disk. The client
- * reports that it holds every position up to `cursor`. `maxCursor` is the highest position that it has delivered.
+ * Checks a client's claim, after a restart, that it has every position up to `cursor`. Positions above its highest
+ * reported delivery (`maxCursor`) count only if the message is on its disk.
  */
 export function storedDeliveries(client: NodeId, disk: DiskReader, room: RoomRecord, cursor: number): StoredDeliveries {
   let upTo = Math.min(room.members.maxCursor(client), cursor);

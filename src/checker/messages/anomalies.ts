@@ -1,6 +1,4 @@
-/**
- * Collects the anomalies of single messages, and folds them into findings: one for each kind, without follow-up errors.
- */
+/** Groups the anomalies of single messages into one finding per kind. Leaves out those that another anomaly causes. */
 import { type FindingKind, isProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { AnomalyCounts, MessageFinding } from './events.ts';
@@ -40,7 +38,7 @@ export interface Anomaly {
   describe(): { readonly description: string; readonly nodes: readonly (NodeId | undefined)[] };
 }
 
-/** An anomaly is a follow-up error if one of its messages also has an anomaly of these kinds. */
+/** An anomaly is only a consequence if one of its messages also has an anomaly of these kinds. */
 const causes: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'out-of-order': ['duplicated'],
   'not-delivered': ['lost', 'unexpected'],
@@ -83,7 +81,7 @@ export class Anomalies {
   /** In order of events. Probes are named only if no other message is affected. */
   findings(): readonly MessageFinding[] {
     const findings = [...this.#violated].flatMap(([kind, byMessage]): MessageFinding[] => {
-      const own = [...byMessage.values()].filter((anomaly) => !this.#isFollowUp(kind, anomaly));
+      const own = [...byMessage.values()].filter((anomaly) => !this.#isConsequence(kind, anomaly));
       const ofWorkload = own.filter(({ messageId }) => !isProbe(messageId));
       const anomalies = (ofWorkload.length > 0 ? ofWorkload : own).sort(byEvent);
       if (anomalies[0] === undefined) return [];
@@ -105,10 +103,10 @@ export class Anomalies {
     return (ofWorkload.length > 0 ? ofWorkload : findings).sort(byEvent);
   }
 
-  #isFollowUp(kind: FindingKind, { messageId, related = messageId }: Anomaly): boolean {
+  #isConsequence(kind: FindingKind, { messageId, related = messageId }: Anomaly): boolean {
     const messages = kind === 'out-of-order' ? [messageId, related] : [messageId];
     const anomaliesOf = (cause: FindingKind) => messages.flatMap((id) => this.#violated.get(cause)?.get(id) ?? []);
-    return (causes[kind] ?? []).some((cause) => anomaliesOf(cause).some((each) => !this.#isFollowUp(cause, each)));
+    return (causes[kind] ?? []).some((cause) => anomaliesOf(cause).some((each) => !this.#isConsequence(cause, each)));
   }
 }
 

@@ -74,8 +74,8 @@ export type FaultScope = 'crash' | 'server' | 'client' | 'network';
 export type HistoryEvent = HistoryFact & Moment;
 
 /**
- * All violations of one kind. `clause` (the broken rule), `description`, `messageId` and `nodes` are those of the
- * first.
+ * All violations of one kind. `property` (the guarantee), `clause` (its broken rule), `description`, `messageId` and
+ * `nodes` are those of the first.
  */
 export interface MessageFinding extends Finding {
   readonly property: string;

@@ -56,7 +56,7 @@ export class FaultLog {
     return [...describe(poweredOff, 'lost power'), ...describe(restarted, 'restarted')].join(' and ') || undefined;
   }
 
-  /** Whether a server may have been down between the two events. */
+  /** Whether a server may have been down between the two events. Always true if the history may omit faults. */
   mayHaveCrashed(fromAt: number, untilAt = never): boolean {
     return !this.#options.knowsFaults || (this.crashAfter(fromAt)?.startAt ?? never) < untilAt;
   }

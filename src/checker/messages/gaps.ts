@@ -15,7 +15,7 @@ import {
   unranked,
 } from './records.ts';
 
-/** By missing message, the first delivered one that belongs after it; undefined if it may still come in order. */
+/** Maps a missing message to the first delivered one that skipped it, or to undefined if none has yet. */
 export type Gaps = ReadonlyMap<MessageRecord, MessageRecord | undefined>;
 
 /** With `candidates`, all other messages are ignored. */
@@ -62,7 +62,7 @@ function skippedMessages({ deliveries }: Receiver, isMissing: (message: MessageR
   return gaps;
 }
 
-/** A member gets everything after its first message in the total order, whenever that was sent. */
+/** A member must get all that follows its first delivery in the total order, even messages sent before it joined. */
 function followingMessages(room: Room, { deliveries, state, unconfirmedJoinUs }: Receiver): ReadonlySet<MessageRecord> {
   // After an unconfirmed join, messages of an earlier membership may still arrive.
   if (unconfirmedJoinUs !== undefined || room.isOrderViolated) return new Set();

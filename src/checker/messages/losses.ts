@@ -48,7 +48,7 @@ export class LossCheck {
     getOrCreate(this.#exempt, message, () => new Set()).add(node);
   }
 
-  /** Until the history is finished, a gap counts only if the client got a later message, which must not come first. */
+  /** Until the history is finished, a gap counts only if the order guarantee forbids the message to arrive now. */
   check(room: Room, isFinished: boolean, anomalies: Anomalies): void {
     // `knowsFaults`: the history lists every fault that happened.
     const { guarantees, knowsFaults } = this.#options;
@@ -81,7 +81,7 @@ export class LossCheck {
   /** The messages whose loss may be a violation; undefined means all. */
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, knowsFaults } = this.#options;
-    // Lossy guarantees are `at-most-once` and `to: connected`.
+    // Lossy guarantees are `at-most-once` and `to: connected` (pub/sub: only current subscribers get a message).
     if (isLossy(guarantees) && subscriptions.length > 0) {
       return new Set(subscriptions.flatMap(({ startAt, endAt }) => room.sentBetween(startAt, endAt)));
     }

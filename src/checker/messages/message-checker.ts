@@ -223,7 +223,7 @@ export class MessageChecker {
       const first = this.#options.nameOfNode(firstReceiver);
       this.#reportDuplicate(message, event, (name, who) => `both ${first} and ${who} got ${name}`);
     }
-    // After one local echo, `mayEcho` marks all deliveries of the client's own messages as possible echoes.
+    // After one local echo (`mayEcho`), the client's own messages no longer prove that the system reaches it.
     if (isRepeat || !this.#isLocalEcho(message, event)) this.#arrived(message, receiver, event);
     else receiver.mayEcho = true;
     if (isRepeat) return;
@@ -252,7 +252,7 @@ export class MessageChecker {
     commit(message, event);
     message.firstReceiver ??= node;
     if (!receiver.deliveries.has(message)) receiver.firstArrivalAt = Math.min(receiver.firstArrivalAt, at);
-    // If the join was only requested, a message that was sent at `unconfirmedJoinUs` or later proves the membership.
+    // A message proves an unconfirmed join if it was sent once any earlier leave had taken effect.
     if (receiver.joinedAt === never && sentUs >= (receiver.unconfirmedJoinUs ?? 0)) receiver.joinedAt = at;
     const latencyUs = (atUs ?? 0) - sentUs;
     if (!checksLatency || latencyUs <= latencyLimitUs || receiver.deliveries.has(message)) return;
@@ -326,8 +326,8 @@ export class MessageChecker {
   #read(read: EventOf<'read'>): void {
     const { guarantees } = this.#options;
     const sequence = new Sequence(read.node);
-    // The final read comes after all faults have ended, and must return the whole history, or its `baseline`: the part
-    // that it returns in a run without faults.
+    // The final read comes after all faults have ended, and must return the whole history. If the system keeps only a
+    // part, `baseline` is the part that it keeps in a run without faults.
     const isFinal = read.extent === 'final';
     // A read of only a part of the history may return the retry of a message without its first copy.
     const mayHaveRetries = guarantees.delivery === 'at-least-once' && (!isFinal || read.baseline !== undefined);
@@ -384,7 +384,7 @@ export class MessageChecker {
       const receiver = room.receiverOf.get(event.node);
       if (receiver === undefined) continue;
       endSubscription(receiver, event);
-      // A durable client stores its progress, and so continues its sequence.
+      // A durable client stores its progress, so its deliveries continue as if it had not restarted.
       if (event.isDurable !== true) receiver.incarnation = new Sequence(event.node);
     }
   }

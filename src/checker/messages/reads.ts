@@ -9,9 +9,9 @@ import { type MessageRecord, never, type Room } from './records.ts';
 export type Read = Extract<HistoryFact, { type: 'read' }>;
 
 /**
- * `items` are the returned messages without duplicates. With `mayHaveRetries`, the read may hold the retry of a message
- * without its original. The order of `items` then does not show where the read starts: only messages that were sent
- * after the earliest confirmation of an item are known to lie after the start.
+ * `items` are the returned messages without duplicates. With `mayHaveRetries`, an item may be a late second copy of an
+ * old message, so the first item does not show where the read's range starts. Retries end at confirmation: a message
+ * sent after any item was confirmed lies after the start.
  */
 export function missingFromRead(
   room: Room,

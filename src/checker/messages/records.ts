@@ -14,13 +14,13 @@ export const unranked = -(2 ** 30);
 
 export interface MessageCheckerOptions {
   readonly guarantees: Guarantees;
-  /** If the guarantee is `to: connected` (pub/sub), a message is owed to subscriptions that last this long after it. */
+  /** How long a delivery may take. In pub/sub (`to: connected`), a message is owed to clients subscribed that long. */
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
   readonly checksLatency: boolean;
   /** After its end, a fault excuses late deliveries for at most this long. Undefined: without a limit. */
   readonly recoveryLimitUs?: number | undefined;
-  /** Whether the history has all faults. If not, a fault may explain any loss that the guarantees allow. */
+  /** Whether the history lists every fault. If not, a loss is tolerated if some unlisted fault could excuse it. */
   readonly knowsFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((at: number, other: number) => boolean) | undefined;
@@ -102,7 +102,10 @@ export class Receiver extends Sequence {
   incarnation: Sequence | undefined;
   /** Messages that are sent after this event are owed. */
   joinedAt = never;
-  /** For a join without a confirmation: the delivery of a message sent from this time on proves the membership. */
+  /**
+   * For an unconfirmed join: the time by which any earlier leave has taken effect. The delivery of a message that is
+   * sent from then on proves the membership.
+   */
   unconfirmedJoinUs: number | undefined;
   state: 'member' | 'leaving' | 'left' = 'member';
   leftAt = never;

@@ -235,7 +235,7 @@ export class RunHistory implements Property {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
-    // On the fast path (an expected delivery) the message is known to equal its log entry, so it needs no hashing.
+    // `isFastPath` implies that the message equals its log entry, so it needs no hashing.
     const { isFastPath, deliveredEntry: entry } = this.#history;
     const { message, digest } = isFastPath
       ? { message: entry!.broadcast.messageId, digest: entry!.digest }
@@ -338,7 +338,7 @@ export class RunHistory implements Property {
     this.#addOutage('recovered', outage);
   }
 
-  /** An outage hits the clients that it cuts off from a server, or all its clients if it has no servers. */
+  /** A client is affected if the other side of the outage has a server, or if neither side has one. */
   #addOutage(type: 'fault' | 'recovered', { from, to }: LinkOutage): void {
     const [fromServer, toServer] = [from, to].map((side) => [...side].some((node) => !this.#isClient(node)));
     if (fromServer && toServer) this.add({ type, scope: 'server' });

@@ -20,8 +20,8 @@ import {
 type Conflict = readonly [MessageRecord, MessageRecord];
 
 /**
- * Message A must precede B if the end of A is below the start of B (both are event numbers), or if A is a predecessor
- * of B.
+ * A message takes its place in the order between two event numbers: its start (usually its send) and its end (usually
+ * its commit). A must precede B if A ends before B starts, or if A is a predecessor of B.
  */
 interface Constraints {
   startOf(message: MessageRecord): number;

@@ -38,6 +38,7 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, _message: Message): void {
+    // `analysis` describes the message that was just applied or delivered.
     const { analysis: delivery } = this.context.history;
     if (delivery === undefined) return;
     this.#checkDurableAndNotRefused(node, room, position, 'delivered');
@@ -51,13 +52,14 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
   }
 
   memberLeft(_node: NodeId, name: RoomId, client: NodeId, _request: MessageId, position: number): void {
-    this.#checkEnd(client, name, position, 'after which it left');
+    this.#checkNoLaterDelivery(client, name, position, 'after which it left');
   }
 
   roomDeleted(_node: NodeId, name: RoomId, position: number): void {
     if (this.context.history.room(name).end !== position) return;
     for (const node of this.context.nodes) {
-      if (node?.role === 'client') this.#checkEnd(node.id, name, position, 'after which the room was deleted');
+      if (node?.role !== 'client') continue;
+      this.#checkNoLaterDelivery(node.id, name, position, 'after which the room was deleted');
     }
   }
 
@@ -100,8 +102,8 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
     }
   }
 
-  /** A report of a leave or a deletion may come after deliveries beyond it. */
-  #checkEnd(client: NodeId, room: RoomId, position: number, what: string): void {
+  /** A leave or a room's deletion may be reported late, when the client has already delivered later messages. */
+  #checkNoLaterDelivery(client: NodeId, room: RoomId, position: number, what: string): void {
     if (!this.context.history.room(room).members.deliveredAfterLeave(client)) return;
     const description = `${this.nameOf(client)} delivered beyond ${formatPosition(room, position)}, ${what}`;
     this.context.reportViolation('delivered-to-non-member', { description, nodes: [client], room, position });

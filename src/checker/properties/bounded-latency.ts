@@ -120,7 +120,7 @@ class BoundedLatency extends CommonProperty<Clause> {
     this.context.reportViolation('connected-late', { description, nodes: [client] });
   }
 
-  /** For how long the client could have delivered this position; below 0 if it cannot. */
+  /** For how long the client could have delivered this position; -Infinity while it cannot reach the room. */
   #waitedUs(client: NodeId, room: RoomRecord, position: number, previousDeliveryUs: number): number {
     const { connectivity, sessions } = this.context.history.health;
     const nowUs = this.context.nowUs();

@@ -10,8 +10,8 @@ export interface CheckerContext<Clause extends string> extends Omit<PropertyCont
 }
 
 /**
- * Base of the common properties. The checker skips them when a client delivers, or a replica applies, a message in
- * order that another node has delivered or applied before. A delivery must also be within the scenario's latency limit.
+ * Base of the common properties. For speed, they do not see a `delivered` or `applied` event that is in order, within
+ * the scenario's latency limit, and not the first for its message.
  */
 export abstract class CommonProperty<Clause extends string> {
   protected readonly context: CheckerContext<Clause>;

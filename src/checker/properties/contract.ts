@@ -1,7 +1,7 @@
 /**
  * **contract**: protocol code follows the rules in `src/contract`, such as determinism. The simulator detects
- * violations, and this property reports them, with one clause for each kind. A `Host` is the interface of a node to
- * network, disk and timers. A *disk reader* parses the synced files of a node for the checker.
+ * violations, and this check reports them. Each rule is a *clause*. A `Host` is the interface of a node to network,
+ * disk and timers. A *disk reader* parses the synced files of a node for the checker.
  */
 import type { ContractViolation, NodeId, Property, PropertyFactory } from '../../contract/index.ts';
 import { type CheckerContext, formatPosition } from './context.ts';
@@ -36,6 +36,7 @@ export const contract: PropertyFactory = {
           nodes: node === 0 ? [] : [node],
         });
       },
+      /** Byte arrays cannot be frozen, so protocol code could change a message after it gave it to the checker. */
       ended(): void {
         for (const { name: room, log } of context.history.rooms) {
           for (const [position, entry] of log.entries()) {

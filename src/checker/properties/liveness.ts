@@ -19,6 +19,7 @@ import {
 import type { BroadcastRecord, BroadcastRequest } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, formatMs, impossibleChecks } from './context.ts';
 
+/** The parts of the guarantee. A violation names one. */
 const clauses = {
   late: 'while nothing fails, every broadcast of a running client gets an outcome in time after its request, or after the answer to an earlier one',
   unknown: 'while nothing fails, no outcome is unknown',
@@ -59,7 +60,7 @@ class Liveness extends CommonProperty<Clause> {
   readonly #reads = new Map<number, PendingRequest>();
   /** All reads without an answer, also those that need none. */
   readonly #unreturned = new Map<number, { readonly client: NodeId; readonly room: RoomId }>();
-  /** Answers that pending broadcasts may have waited for. Invariant: both times ascend. */
+  /** Answers that pending broadcasts may have waited for. Sorted by `requestedUs`, and also by `atUs`. */
   readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
   /** True once all expected answers and deliveries have arrived or timed out. Later requests are not tracked. */
   #isSettled = false;
@@ -287,7 +288,7 @@ class Liveness extends CommonProperty<Clause> {
   }
 }
 
-/** Whether an accepted message still has to be delivered: nobody has delivered it, and a member lacks it. */
+/** Whether an accepted message still has to be delivered: no client has got it, and a member lacks it. */
 function isDeliveryDue(broadcast: BroadcastRecord, { room }: BroadcastRequest): boolean {
   if (broadcast.delivered) return false;
   const position = broadcast.positionIn(room);
@@ -299,6 +300,7 @@ export const liveness: PropertyFactory = {
   name: 'liveness',
   summary: 'every request is answered in time, and after heal every room works',
   clauses,
+  // All clauses demand progress, so none applies after more damage than the protocol claims to survive.
   livenessClauses: Object.keys(clauses).sort(),
   create: (context: CheckerContext<Clause>) => new Liveness(context),
   notChecked: (context) =>

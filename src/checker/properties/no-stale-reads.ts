@@ -17,6 +17,7 @@ import {
   messageFieldsAt,
 } from './context.ts';
 
+/** The conditions of this guarantee. Each violation names one. */
 const clauses = {
   stale: "a read's head is at least the highest position accepted, delivered or read anywhere before it began",
   differs: 'a read returns the messages that the room has at these positions',

@@ -3,6 +3,7 @@ import type { NodeId, PropertyFactory } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { type CheckerContext, CommonProperty, impossibleChecks } from './context.ts';
 
+/** The rules that a run can violate, by name. */
 const clauses = {
   'two-leaders': 'at most one leader per shard and epoch',
 };

@@ -32,7 +32,7 @@ interface LatestMessage {
 
 class Ordered extends CommonProperty<keyof typeof clauses> {
   readonly #latestBySender = new Map<RoomRecord, Map<string, LatestMessage>>();
-  /** By room, the message in the log whose broadcast began last. The count of accepted messages serves as the clock. */
+  /** By room, the message in the log whose broadcast began last, judged by how many were accepted before it began. */
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
 
   applied(node: NodeId, room: RoomId, position: number): void {

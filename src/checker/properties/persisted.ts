@@ -107,7 +107,7 @@ class Persisted extends DurableConfirmations {
     return undefined;
   }
 
-  /** The time to recover after the last fault is over. */
+  /** Called when the deadline for recovery from the last fault expires. */
   onDeadline(): void {
     for (const room of this.context.history.rooms) {
       for (const { messageId, request } of this.#lostIn(room)) {

@@ -55,7 +55,8 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
 
 /**
  * `contrast` compares both runs, with the rows in its middle `omitted` if it is long. `mutant` is a deliberate bug in
- * the protocol. A step's `mark` highlights it as a fault or a violation.
+ * the protocol. A step's `mark` highlights it as a fault or a violation. `copiesBeforeLoss` says which disks had the
+ * lost message.
  */
 function explainJson(explanation: Explanation | undefined): object {
   if (explanation === undefined) return { reproduced: false };

@@ -147,7 +147,7 @@ export async function exploreScenarios(
           const file = caughtFileName(caught, subject);
           saveFailure(output, file, caught.failure);
           progress.addFailure(file);
-          // Programs (their failures have a `folder`) take minutes to explore and shrink. Their first timeline comes now.
+          // Failures of programs (those with a `folder`) take minutes to shrink, so print the first one in full now.
           const showsTimeline =
             loggedGroups.size === 0 && caught.failure.folder !== undefined && settings.shrinkRuns > 0;
           if (!loggedGroups.has(caught.groupKey)) terminal.log(foundText(caught, subject, showsTimeline));

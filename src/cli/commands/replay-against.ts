@@ -68,8 +68,8 @@ function compareSides(a: Side, b: Side): Difference | undefined {
   if (a.kind === 'trace')
     return b.kind === 'trace' ? compareTraces(a, b) : swapSides(compareRunToTrace(b, a, keepGoing));
   if (b.kind === 'trace') return compareRunToTrace(a, b, keepGoing);
-  const executed = (side: RunSide) => (wanted: Parameters<typeof execute>[1]) =>
-    side.withInputErrors(() => execute({ ...side.options, ...keepGoing }, wanted));
+  const executed = (side: RunSide) => (executionOptions: Parameters<typeof execute>[1]) =>
+    side.withInputErrors(() => execute({ ...side.options, ...keepGoing }, executionOptions));
   return differenceOf(executed(a), executed(b));
 }
 
@@ -119,7 +119,7 @@ interface RunSide {
   /** Scenario, protocol and seed. */
   readonly description: string;
   readonly options: RunOptions;
-  /** Converts a SetupError to an InputError. */
+  /** Runs the action, and throws an InputError if scenario and protocol do not fit each other. */
   withInputErrors<Value>(action: () => Value): Value;
 }
 

@@ -194,7 +194,8 @@ function replayExitCode(result: Replay): ExitCode {
 
 /**
  * A *digest* is the hash of a run, and a *decision* is a recorded random choice. A `mutant` is a deliberate bug in the
- * protocol. A `mark` highlights a step as a fault or as the violation.
+ * protocol. A `mark` highlights a step as a fault or as the violation. `copiesBeforeLoss` says where a message was
+ * stored just before the fault that may have lost it.
  */
 function replayJson(
   { outcome, failure, result, violation: found, divergence, isChanged, changedBinaries, unusedDecisions }: Replay,

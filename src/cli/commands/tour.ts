@@ -78,7 +78,6 @@ function writeReport(run: Run): string {
   try {
     createFolder(defaultFolder);
     // The page replays the run, and must get the same `signature` (kind of failure).
-    // `involved` would name nodes that the page must show.
     writeAtomically(file, [runPage({ options, signature: signatureOf(run), involved: [] })]);
     return `See it: open ${file} in a browser.`;
   } catch (error) {

@@ -22,7 +22,7 @@ import {
   startOfRun,
 } from './deviations.ts';
 
-/** A run, given by its deviations. Further deviations are tried up to `until`. */
+/** A run, given by its deviations. Further deviations are tried up to the point `until` in that run. */
 export interface Branch {
   readonly deviations: readonly Deviation[];
   readonly until: RunPosition;
@@ -39,7 +39,7 @@ export interface BranchOptions {
 
 export interface FailingRun {
   readonly deviations: readonly Deviation[];
-  /** The name of the violated rule: `property/clause`. */
+  /** The violated guarantee and its broken rule, joined by a slash. */
   readonly signature: string;
 }
 
@@ -237,7 +237,7 @@ export class StateTracer implements Tracer {
     this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
   }
 
-  /** The 1 sorts the position after the crashes and power losses of the same microsecond, which have a 0 there. */
+  /** Points in a run sort by time, rank and trace entry. Crashes and power losses have rank 0, all else rank 1. */
   #positionAt(atUs: number): RunPosition {
     return [atUs, 1, this.#entries];
   }

@@ -1,8 +1,8 @@
 /**
- * Deviations from the default order (the run without faults, in which every random choice has its default value): a
- * packet is lost or arrives after the receiver's next event; a node crashes, or loses power during a sync. Each
- * deviation overrides a few decisions (named random choices of the simulator) and adds at most one fault, so a run with
- * deviations replays like any other.
+ * The exhaustive search tries deviations from the default order of events (no faults, and every random choice has its
+ * default value): a packet is lost or arrives after the receiver's next event; a node crashes, or loses power during a
+ * sync. Each deviation overrides a few decisions (named random choices of the simulator) and adds at most one fault, so
+ * a run with deviations replays like any other.
  */
 
 import type { AnyPacket, NodeId } from '../../contract/index.ts';

@@ -252,7 +252,7 @@ export interface DefaultOrder {
 /** Effects are expected within this time after the workload's last request. */
 const afterLastOperationUs = 1_000_000;
 
-/** Events that processes report, and disk operations, that count as effects. */
+/** The effects of a request: a replica applies a message, a client gets a message or an answer, or a disk syncs. */
 const effects: ReadonlySet<string | undefined> = new Set([
   'applied',
   'delivered',

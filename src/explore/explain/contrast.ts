@@ -74,7 +74,7 @@ export function contrastOf(
   if (nearest === undefined) return undefined;
   const { of, holding, ...found } = nearest;
   const { atUs, event: violationEvent } = violation;
-  // `follow` keeps only the steps about one message or position.
+  // `follow` keeps only the steps about one message, given by id or as `room#sequenceNumber`.
   const stepsOf = (options: RunOptions, violating?: number, follow?: string) =>
     eventListOf(options, violating, { until: { atUs }, follow }).steps.filter(({ event }) => event >= found.event);
   const keysOf = (follow: string) =>

@@ -128,6 +128,7 @@ export function anyNode(): boolean {
 export interface FaultTarget {
   readonly id: NodeId;
   readonly name: string;
+  /** A final reader is a client that starts at the end of a run to read what was persisted. Faults skip it. */
   readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isFinalReader' | 'program'>;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;

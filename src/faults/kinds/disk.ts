@@ -101,7 +101,7 @@ export class DiskInjector {
       .filter((file) => disks.rottableBytes(id, { file, excludesLastBatch }) > 0);
   }
 
-  /** Copies the file now. After `age` the node loses power, and the copy replaces the file. */
+  /** Copies the file now. After `ageUs` the node loses power, and the copy replaces the file. */
   #rollBack(id: NodeId, { ageUs, durationUs }: ActionWithVerb<'roll-back'>, decisionId: string): boolean {
     const { simulator } = this.#context;
     const file = this.#drawFile(simulator.disks.files(id), decisionId);

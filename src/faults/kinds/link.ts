@@ -86,6 +86,7 @@ export class LinkInjector {
   #clogNode(id: NodeId, thirdUs: number, decisionId: string, onClogged: () => void): void {
     const { simulator } = this.#context;
     const { name } = this.#context.node(id);
+    // A final reader is a client that boots at the end of the run to read what was persisted. Faults skip it.
     const others = simulator.nodes.flatMap((node) =>
       node === undefined || node.id === id || node.spec.isFinalReader ? [] : [node.id],
     );
@@ -274,7 +275,7 @@ class PartitionShapes {
 
   /**
    * Jepsen's bridge: two halves that cannot reach each other, while the target reaches both. Each role is halved
-   * separately. A node that draws a full half goes to the other.
+   * separately. If the side that a node draws is already full, the node goes to the other side.
    */
   #bridge(target: Target, decisionId: string): readonly OneWayLinks[] {
     const bridge = this.#side(target, `${decisionId} target`, new Set());

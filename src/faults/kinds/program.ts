@@ -23,10 +23,7 @@ export class ProgramInjector {
     this.#context = context;
   }
 
-  /**
-   * `decisionId` is the prefix of the keys under which random choices are recorded for replay. `lasts` is the time
-   * until the restart.
-   */
+  /** Random choices are recorded for replay under keys such as `<decisionId> lasts` (the time until the restart). */
   #signal(action: SignalAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, hasProcess);

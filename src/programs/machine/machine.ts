@@ -18,6 +18,7 @@ import type { UserAdapter } from './user-adapter.ts';
 export interface MachineOptions {
   readonly processSpec: Omit<ProcessSpec, 'seed'>;
   readonly diskImage: DiskImage;
+  /** The host names and addresses of all machines. */
   readonly hosts: Hosts;
   /** Passes the workload's operations to a client program as requests, and its reports to the checker. */
   readonly user: UserAdapter;
@@ -113,6 +114,7 @@ export class ProgramMachine implements Machine<Packet> {
     this.#network.receive(from, packet);
   }
 
+  /** Called at the end of each simulation step. */
   endEvent(): void {
     this.#network.flush();
   }
@@ -163,6 +165,7 @@ export class ProgramMachine implements Machine<Packet> {
       },
       noteTimer: (durationUs) => diagnostics.timerSet(durationUs),
       warn: (description) => void diagnostics.warnings.add(description),
+      // A contract violation is a bug that fails the run whatever its guarantees, such as an uncaught error.
       reportViolation: (kind, description, error) =>
         recordContractViolation(kind, description, this.#withRealPaths(error)),
     };
@@ -180,7 +183,7 @@ export class ProgramMachine implements Machine<Packet> {
     else this.#host.exit(restartUs, signal === undefined && exit.code !== 0);
   }
 
-  /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, with the violation `threw`. */
+  /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, like a failed assertion. */
   #reportFailure({ code, error }: Exit): void {
     const { exitReason, output, warnings } = this.#options.diagnostics;
     const notYetListening = this.#options.hosts.notYetListeningTargetOf(this.#host.id);

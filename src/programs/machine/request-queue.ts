@@ -1,6 +1,6 @@
 /**
- * Holds the simulated user's requests until a starting client listens for them through the API `tutti/user`. They keep
- * their order.
+ * The workload drives a client program with requests, such as to send a message. This queue holds them, in order, until
+ * the starting program listens for them through the API `tutti/user`.
  */
 import type { MachineHost } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
@@ -51,7 +51,7 @@ export class RequestQueue {
   onListener(kind: string): void {
     this.#listened.add(kind);
     if (requiredListeners.has(kind)) this.#diagnostics.warnings.delete(describeMissingListener(kind));
-    // Without `readsNetwork`, the faults that slow down a client's reading do not delay this task.
+    // Faults that slow down reads from the network must not delay this task.
     if (this.#held.length > 0) this.#host.schedule({ readsNetwork: false, run: () => this.#release() });
   }
 

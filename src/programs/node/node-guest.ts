@@ -42,7 +42,7 @@ export class NodeGuest implements Guest {
         message: error.message,
         stack: this.#calls.modules.applySourceMaps(String(error.stack)),
       };
-      // `endless` is the kind of violation for any exceeded limit. `isReported` prevents a second violation.
+      // A hang and runaway memory both count as `endless`. `isReported` prevents a second violation.
       this.#calls.process.reportViolation('endless', error.message, thrown);
       return { type: 'exited', code: sigkillExitCode, signal: 'SIGKILL', error: { ...thrown, isReported: true } };
     }

@@ -50,7 +50,7 @@ export class Watchdog {
   #nextReportMs = firstReportMs;
   #stack = '';
 
-  /** Without a valid `linuxThreadId`, the clock counts the whole process. */
+  /** Without a valid `linuxThreadId`, the clock counts the whole process; `overcountFactor` scales that down. */
   constructor(threadId: number, linuxThreadId: number) {
     this.#threadId = threadId;
     this.#processor = processorClock({}, `/proc/${process.pid}/task/${linuxThreadId}/schedstat`);
@@ -79,7 +79,7 @@ export class Watchdog {
     throw new NoAnswer(description, this.#stack);
   }
 
-  /** Node ends a thread whose heap is full. */
+  /** Reading fails once the thread is gone: Node ends a thread whose heap is full. */
   #readMs(): number {
     try {
       return this.#processor.read();

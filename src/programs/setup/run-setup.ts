@@ -77,6 +77,7 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
   const node: ProgramNodeSpec<Packet> = {
     name: processSpec.hostName,
     role: 'server',
+    // True only for the client that reads the persisted messages at the end of a run.
     isFinalReader: false,
     program: diagnostics,
     after: [],

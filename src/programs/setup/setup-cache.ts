@@ -15,7 +15,7 @@ import type { SavedNode } from '../machine/files/saved-tree.ts';
 import { kindBits, kindMask, orUndefined, type RealFiles } from '../machine/files/source-tree.ts';
 import { runSetup, type Setup } from './run-setup.ts';
 
-/** Every other access to a real file follows an `lstat`, whose fingerprint covers the content. */
+/** Reads need no record: an `lstat` precedes each, and its fingerprint changes with the file's content. */
 type Access = 'lstat' | 'readdir' | 'realpath';
 
 interface Entry {

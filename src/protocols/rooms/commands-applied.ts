@@ -149,7 +149,7 @@ class CommandsApplied implements Property {
     return undefined;
   }
 
-  /** The time to recover after the last fault is over. */
+  /** Called when the time allowed for recovery from the last fault has run out. */
   onDeadline(): void {
     for (const [clause, finding] of this.#unmet()) this.#context.reportViolation(clause, finding);
   }

@@ -1,7 +1,7 @@
 /**
  * Tells the checker which messages a replica has durably: its synced bytes, read as recovery would read them. Appends
- * are read incrementally; any other change makes it read the log again. A `Slot` is the location of an entry: the log's
- * name, the entry's term (`epoch`) and its index.
+ * are read incrementally; any other change makes it read the log again. A `Slot` is the location of an entry: its shard
+ * (`log`), term (`epoch`) and index.
  */
 import { digest, FileImage, messageIdOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';

@@ -172,13 +172,13 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'numbers-used-again': {
     summary: 'A returning client numbers its requests from 1 in its old session, so they count as repetitions.',
     breaks: ['persisted', 'exactly-once', 'all-or-nothing'],
-    // The digest is a hash of a session's requests. It would show that these requests are no repetitions.
+    // Also disables the comparison of request hashes, which would show that the requests are new.
     rules: { sessionAfter: (former) => former, isSameDigest: () => true },
   },
   'fetch-before-subscribe': {
     summary: 'Messages that arrive during a client’s membership lookup are lost (Rocket.Chat.ReactNative#7547).',
     breaks: ['all-or-nothing'],
-    // Drops the changes to rooms (effects) that happened during the lookup.
+    // The gateway drops the changes to rooms (effects) that arrive while it looks up the client's rooms.
     rules: { effectsSince: () => [] },
   },
   'resume-from-newest': {
@@ -342,15 +342,15 @@ export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly
 /** A client that accepts pages of its former connections as the next messages, whatever they contain. */
 function acceptsStaleConnection(boot: Boot): Boot {
   return (host) => {
-    const heads = new Map<RoomId, number>();
+    const lastDelivered = new Map<RoomId, number>();
     let epoch: ConnectionStamp = { gatewayId: 0, connectionEpoch: 0 };
     const delivered: Observer['delivered'] = (room, position, message) => {
-      heads.set(room, position);
+      lastDelivered.set(room, position);
       host.observe.delivered(room, position, message);
     };
     const inner = boot(hostWith(host, { observe: { ...observerCopy(host.observe), delivered } }));
     const asNextPage = (packet: PacketOf<'page'>): Packet => {
-      const from = (heads.get(packet.page.room) ?? packet.page.from - 1) + 1;
+      const from = (lastDelivered.get(packet.page.room) ?? packet.page.from - 1) + 1;
       return { ...packet, ...epoch, page: { ...packet.page, from } };
     };
     return withReceive(inner, (from, packet) => {

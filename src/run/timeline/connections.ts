@@ -79,7 +79,7 @@ export class Connections {
     return this.#connections.get(connection)?.number;
   }
 
-  /** The segment in which a client got the message that it delivers. */
+  /** The segment in which a client got the message that it delivers to its application. */
   segmentCarrying(delivery: TraceEntry): TraceEntry | undefined {
     const { id } = messageOf(delivery);
     const ofClient = this.#entries.filter(({ node }) => node === delivery.node);

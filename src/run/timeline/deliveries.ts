@@ -1,4 +1,4 @@
-/** The trace entries in which a client reports that it has delivered a message. */
+/** The entries of a run's event trace in which a client reports (`observe`) that its application got a message. */
 import type { Message } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 

@@ -46,7 +46,7 @@ export function faultLines(
   const lines: Line[] = [];
   const booted = new Set<NodeId>();
   const offline = new Set<NodeId>();
-  const affectedNodes = affectedNodesOf(failure);
+  const nodesWithShownConnections = affectedNodesOf(failure);
   const mustReconnect = new Set<NodeId>();
   for (const entry of entries) {
     const { what, node } = entry;
@@ -58,8 +58,8 @@ export function faultLines(
       add('fault');
       if (kind === 'disconnect') offline.add(node);
       if (kind !== 'disconnect' && !eventKinds[what].endsProcess) continue;
-      for (const affected of affectedNodes)
-        if (booted.has(affected) && (node === affected || !isClient(node))) mustReconnect.add(affected);
+      for (const each of nodesWithShownConnections)
+        if (booted.has(each) && (node === each || !isClient(node))) mustReconnect.add(each);
     } else if (what === 'boot' && !booted.has(node)) booted.add(node);
     else if (what === 'perform' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
       add('recovery');

@@ -217,7 +217,8 @@ function withoutRepetitions(lines: readonly Line[]): readonly Line[] {
 }
 
 /**
- * The read that shows the violation: one in the violating event, or for a lost message the final read of the history.
+ * The read that shows the violation: one in the violating event, or for a lost message the *final read*, which fetches
+ * each room's history page by page at the end of the run.
  */
 export function readLines(messageId: MessageId, { entries, finding, nameOf }: TracedFailure): readonly Line[] {
   const healedIn = entries.find(({ what }) => what === 'heal')?.event ?? finding.event;
@@ -229,7 +230,7 @@ export function readLines(messageId: MessageId, { entries, finding, nameOf }: Tr
       return kind === 'read' && room === finding.room ? [read] : [];
     }),
   );
-  // The final read is checked after its last page, which may belong to another room.
+  // The violating event may hold only the last page of the final read, even another room's, so earlier pages count.
   const endsWithPage = reports('readReturned').some(({ event }) => event === finding.event);
   const sinceEvent = finding.kind === 'lost' || endsWithPage ? Math.min(healedIn, finding.event) : finding.event;
   const pages = reports('readReturned').filter((page) => readIds.has(argumentsOf(page)[0]) && page.event >= sinceEvent);

@@ -22,8 +22,8 @@ export function latestOutput(failure: TracedFailure, involved: ReadonlySet<NodeI
 }
 
 /**
- * For a job queue, whose messages are jobs: the first line that a worker prints when the missing job last arrives. It
- * often says why the worker drops the job.
+ * For a job queue, whose messages are jobs: the first line that a worker prints when it last receives the unfinished
+ * job. It often says why the worker drops the job.
  */
 export function outputAtReceipts(failure: TracedFailure): readonly TraceEntry[] {
   const { entries, finding } = failure;

@@ -48,27 +48,27 @@ export class RequestLines {
     return [
       ...entries.filter(isTcpAccept).flatMap((accept) => this.#openingRequestLines(accept)),
       ...(isMessageMissing(this.#failure) ? entries.flatMap((entry) => this.#confirmation(entry)) : []),
-      ...entries.filter(isRepeated).flatMap((delivery) => this.#poll(delivery)),
+      ...entries.filter(isRepeated).flatMap((delivery) => this.#pollLines(delivery)),
       ...(violating === undefined ? affectedNodesOf(this.#failure).flatMap((node) => this.#lastPoll(node)) : []),
-      ...(violating !== undefined && isDelivery(violating) ? this.#pollWithCursor(violating) : []),
+      ...(violating !== undefined && isDelivery(violating) ? this.#pollLinesWithCursor(violating) : []),
     ];
   }
 
-  /** `#poll`, and the client's last delivery before the request. Its position in the room is usually the cursor. */
-  #pollWithCursor(delivery: TraceEntry): readonly Line[] {
+  /** Also shows the client's last message before the poll. That message's position is usually the cursor. */
+  #pollLinesWithCursor(delivery: TraceEntry): readonly Line[] {
     const { entries, nameOf } = this.#failure;
-    const poll = this.#poll(delivery);
+    const poll = this.#pollLines(delivery);
     const request = poll.findLast(({ entry }) => entry.node === delivery.node)?.entry;
     const earlier = entries.slice(0, request === undefined ? 0 : entries.indexOf(request));
     const previous = earlier.findLast((entry) => isDelivery(entry) && entry.node === delivery.node);
     if (previous === undefined || (previous.event < this.#sentEvent && positionOf(previous) === undefined)) return poll;
     const line = { entry: previous, text: `${nameOf(previous.node)} gets ${messageOf(previous).id}` };
     const mayHaveSkipped = isMessageMissing(this.#failure) && previous.event > this.#sentEvent;
-    return [...(mayHaveSkipped ? this.#poll(previous) : []), line, ...poll];
+    return [...(mayHaveSkipped ? this.#pollLines(previous) : []), line, ...poll];
   }
 
   /** The requests that led to a delivery, and the response, unless its earlier writes already carried a message. */
-  #poll(delivery: TraceEntry): readonly Line[] {
+  #pollLines(delivery: TraceEntry): readonly Line[] {
     const segment = this.#connections.segmentCarrying(delivery);
     const { exchange, response } = (segment && this.#connections.responseWith(segment)) ?? {};
     if (exchange === undefined || response === undefined) return [];

@@ -17,7 +17,7 @@ export function lineSuffixesOf(
   affected: NodeId | undefined,
   connections: Connections,
 ): readonly string[] {
-  // Without an exchange (requests with their responses), no client has used TCP.
+  // No client has sent or received data over TCP.
   if (connections.exchanges.length === 0) return lines.map(() => '');
   const ofLines = lines.map(({ entry }) => {
     const connection = connectionOf((isDelivery(entry) && connections.segmentCarrying(entry)) || entry);

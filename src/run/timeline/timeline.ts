@@ -76,7 +76,7 @@ function firstConnectionLines(failure: TracedFailure, ofFinding: readonly Line[]
   const { entries, finding, nameOf } = failure;
   const entry = entries.find((each) => each.node === finding.nodes[0] && isTcpAccept(each));
   if (entry === undefined || !isMessageMissing(failure)) return [];
-  // The client that reads the history at the end starts late on purpose.
+  // Ignore a client that booted after the send: tutti starts one last, to read what was persisted.
   const bootEvent = entries.find(({ node, what }) => node === entry.node && what === 'boot')?.event ?? 0;
   const sentEvent = Math.min(...ofFinding.map((line) => line.entry.event));
   if (sentEvent < bootEvent || sentEvent > entry.event) return [];

@@ -10,7 +10,7 @@ import { type TracedFailure, waitsForWorker } from './types.ts';
 /** Workers are copies of one program, so more of them only make the timeline longer. */
 const maxWorkers = 2;
 
-/** The finding's clients become the workers that were sent the job, latest first, or else any workers. */
+/** Replaces the clients in `finding.nodes` with the workers that were sent the job, latest first, or any workers. */
 export function withWorkers(failure: TracedFailure): TracedFailure {
   const { entries, finding, isClient } = failure;
   if (!waitsForWorker(failure)) return failure;

@@ -1,7 +1,7 @@
 /**
  * The content of a request or response, short enough for one line. A cursor (where a client resumes reading) can be in
- * the path, a header or the body of an HTTP message, so all three are shown. Other protocols have the summary that the
- * trace gives their TCP segments.
+ * the path, a header or the body of an HTTP message, so all three are shown. For other traffic, shows the summary of
+ * the last write's first TCP segment.
  */
 import type { Message } from '../../contract/index.ts';
 import { printable } from '../describe.ts';
@@ -18,8 +18,8 @@ const headCharacters = 64;
 const tailCharacters = 28;
 
 /**
- * A write is the bytes that one end of a connection sends at once. The writes are consecutive, and the last one matters
- * most. The text of each of the `messages` becomes its id.
+ * A write is the bytes that one end of a connection sends at once. The `writes` are consecutive. The text of each of
+ * the `messages` is replaced by its id.
  */
 export function describeWrites(writes: readonly Write[], messages: readonly Message[]): string {
   const text = messages.reduce((rest, { id, bytes }) => rest.replaceAll(utf8(bytes), id), utf8(bytesOf(writes)));

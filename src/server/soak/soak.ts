@@ -202,7 +202,7 @@ class Soak {
   *#allLines(): Generator<string> {
     for (const file of [this.#config.pathOf('clients.jsonl'), ...this.#cluster.histories.filter(exists)])
       for (const line of readCompleteLines(file)) yield `${line}\n`;
-    // A follower may lag at the final kill. After a line `left`, the checker expects no more messages there.
+    // A follower may lag at the final kill. A `left` event tells the checker to expect no more deliveries from it.
     // Only the nodes without a `websocket` address for clients are replicas.
     for (const [node, { websocket }] of Object.entries(this.#config.nodes))
       for (const room of websocket ? [] : this.#config.topology.rooms)

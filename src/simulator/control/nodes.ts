@@ -138,7 +138,7 @@ export class NodeControl {
     this.#runner.run(node, 'signal', name, () => node.machine?.kernel.signal(name, restartUs));
   }
 
-  /** SIGTERM, then SIGKILL when the grace period ends or all faults are healed, then a restart. */
+  /** SIGTERM, then SIGKILL when the grace period ends or `heal` ends all faults, then a restart. */
   terminate(id: NodeId, graceUs: number, restartUs: number): void {
     const node = this.#node(id);
     if (node.state === 'down' || node.isTerminating) return;
@@ -230,8 +230,8 @@ export class NodeControl {
   }
 
   /**
-   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and final readers. A process that got
-   * a disk error is restarted, as an operator would do, because it is allowed to stop serving.
+   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and final readers (clients that start
+   * last, to read what was persisted). A process that got a disk error may stop serving, so it is restarted.
    */
   heal(): void {
     this.#backoff.reset();

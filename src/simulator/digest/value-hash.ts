@@ -2,7 +2,7 @@ import type { Message } from '../../contract/index.ts';
 import { hashText, mix32 } from '../../random/index.ts';
 
 /**
- * 32-bit hashes of plain values and their types. Equal content has equal hashes on every machine. Unequal content
+ * 32-bit hashes of plain values, salted by type. Equal content has equal hashes on every machine. Unequal content
  * collides with probability 2^-32.
  */
 

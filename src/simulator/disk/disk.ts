@@ -32,8 +32,8 @@ export interface DiskModel {
 }
 
 /**
- * The bytes that bit rot may corrupt. The last batch is the data of the last sync of any file with the same masked name
- * (`log-#`).
+ * The bytes that bit rot may corrupt. The last batch is the data of the last sync of any file with the same masked
+ * name: the name with `#` for each number, as in `log-#`.
  */
 export interface RotTarget {
   readonly file: string;
@@ -57,7 +57,7 @@ export interface PowerLossDecisions {
 }
 
 /**
- * The disk of one node, over all its incarnations.
+ * The disk of one node, across restarts.
  *
  * The ids of its random decisions, here for a node `s2`. Values are 1 or 0 unless stated otherwise:
  *
@@ -97,7 +97,7 @@ export class SimDisk {
     for (const [name, bytes] of options.initial ?? []) this.#addInitialFile(name, bytes);
   }
 
-  /** The disk API for one incarnation of the node's process. Each method first calls `check` with its name. */
+  /** The disk API for one boot (`incarnation`) of the node. Each method first calls `check` with its name. */
   processDisk(incarnation: number, check: (call: keyof Disk) => void): Disk {
     return new ProcessDisk(() => this.#parts(), incarnation, check);
   }

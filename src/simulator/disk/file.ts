@@ -96,7 +96,7 @@ export class DiskFile {
     return this.#cached.read(offset, offset + length);
   }
 
-  /** The durable content without silent corruption, as a change of an empty file. */
+  /** The durable content without silent corruption, as a diff against an empty file. */
   uncorruptedContent(): DurableChange {
     const to = this.#uncorrupted.size;
     return { from: 0, to, bytes: this.#uncorrupted.read(0, to) };

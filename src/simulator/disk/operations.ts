@@ -1,7 +1,8 @@
 /**
  * The operations of a disk: their latency, their effect, and their random faults. Operations complete in any order.
  * During a stall they wait, and complete afterwards in the order in which they became due. Left out: a queue in the
- * device.
+ * device. A *decision* is a random choice with an id, by which a replay can fix its value, and a default for runs
+ * without a seed.
  */
 
 import type { DiskCallback, DiskError, NodeId } from '../../contract/index.ts';
@@ -40,7 +41,7 @@ export interface DiskOperation<Value> {
   readonly kind: OperationKind;
   /** The file's name with its numbers masked (`log-#`). Part of the ids of the operation's random decisions. */
   readonly maskedName: string;
-  /** Its arguments without the callback, for the hash of the run. */
+  /** Its arguments without the callback, for the hash that shows whether two runs are identical. */
   readonly inputs: readonly unknown[];
   /** Called at most once. */
   effect(operationId: string): DiskResult<Value>;

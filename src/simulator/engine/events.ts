@@ -11,7 +11,7 @@ interface Traits {
   readonly fault?: 'node' | 'link' | 'packet';
   /** The process ends, and its memory is lost. */
   readonly endsProcess?: true;
-  /** The event changes the checker's state, so exhaustive search includes it when it compares states. */
+  /** The event changes the checker's state, so model checking (`explore --exhaustive`) adds it to the state hash. */
   readonly changesChecker?: true;
 }
 

@@ -315,7 +315,7 @@ class Wire {
   encode(packet: AnyPacket): EncodedPacket {
     const { kind } = packet;
     const bytes = this.#runner.runNested(`encoding ${kind}`, () => this.#codec.encode(packet));
-    // `misread` names every wrong result of a codec.
+    // Any wrong result of a codec, even in encoding, is a violation of the kind `misread`.
     if (!(bytes instanceof Uint8Array))
       this.#runner.reject('misread', `encodes ${kind} as something other than a Uint8Array`);
     return new EncodedPacket(packet, bytes);

@@ -1,8 +1,8 @@
 /**
- * Runs the handlers of processes, one at a time. While a handler runs, the guard bans nondeterministic functions, and
+ * Runs the handlers of processes, one at a time. While a handler runs, nondeterministic functions throw (`guard`), and
  * only that process may call its host (its API for packets, timers and disk). Afterwards every contract violation (a
  * broken rule for protocol code, such as calling `Date.now`) is reported, even if the process caught the exception, and
- * a process that threw is ended. The simulated kernel under a program runs without the guard.
+ * a process that threw is ended. A node that runs a program has a simulated kernel (`machine`), which runs unguarded.
  */
 import type { AnyPacket, ContractViolation, Host, NodeId, Operation } from '../../contract/index.ts';
 import { SealError } from '../digest/seal.ts';
@@ -120,7 +120,7 @@ export class HandlerRunner {
     machine?.runQueue.clear();
     if (machine === undefined) this.#detach(node);
     else this.run(node, 'kill', '', () => machine.kernel.killProcess());
-    // Each of these states was reported as `degraded`. They end with the process, so each needs a `recovered`.
+    // The checker was told of each impairment (`degraded`). All end with the process, so each needs a `recovered`.
     const degradations =
       slowdowns.filter((slowdown) => isSlowed(node, slowdown)).length +
       Number(node.hasDiskFailure) +

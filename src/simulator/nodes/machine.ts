@@ -41,8 +41,9 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   exit(restartUs: number, hasFailed: boolean): void;
 }
 
+/** A piece of work for the process, such as handling a readable socket. */
 export interface ProcessTask {
-  /** The faults `stop-reading` and `slow-reader` delay only tasks that read from the network. */
+  /** Faults that stop or slow a node's reading from the network delay only such tasks. */
   readonly readsNetwork: boolean;
   run(): void;
 }

@@ -275,7 +275,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     return this.#checkAndTrace(name, this.#parts.validator.isValid(this.id, name, values), ...values);
   }
 
-  /** Records a contract violation if the observation is invalid. The trace shows valid and invalid ones. */
+  /** Records an invalid observation as a misuse of the host's API. The trace shows valid and invalid ones. */
   #checkAndTrace(
     name: ObservationName,
     isValid: boolean,

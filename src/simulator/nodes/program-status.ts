@@ -6,7 +6,7 @@ import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 export interface ProgramStatus {
   /** The program's name in the scenario. */
   readonly name: string;
-  /** The actions of its simulated user that the program listens for, such as `broadcast` and `join`. */
+  /** The kinds of requests from tutti that the program listens for, such as `broadcast` (send a message) and `join`. */
   readonly handledRequests: ReadonlySet<string>;
   /** By room, the messages that the program has reported as delivered. */
   readonly deliveredIds: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;

@@ -35,7 +35,7 @@ export class ServiceQueues {
       );
   }
 
-  /** Accounts for an operation of the workload, which keeps a slow node busy for as long as an event does. */
+  /** A user's operation, such as sending a message, keeps a slow node busy for as long as an event does. */
   charge({ work }: SimNode): void {
     work?.charge(this.#queue.nowUs);
   }
@@ -50,6 +50,7 @@ export class ServiceQueues {
     this.#advance(node);
   }
 
+  /** Slows the node down: `costUs` is the service time of each event in the queue. */
   setCost(node: SimNode, queue: 'work' | 'inbox', costUs: number): void {
     this.#queueOf(node, queue).costUs = costUs;
     node.mayQueueEvents = node.machine === undefined;

@@ -32,7 +32,7 @@ let stopWatchingPromises: (() => void) | undefined;
 
 /** Saved before the guard replaces it. */
 const nowMs = performance.now.bind(performance);
-/** Reads CPU time in milliseconds. */
+/** Reads CPU time in milliseconds. If it also counts other threads, its `overcountFactor` raises the limits. */
 const cpuClock = processorClock();
 
 /** A batch starts no events after this time, so a handler that hits the timeout has had its full limit. */

@@ -28,10 +28,7 @@ export class DiskRequests implements Subsystem {
 const maxFilesMb = 512;
 const bytesPerCheck = 32 * 2 ** 20;
 
-/**
- * Files live in the simulator's memory, so a program that writes without end must end the run, with the violation
- * `endless`.
- */
+/** Fails the run if a program's files grow too large, because they live in the simulator's memory. */
 export class TotalFileSizeLimit {
   readonly #kernel: Kernel;
   #uncheckedBytes = 0;

@@ -1,4 +1,4 @@
-/** Named pipes, as in fifo(7). Each open gets its own description, which holds one end of a pipe, or both. */
+/** Named pipes, as in fifo(7). Each open gets its own open file description, with one end of a pipe, or both. */
 
 import { getOrCreate } from '../../../contract/maps.ts';
 import type { Inode } from '../../machine/files/inode.ts';

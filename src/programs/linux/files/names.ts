@@ -84,7 +84,7 @@ function symlink(call: Call, path: string): Blocking<Result> {
   return awaitDisk(call, files(call).symlink(call.string(0), path));
 }
 
-/** rename(2). As on NFS, flags are not supported, but the kernel still notices an existing name. */
+/** rename(2). As on NFS, any flag gives EINVAL, but `RENAME_NOREPLACE` gives EEXIST if `to` exists. */
 function rename(call: Call, from: string, to: string, flags: number): Blocking<Result> {
   if (flags === RENAME_NOREPLACE && !isFailure(call.kernel.machine.inodes.find(to, false))) fail('EEXIST');
   return flags === 0 ? awaitDisk(call, files(call).rename(from, to)) : fail('EINVAL');

@@ -19,7 +19,7 @@ const standardParts = ['bin', 'sbin', 'lib', 'lib64', 'libexec', 'share', 'conf'
 
 const knownMounts = new Map<string, readonly string[]>();
 
-/** Real paths, which the sandbox binds at the same paths. Some are symbolic links. None lies within another. */
+/** Host paths to mount at the same place for the program. Some are symbolic links. None lies within another. */
 export function systemMounts(binaries: readonly string[]): readonly string[] {
   return getOrCreate(knownMounts, binaries.join('\0'), () => findMounts(binaries));
 }

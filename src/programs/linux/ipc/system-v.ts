@@ -1,6 +1,6 @@
 /**
- * sysvipc(7). The objects live in the sandbox's IPC namespace, so they end with the program, as in a container. The
- * simulator only emulates blocking, and hides real timestamps.
+ * sysvipc(7). The objects live in the real kernel, in the program's own IPC namespace, so they end with the program.
+ * The simulator only emulates blocking, and hides real timestamps.
  */
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { errno, ProgramViolation } from '../kernel/errno.ts';
@@ -52,7 +52,7 @@ export class SystemV implements Subsystem {
 
 /**
  * shmget(2). A detached segment belongs to no process, so the periodic check of the processes' memory misses it.
- * `endless` is the kind of violation for any exceeded limit.
+ * Exceeding this or any other limit fails the run as `endless`.
  */
 function shmget(call: Call): Result {
   const id = call.runInRealKernel();

@@ -6,7 +6,7 @@ export interface Timer {
   readonly fire: () => void;
 }
 
-/** Programs take a monotonic time of 0 for "never". */
+/** The monotonic time at boot. It is not 0, because programs use 0 to mean "never". */
 const bootNs = 1e9;
 
 export class Clock {

@@ -23,6 +23,7 @@ export class Hooks {
     }
   }
 
+  /** The thread returns to user mode. `isRestartable`: its call has failed with `EINTR`, and `SA_RESTART` applies. */
   onResume(thread: Thread, isRestartable: boolean): void {
     for (const subsystem of this.#frequent) subsystem.onResume?.(thread, isRestartable);
   }

@@ -1,4 +1,4 @@
-/** Resource limits. They start with the same values on every real machine. Only `RLIMIT_NOFILE` is enforced. */
+/** Resource limits. Their initial values are fixed, not taken from the host. Only `RLIMIT_NOFILE` is enforced. */
 import { descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';

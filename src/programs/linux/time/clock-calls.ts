@@ -39,7 +39,7 @@ export const clockCalls: CallTable = {
   clock_adjtime: 'EPERM',
 };
 
-/** Only reading a CPU clock advances it, so that a loop that waits on that clock ends. Computation is free. */
+/** Computation takes no simulated time. Each read advances the CPU clock, so that a loop that polls it ends. */
 class CpuTime {
   usedNs = 0;
 }

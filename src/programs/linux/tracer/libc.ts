@@ -1,6 +1,6 @@
 /**
- * The functions of the real C library that the tracer calls. The FFI package koffi is optional, so the first use loads
- * it.
+ * The functions of the real C library that tutti calls to run programs under ptrace(2). The FFI package koffi is
+ * optional, so the first use loads it.
  */
 import { createRequire } from 'node:module';
 import { getSystemErrorName } from 'node:util';

@@ -50,9 +50,9 @@ export class SharedPages {
   }
 
   private constructor() {
-    const { koffi, mmap } = libc();
+    const { koffi: ffi, mmap } = libc();
     ftruncateSync(this.descriptor, sharedBytes);
-    const memory = koffi.view(mmap(0, sharedBytes, PROT_READ_WRITE, MAP_SHARED, this.descriptor, 0), sharedBytes);
+    const memory = ffi.view(mmap(0, sharedBytes, PROT_READ_WRITE, MAP_SHARED, this.descriptor, 0), sharedBytes);
     this.#bytes = Buffer.from(memory);
     this.clockWords = new BigInt64Array(memory, pageBytes, 2);
   }

@@ -57,6 +57,7 @@ export class TracedCall implements Call {
     return this.thread.tracee.runInRealKernel();
   }
 
+  /** Makes this thread run another system call, in the real kernel. */
   inject(name: string, ...args: readonly Argument[]): Result {
     return this.thread.tracee.inject(name, ...args);
   }

@@ -98,8 +98,8 @@ export interface FileCalls {
   unwatch(watch: number): void;
   /**
    * The paths at which the files may differ from those that the machine started with, skipping the first `knownCount`.
-   * The caller may read all other paths directly from the real disk, through a `SourceTree`. A path covers everything
-   * below it; with a final slash it covers only that directory.
+   * The caller may read all other paths directly from the real disk. A path covers everything below it; with a final
+   * slash it covers only that directory.
    */
   changedPaths(knownCount: number): readonly string[];
 }

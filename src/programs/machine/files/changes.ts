@@ -13,7 +13,7 @@ export interface InodeEvent {
   readonly name?: string;
 }
 
-/** Called at once. The program gets its own event, `file-change`, only at the next `flush`. */
+/** Serves inotify, and is called at once. Node's `fs.watch` gets a `file-change` event at the next `flush`. */
 export type InodeListener = (event: InodeEvent) => void;
 
 export class ChangeNotifier {

@@ -199,7 +199,7 @@ export class FileContent implements StoredFile {
     return this.#durable.read(0, maxContiguousBytes);
   }
 
-  /** For the check of the guarantees. This class keeps no undamaged copy, so corruption is included. */
+  /** The bytes in which the checker looks for persisted messages. They include any injected corruption. */
   bytesForChecker(): Uint8Array {
     return this.durableBytes();
   }

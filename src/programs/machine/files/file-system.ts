@@ -100,7 +100,7 @@ export class FileSystem {
     cancel: (pending) => this.#dispatcher.cancel(pending),
     writtenBytes: () => this.#writtenBytes(),
     map: (file, memory) => this.#map(file, memory),
-    // A store is a write to a file through a shared memory mapping.
+    // From now on, writes to a shared memory mapping of the file (stores) change the file.
     allowStores: (file) => {
       this.#overlay.copyUp(file);
       this.#overlay.mappings.allowStores(file);

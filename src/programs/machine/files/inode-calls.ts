@@ -1,6 +1,6 @@
 /**
- * File system calls for callers on the simulator's thread, such as the emulated Linux kernel. They pass objects, which
- * the caller must not change. An `Answer` is a result, a failure, or the id of a call `pending` on the disk.
+ * File system calls for the emulated Linux kernel and other code in the simulator's thread. They return live inodes,
+ * which the caller must not change. An `Answer` is a result, a failure, or the id of a call `pending` on the disk.
  */
 import type { Failure } from '../failure.ts';
 import type { Answer, Attributes } from './calls.ts';
@@ -37,6 +37,6 @@ export interface InodeCalls {
   /** Stores to the memory of a mapped file change the file from now on. */
   allowStores(file: Inode): void;
   unmapAll(): void;
-  /** A snapshot of all files that differ from the read-only base file system, including unsynced data. */
+  /** A snapshot of all files that differ from those that every machine starts with, including unsynced data. */
   save(): SavedNode;
 }

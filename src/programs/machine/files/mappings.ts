@@ -33,7 +33,7 @@ export class Mappings {
     this.attach(file);
   }
 
-  /** Call this when a file gets its `content`, which then copies each change to its `mirror`, the mapped memory. */
+  /** Call this once a file is on the simulated disk. Its `content` then copies each change to the mapped memory. */
   attach(file: Inode): void {
     if (file.content !== undefined) file.content.mirror = this.#memories.get(file);
   }

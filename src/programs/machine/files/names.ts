@@ -20,7 +20,7 @@ export class DirectoryCalls {
     this.#changes = changes;
   }
 
-  /** Links the inode from `make` at an unused name. */
+  /** Adds a directory entry for the inode that `make` returns. The name must be unused. */
   create<Value>(at: Location<Inode>, make: () => Inode, resultOf: (node: Inode) => Value): DiskWork<Value> {
     return new DiskWork<Value>('create', [pathOf(at)], (operationId) => {
       if (this.#overlay.isFullFor(at.directory)) return { errno: 'ENOSPC' };

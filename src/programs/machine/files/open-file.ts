@@ -137,7 +137,7 @@ export class OpenFile {
       return this.node.failedSyncs === knownFailures ? result : { errno: 'EIO' };
     });
     work.fail = (variant) => {
-      // The disk draws the variant. Both mark the dirty pages as clean: 1 keeps them in the cache, 2 evicts them.
+      // A failed sync marks the dirty pages as clean. At random, they stay in the cache (1) or are evicted (2).
       content.failSync(snapshot, variant === 2);
       this.#reportedFailures = ++this.node.failedSyncs;
     };

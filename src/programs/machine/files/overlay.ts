@@ -191,7 +191,7 @@ export class Overlay implements Volume {
     return this.#contents('durableEntries');
   }
 
-  /** The ids of the random decisions that a power loss would make now: whether each change of a directory is kept. */
+  /** A power loss keeps or drops each unsynced directory change at random. These ids name those choices. */
   get powerLossDecisions(): readonly string[] {
     return this.journal.powerLossDecisions;
   }

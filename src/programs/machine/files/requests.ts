@@ -38,7 +38,7 @@ export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> 
   });
 }
 
-/** The disk tags each operation with the incarnation (the restart count) of a process. The kernel's have none. */
+/** The disk tags each operation with the restart count (incarnation) of its caller. System calls carry none. */
 const noIncarnation = 0;
 
 export class DiskDispatcher {

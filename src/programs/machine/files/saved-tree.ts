@@ -1,7 +1,7 @@
 /**
- * The changes that a program's `setup` command has made to the files, as plain data. A restored file belongs to the
- * read-only lower layer, as in OverlayFS: it moves to the simulated disk at its first change, so all runs share its
- * bytes.
+ * The files that a program's `setup` command (such as `initdb`) changes before the run, as plain data. A restored file
+ * belongs to the read-only lower layer, as in OverlayFS: it moves to the simulated disk at its first change, so all
+ * runs share its bytes.
  */
 import { getOrCreate } from '../../../contract/maps.ts';
 import type { FileKind } from './calls.ts';

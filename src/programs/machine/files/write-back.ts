@@ -39,7 +39,7 @@ export class WriteBack {
     this.#schedule();
   }
 
-  /** Calls `findChanges` in each round, for stores to mapped memory, which need no system call. */
+  /** Calls `findChanges` in each round, to find writes through mmap(2), which make no system call. */
   beforeEachFlush(findChanges: (() => void) | undefined): void {
     this.#findChanges = findChanges;
     if (findChanges !== undefined) this.#schedule();

@@ -59,7 +59,7 @@ export class ConnectionTable {
 
   accept(peer: NodeId, syn: Syn): TcpConnection {
     const connection = this.#addRemote(syn.connection, peer, false);
-    // The serial number stands in for TCP's initial sequence number.
+    // The machine's count of accepted connections stands in for TCP's initial sequence number.
     connection.accept(this.#hosts.nextSerial(`accept ${this.#host.id}`));
     return connection;
   }

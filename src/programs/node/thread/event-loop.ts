@@ -168,7 +168,7 @@ export function countClockRead(): void {
   );
 }
 
-/** Some generated faults last about as long as a timer. Node keeps one list of timers for each duration. */
+/** The simulator sizes some faults to race with the program's timers. `timerListMap` is keyed by duration. */
 function reportTimerDurations(): void {
   if (reportedTimersMs.size >= maxReportedTimers) return;
   for (const durationMs in timerListMap) {

@@ -1,4 +1,7 @@
-/** Access to the system calls of the simulated machine, and to Node's internal modules and bindings. */
+/**
+ * Each simulated Node process runs in a worker thread. This is the thread's access to the system calls of the simulated
+ * machine, and to Node's internal modules and bindings.
+ */
 import { readlinkSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import type { GuestState, ProcessSpec, ThrownError } from '../../machine/guest.ts';
@@ -99,11 +102,11 @@ function linuxThreadId(): number {
 
 /**
  * The main file, arguments, environment and seed of the process. Not yet set while this thread's own modules load:
- * threads start ahead of their process.
+ * threads are started in advance, and assigned a process later.
  */
 export let processSpec: ProcessSpec;
 
-/** Blocks until this thread gets a process. Returns its first event, with the clock readings. */
+/** Blocks until this thread is assigned a process. Returns its first event, with the clock readings. */
 export function receiveProcessSpec(): Step {
   channel.awaitTurn();
   processSpec = channel.receive() as ProcessSpec;

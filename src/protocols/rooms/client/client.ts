@@ -188,7 +188,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     }
   }
 
-  /** Drops pages sent before the gateway accepted this connection: they belong to an earlier one. */
+  /** Takes the pages that overtook the `helloResponse`. Drops those that belong to an earlier connection. */
   #takeEarlyPages(): void {
     if (this.#earlyPages === noPages) return;
     const early = this.#earlyPages;

@@ -1,9 +1,9 @@
 /**
  * A client's unanswered requests to one room. They are numbered within a session of the room, and repeated, through any
- * gateway, until they are known to be committed. If the session has expired, the client asks which of its requests were
- * applied, and sends the others in a new session. An outcome stays unknown only if the room no longer keeps the
- * messages of that time. Confirmations carry a digest (a running hash) of the requests, because another process may
- * have used the same numbers. `observe.sometimes` marks rare paths, to measure test coverage.
+ * front-end server, until they are known to be committed. If the session has expired, the client asks which of its
+ * requests were applied, and sends the others in a new session. An outcome stays unknown only if the room no longer
+ * keeps the messages of that time. Confirmations carry a digest (a running hash) of the requests, because another
+ * process may have used the same numbers. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, Outcome, RoomId } from '../../../contract/index.ts';
 import type { Request } from '../state/entry.ts';

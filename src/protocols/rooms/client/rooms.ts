@@ -75,8 +75,8 @@ export class ClientRooms {
   }
 
   /**
-   * Continues from the stored cursors. Messages that were skipped, because the room no longer kept them, are reported
-   * again: the previous process may not have done so.
+   * Continues from the stored cursors. Reports skipped messages (which the room no longer kept) to the checker again:
+   * the previous process may not have done so.
    */
   restore(store: ClientStore | undefined, { cursors, skipped }: StoredState): void {
     this.#store = store;
@@ -203,7 +203,7 @@ export class ClientRooms {
     }
   }
 
-  /** Reports messages as delivered. The first has position `before + 1`. */
+  /** Reports deliveries to the checker. The first has position `before + 1`. */
   #report(room: RoomCursor, before: number, items: readonly Message[], cursorAfter: number): void {
     for (let nth = 0; nth < items.length; nth++) {
       this.#observe.delivered(room.room, before + nth + 1, items[nth]!);

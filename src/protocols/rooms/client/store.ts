@@ -169,8 +169,8 @@ function ifSuccessful<Value = undefined>(next: (value: Value) => void) {
 }
 
 /**
- * Tells the checker which messages a client has durably received. A `Slot` is a message's index in the file. The file
- * is not replicated, so it has no epochs (Raft's terms) and no voters.
+ * Tells tutti's checks which messages a client has durably received. `DiskReader` is made for replicated logs. This
+ * file is local, so a `Slot` (log position) has only an index: its epoch (Raft's term) is 0, and there are no voters.
  */
 export class ClientStoreReader implements DiskReader {
   readonly #image = new FileImage();

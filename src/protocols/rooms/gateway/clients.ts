@@ -1,6 +1,6 @@
 /**
- * The connections of a gateway's clients. Each client has one, the newest; packets of earlier ones
- * are ignored. A silent client is disconnected. `observe.sometimes` marks rare paths, to measure test coverage.
+ * The connections of a gateway, the server between clients and Raft replicas. Only a client's newest connection counts.
+ * A silent client is disconnected. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
@@ -10,8 +10,8 @@ import type { ClientProcess, Cursor, Packet, PacketOf, SessionProgress } from '.
 const maxMissedHellos = 4;
 
 /**
- * The progress of a client's session in one room: its numbered requests are committed up to `through`, and its messages
- * have positions (sequence numbers in the room) above `floor`. `reported` is the value that the client got last.
+ * A *session* numbers a client's requests in one room, to deduplicate them. They are committed up to `through`. `floor`
+ * is the room's newest sequence number when the session opened. `reported` is the value that the client got last.
  */
 interface ReportedProgress {
   current: SessionProgress;

@@ -152,7 +152,8 @@ export class Gateway implements Process<Packet> {
     const { connection, isNew } = this.#clients.connect(client, packet) ?? {};
     if (connection === undefined) return;
     const { nonce, connectionNumber, rooms } = connection;
-    // `connectionEpoch` counts accepted connections, so that a client can ignore packets for its earlier ones.
+    // `connectionNumber` counts this client's connections; `connectionEpoch` counts all that this gateway accepted.
+    // With them, a client can ignore packets for its earlier connections.
     const { gatewayId, connectionEpoch } = this.#clients;
     this.#host.send(client, { kind: 'helloResponse', nonce, connectionNumber, gatewayId, connectionEpoch });
     if (isNew) for (const shard of this.#shards) shard.lookUpMemberships(connection);

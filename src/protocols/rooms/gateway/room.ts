@@ -197,7 +197,7 @@ export class GatewayRoom {
       const inFlight = from - 1 - Math.max(subscriber.acknowledged, this.#oldest - 1);
       const limit = Math.min(pageSize, window - inFlight, this.#head + 1 - from);
       if (limit <= 0) {
-        // The window is full, and the cursor stays. Only a test's buggy `resumePoint` moves it, and skips messages.
+        // The window is full. A correct `resumePoint` keeps the cursor; a test's buggy one skips messages.
         advanceCursor(subscriber, rules.resumePoint(subscriber.acknowledged, this.#head));
         return;
       }

@@ -72,9 +72,9 @@ export class GatewayShard {
   }
 
   /**
-   * The packet has the effects of the log indexes above `after`, up to `through`. `isReset`: earlier ones are not
-   * available. Returns the new effects. Undefined if some are missing: then the memberships of all clients have to be
-   * looked up again.
+   * The packet has the effects of the log indexes above `after`, up to `through`. Returns the new effects, or undefined
+   * after a reset: the gateway is new or too far behind, skips to `through`, and has to look up the memberships of all
+   * clients again.
    */
   addEffects(
     from: NodeId,

@@ -76,8 +76,8 @@ export class Admission {
     const digests = runningDigests(packet.digest, requests);
     // A digest is a running hash of the session's requests. A different digest means that the client has lost count, or
     // that another process has used these numbers.
-    const own = digests[last + 1 - first];
-    if (own !== undefined && !rules.isSameDigest(digestAt(last), own)) return;
+    const clientDigest = digests[last + 1 - first];
+    if (clientDigest !== undefined && !rules.isSameDigest(digestAt(last), clientDigest)) return;
     for (const [nth, request] of requests.entries()) {
       const number = first + nth;
       if (number <= last) host.observe.sometimes('duplicate-dropped');

@@ -89,6 +89,7 @@ export class Candidate implements Role {
     votes.add(voter);
     // `voterSets` has one set of voters, or two during joint consensus (Raft, section 6).
     const { hardState, host, log, options, voterSets } = this.#replica;
+    // `rules` are Raft's safety checks as functions, which mutation tests replace with buggy ones.
     const { rules } = options;
     if (rules.isQuorum(voterSets, (node) => votes.has(node))) return true;
     const configurations = log.configurations.lastTwo.map(({ sets }) => sets);

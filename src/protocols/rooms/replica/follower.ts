@@ -53,7 +53,10 @@ export class Follower implements Role {
     } else if (isForLeader(packet)) this.#serveOrForward(from, packet);
   }
 
-  /** Answers reads itself, forwards requests to the leader, and sends the sender a leader hint. */
+  /**
+   * Answers reads itself, and forwards new sessions, submissions and moves of a room to another shard to the leader.
+   * The sender gets a leader hint unless the follower answers.
+   */
   #serveOrForward(origin: NodeId, packet: Packet): void {
     const { queries, host, options } = this.#replica;
     const { leader } = this;

@@ -1,8 +1,8 @@
 /**
- * The leaders' part in moving a room. With each heartbeat, the source's leader asks the target's leader how much of the
- * room has arrived, and sends the next part. When the room is complete there, the source removes it. Both sides decide
- * from their logs alone, so new leaders continue the move. A room's `epoch` counts its moves, and its `head` is the
- * position of its newest message.
+ * Moves a chat room from one shard (a Raft group) to another. With each heartbeat, the source's leader asks the
+ * target's leader how much of the room has arrived, and sends the next part. When the room is complete there, the
+ * source removes it. Both sides decide from their logs alone, so new leaders continue the move. A room's `epoch` counts
+ * its moves, and its `head` is the position of its newest message.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
@@ -125,7 +125,7 @@ export class RoomMigrator {
     }
   }
 
-  /** Skips an entry that is in the log and not applied yet. */
+  /** Proposes the entry, unless the log already has it uncommitted. */
   #propose(
     body: EntryBody & { readonly kind: 'startMigration' | 'finishMigration' | 'receiveRoom' | 'receiveMessage' },
   ): void {

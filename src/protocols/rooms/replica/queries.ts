@@ -1,8 +1,8 @@
 /**
- * Answers queries about rooms: messages, memberships, and which requests of a session (the numbered requests to one
- * room of a client process, which a random `nonce` identifies) were applied. Committed state never changes, so any
- * replica may answer. Only `answer` guarantees the newest state; it runs after ReadIndex has confirmed the commit
- * index.
+ * Answers queries about rooms: messages, memberships, and which requests of a session were applied. A session numbers
+ * the requests from one client process to one room. A random `nonce` identifies the process. Committed state never
+ * changes, so any replica may answer. Only `answer` guarantees the newest state; it runs after ReadIndex has
+ * confirmed the commit index.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { type Entry, messageOfEntry } from '../state/entry.ts';

@@ -34,8 +34,8 @@ export interface DeliveryRules {
   /** The session that follows an expired one; 0 to request a new one. */
   sessionAfter(expired: number): number;
   /**
-   * The effects (changes to rooms, such as new messages) that a gateway applies after it has looked up a client's
-   * rooms: all that arrived during the lookup.
+   * The effects (changes to rooms, such as new messages) that a gateway (the client's server) applies after it has
+   * looked up the client's rooms: all that arrived during the lookup.
    */
   effectsSince(effects: readonly Effect[]): readonly Effect[];
   /** The position after which a client resumes: the last that it delivered, not the newest that it received. */
@@ -45,10 +45,7 @@ export interface DeliveryRules {
    * newest position.
    */
   cursorAfterPage(lastOfPage: number, head: number): number;
-  /**
-   * The position after which a gateway (the client's server) continues when the client's flow-control window is full.
-   * No message may be skipped.
-   */
+  /** The position after which a gateway continues when the client's flow-control window is full. It skips nothing. */
   resumePoint(acknowledged: number, head: number): number;
 }
 

@@ -174,8 +174,8 @@ function performRequest(room: Room, index: number, client: NodeId, request: Requ
 }
 
 /**
- * `opened` counts the sessions so far. `uses` counts their openings and requests, and is the clock of `usedAt`: a
- * session expires `sessionExpiryRequests` ticks after its last use.
+ * `opened` counts the sessions so far. `uses` counts their openings and requests. `usedAt` is the value of `uses` at a
+ * session's last use; the session expires `sessionExpiryRequests` uses later.
  */
 const sessionsFormat = record({
   opened: u53,

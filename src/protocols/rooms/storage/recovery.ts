@@ -10,8 +10,8 @@
  * So it never elects a leader that lacks an entry it has acknowledged, which is what the proof in Raft, section 5.4.3
  * needs of a voter.
  *
- * The damaged entries may never have been committed, and may exist nowhere else. With two voters, the other one would
- * then wait for this vote for ever. So a damaged replica also votes for a candidate that provably has every committed
+ * The damaged entries may never have been committed, and may exist nowhere else. With two voters, the undamaged one
+ * could then never be elected. So a damaged replica also votes for a candidate that provably has every committed
  * entry. The proof is the candidate's votes so far, its own included: if those voters intersect every majority, one of
  * them has each committed entry, and found the candidate's log at least as up to date as its own.
  */

@@ -1,9 +1,9 @@
-/** Authorizes packets from clients. Gateways and replicas trust every packet that passes this check. */
+/** Authorizes packets from clients. The servers trust every packet that passes this check. */
 import type { ClientRights } from '../../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
 export function admits(packet: Packet, { id, mayUseRoom, maySend }: ClientRights): boolean {
-  // Replicas key a client's state by client * 2^31 + nonce (its process id). A larger nonce would reach another's.
+  // Replicas key state by client * 2^31 + nonce (random, per process). A larger nonce would give another client's key.
   if ('nonce' in packet && packet.nonce >= 2 ** 31) return false;
   switch (packet.kind) {
     case 'disconnect':

@@ -240,7 +240,7 @@ const directPackets = {
   /**
    * The answer, a linearizable read. `isOpen`: the session is still in use. Otherwise the requests up to `through` were
    * applied. `isExact`: no later request was applied. `isComplete` is weaker: no later message was applied, but a join
-   * or leave may have been. If the room has forgotten the session, `isComplete` needs all messages since `floor`.
+   * or leave may have been. It holds even for a forgotten session, if the room retains all messages after `floor`.
    */
   sessionStatusResponse: {
     ...processId,

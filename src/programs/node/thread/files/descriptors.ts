@@ -105,7 +105,7 @@ export function* write(fd: number, bytes: Uint8Array, offset?: number): FsCorout
   const device = devices.get(fd);
   if (device === 'stdout' || device === 'stderr') systemOneWay.process.print(Buffer.from(bytes).toString());
   if (device !== undefined) return bytes.length;
-  // The machine takes ownership of the bytes, and `postMessage` does not copy shared memory.
+  // The simulator's thread keeps the bytes. Sending them there copies an ArrayBuffer, but not a SharedArrayBuffer.
   const own = bytes.buffer instanceof ArrayBuffer ? bytes : new Uint8Array(bytes);
   return orThrow(yield* awaitDisk(system.files.write(machineFile(fd), own, offset)), 'write');
 }

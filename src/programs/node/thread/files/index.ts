@@ -46,7 +46,7 @@ function replacementOf(name: string): unknown {
   const onDescriptor = byDescriptor[name];
   if (onDescriptor) return asBindingFunction(name, (fd, ...rest) => onDescriptor(validDescriptor(fd), ...rest));
   if (byPath[name]) return asBindingFunction(name, byPath[name]);
-  // An arrow function would fail with another error when it stands for a class.
+  // Not an arrow function: `name` may be a class, and `new` must reach this error too.
   function refused(): never {
     refuseUnsimulated(`${name} of Node's fs binding`, 'use another version of Node');
   }

@@ -1,5 +1,5 @@
 /**
- * The handles of `fs.watch` and `fs.watchFile`. Node has copied their classes before the thread starts, so only their
+ * The handles of `fs.watch` and `fs.watchFile`. Node's `fs` already holds references to their classes, so only their
  * methods are replaced. The real handles never start. `system` makes system calls on the simulated machine.
  */
 import { AsyncResource } from 'node:async_hooks';

@@ -46,7 +46,7 @@ function checkAddon(name: string): void {
   const advice = doesIo
     ? `it uses the real disk or network; ${execAdvice()}`
     : `if it only computes, add \`addons: [${base.startsWith('@') ? `'${base}'` : base}]\` to the program`;
-  // The scenario allows an addon that does I/O.
+  // An addon that does I/O fails the run if the scenario lists it.
   if (isListed) refuseUnsimulated(`the native addon of ${name}`, advice);
   systemOneWay.process.warn(`may not load the native addon of ${name}; ${advice}`);
   failToLoad(`the native addon of ${name} is not allowed; ${advice}`);

@@ -108,7 +108,7 @@ export function restrictBindings(): void {
 export function restrictModules(): void {
   // In a worker thread `trace_events` would throw when it loads.
   const asMainThread = (id: string) => (id === 'internal/worker' ? { ownsProcessState: true } : internal(id));
-  // Its next use evaluates it again, with this `require`.
+  // The next import evaluates the module again, with `asMainThread` as its `require`.
   resetBuiltin('trace_events', { require: asMainThread, binding });
   for (const id of BuiltinModule.map.keys()) {
     const moduleName = id.startsWith('_') ? id.split('_')[1] : id.split('/')[0];

@@ -79,7 +79,10 @@ function isolateContexts(): void {
   resetBuiltin('vm', { require: internal, binding });
 }
 
-/** Properties of the sandbox hide the context's globals. Node keeps a replaced global there too, not enumerable. */
+/**
+ * Properties of the sandbox shadow the context's globals, so they are removed while the globals are replaced. Node
+ * copies each replacement to the sandbox; the original properties then overwrite these copies.
+ */
 function isolateContext(global: NodeInternal, sandbox: object): void {
   const own = Object.getOwnPropertyDescriptors(sandbox);
   const unshadow = (name: string) => Reflect.deleteProperty(sandbox, name) && !(name in sandbox);

@@ -120,7 +120,7 @@ function replaceHeapStatistics(): void {
     updateHeapStatisticsBuffer: ignore,
     updateHeapCodeStatisticsBuffer: ignore,
     updateHeapSpaceStatisticsBuffer: ignore,
-    // Flags would apply to all threads. The warning is a one-way call to the simulator.
+    // Flags would apply to all threads.
     setFlagsFromString: (flags: string) =>
       systemOneWay.process.warn(`sets ${flags} in V8, which the simulator ignores`),
   });

@@ -7,7 +7,7 @@ import { binding, internal, system } from '../system.ts';
 
 const isTypeScriptFrame = (frame: NodeJS.CallSite): boolean => isTypeScript(frame.getFileName() ?? '');
 
-/** V8 infers other names for Node's functions when a flag has invalidated Node's code cache. */
+/** The names of Node's own functions vary between runs: any V8 flag invalidates the code cache, which changes them. */
 const withoutNodeNames = (stack: string): string => stack.replace(/^( +at ).* \((node:\S+)\)$/gm, '$1$2');
 
 export function installStacks(): void {

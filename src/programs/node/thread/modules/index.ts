@@ -60,8 +60,8 @@ function usesTypeScriptResolution(specifier: string, importer: string | undefine
 }
 
 /**
- * The cache outlives the process, so it may only hold results that depend on installed packages alone. Absolute
- * specifiers bypass it: a package uses them to load files of the program.
+ * Caches a module resolution across processes, so it must depend on installed packages alone. Absolute specifiers are
+ * not cached: a package uses them to load files of the program.
  */
 function memoizeImport<Found>(verb: string, specifier: string, importer: string | undefined, find: () => Found): Found {
   return importer && !/^(?:\/|file:)/.test(specifier) ? memoize(importer, `${verb} ${specifier}`, find) : find();

@@ -18,7 +18,7 @@ export class Pipe extends SocketHandle {
   bind(name: string): number {
     const path = pathOf(name);
     const failure = system.sockets.bind(this.ensureSocket('unix'), { path });
-    // `bind` may create a file, so this thread's cached list of the paths that differ from the real disk is stale.
+    // `bind` may create a file, so this thread's cached list of changed paths is stale.
     invalidateChangedPaths();
     if (failure === undefined && path.startsWith('/')) this.#socketFile = path;
     // libuv changes this error to match Windows.

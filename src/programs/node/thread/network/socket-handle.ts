@@ -1,4 +1,7 @@
-/** libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. */
+/**
+ * libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. `system` makes its system calls;
+ * `systemOneWay` does not wait for their results.
+ */
 import { isFailure } from '../../../machine/failure.ts';
 import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions } from '../../../machine/network/calls.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
