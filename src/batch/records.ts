@@ -30,7 +30,7 @@ export interface RunRecord {
 }
 
 /** A run without a result, because its worker died. */
-export interface LostRun {
+export interface AbortedRun {
   readonly subject: number;
   readonly seedIndex: number;
   readonly seed: string;
@@ -39,7 +39,7 @@ export interface LostRun {
 }
 
 /** A failure with the random choices that replay it. */
-export interface CaughtFailure {
+export interface RecordedFailure {
   readonly subject: number;
   readonly seedIndex: number;
   readonly seed: string;

@@ -9,11 +9,11 @@ import type { CompactCheckpoints } from '../failures/failure.ts';
 import type { RunResult } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import {
+  type AbortedRun,
   type BatchSubject,
-  type CaughtFailure,
   eventsToFailure,
   isSelfChecked,
-  type LostRun,
+  type RecordedFailure,
   type RunRecord,
 } from './records.ts';
 import type { RunRequest, SeedReply, SeedTask } from './tasks.ts';
@@ -38,9 +38,9 @@ export interface SeedListener {
   /** Called also if the run has no result. */
   onRunEnd?(request: RunRequest): void;
   onRun?(ran: RunRecord): void;
-  onLostRun?(lost: LostRun): void;
+  onLostRun?(lost: AbortedRun): void;
   /** A failure was recorded, or replaced by a smaller one. */
-  onFailure?(caught: CaughtFailure): void;
+  onFailure?(recorded: RecordedFailure): void;
 }
 
 export interface SeedLoopOptions {
@@ -70,7 +70,7 @@ export class SeedLoop {
   readonly #options: SeedLoopOptions;
   #runs: RunRecord[] = [];
   /** Runs without a result, because their worker died. */
-  readonly #lost: LostRun[] = [];
+  readonly #lost: AbortedRun[] = [];
   /** The place of the first failure in the order of runs (by seed, then subject), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
   /** By subject, the index of the seed that has its setup error. */
@@ -78,7 +78,7 @@ export class SeedLoop {
   /** The first result of each subject. */
   readonly #firstResults = new Map<number, RunResult>();
   /** Recorded failures by `failureKey`. */
-  readonly #caught = new Map<string, CaughtFailure>();
+  readonly #recorded = new Map<string, RecordedFailure>();
   /** Groups with a recorded failure, or one in `#toRecord`. */
   readonly #knownGroups = new Set<string>();
   /** Failures that wait for recording, each with the hashes taken during its run. */
@@ -95,7 +95,7 @@ export class SeedLoop {
     return this.#inOrder(this.#runs);
   }
 
-  get lost(): readonly LostRun[] {
+  get lost(): readonly AbortedRun[] {
     return this.#inOrder(this.#lost);
   }
 
@@ -125,7 +125,7 @@ export class SeedLoop {
 
   /** Records those of the failures that are not recorded yet, even after an interrupt. */
   async record(failures: readonly FailedRun[]): Promise<void> {
-    const queue = failures.filter(({ ran, signature }) => this.caught(ran, signature) === undefined);
+    const queue = failures.filter(({ ran, signature }) => this.recorded(ran, signature) === undefined);
     await onEachWorker(this.#workers.size, (worker) => {
       const failed = this.bug === undefined ? queue.shift() : undefined;
       return failed && this.#record(worker, failed, undefined);
@@ -133,14 +133,14 @@ export class SeedLoop {
   }
 
   /** The recorded failure of a run. */
-  caught(run: RunId, signature: string): CaughtFailure | undefined {
-    return this.#caught.get(failureKey(run, signature));
+  recorded(run: RunId, signature: string): RecordedFailure | undefined {
+    return this.#recorded.get(failureKey(run, signature));
   }
 
   /** Adds a failure, or replaces it with a shrunk one. */
-  store(caught: CaughtFailure): void {
-    this.#caught.set(failureKey(caught, caught.signature), caught);
-    this.#options.listener.onFailure?.(caught);
+  store(recorded: RecordedFailure): void {
+    this.#recorded.set(failureKey(recorded, recorded.signature), recorded);
+    this.#options.listener.onFailure?.(recorded);
   }
 
   #nextOf(requests: Iterator<RunRequest>): RunRequest | undefined {

@@ -7,7 +7,7 @@
  * change of membership there are several sets of them. Each log records these changes, so logs may disagree on voters.
  */
 import type { DiskReader, MessageId, NodeId, NodeInfo, Outcome, RoomId, Slot } from '../contract/index.ts';
-import { holdsRooms } from '../contract/values.ts';
+import { storesMessages } from '../contract/values.ts';
 import { Quorums } from './cluster/connectivity.ts';
 import { isAfter } from './history/durability.ts';
 import type { HistoryRecorder } from './history/history.ts';
@@ -113,7 +113,7 @@ export class ClusterStatus {
   shardsOf(room: RoomId | undefined): readonly number[] {
     const replicas =
       room === undefined || this.#history.requests.isNamedByCommand(room)
-        ? this.#servers.flatMap(({ id, role }) => (holdsRooms(role) ? [id] : []))
+        ? this.#servers.flatMap(({ id, role }) => (storesMessages(role) ? [id] : []))
         : this.votersOf(room);
     return [...new Set(replicas.map((id) => this.#shardOf(id)))];
   }
@@ -238,7 +238,7 @@ export class ClusterStatus {
   }
 
   #replicasOf(shard: number): readonly NodeId[] {
-    const replicas = this.#servers.filter(({ role, id }) => holdsRooms(role) && this.#shardOf(id) === shard);
+    const replicas = this.#servers.filter(({ role, id }) => storesMessages(role) && this.#shardOf(id) === shard);
     return replicas.map(({ id }) => id);
   }
 

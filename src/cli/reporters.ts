@@ -72,7 +72,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
   const { results, failures, batches } = exploration;
   const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
   output.removeWrittenExcept(names);
-  for (const { file } of failures) if (file !== undefined) saveFailure(output, file.name, file.caught.failure);
+  for (const { file } of failures) if (file !== undefined) saveFailure(output, file.name, file.recorded.failure);
   // `results.bug` is a bug in tutti itself.
   const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
   const errors = () => [...knownErrors, ...[...results.errors, ...output.problems, ...bug].map(errorJson)];
@@ -155,7 +155,7 @@ function explorationPage(
         notes.push(`Not drawn, because it has no failure file: ${description}`);
         return [];
       }
-      const [file, { failure }] = [pathInFolder(out, saved.name), saved.caught];
+      const [file, { failure }] = [pathInFolder(out, saved.name), saved.recorded];
       const prepared = prepareFailure({ file, failure, text: failureText(failure) });
       if (!('errors' in prepared))
         return failureToDraw(failure, replayOptionsOf(failure, prepared), commandLine({ command: 'replay', file }));

@@ -14,7 +14,7 @@ export type Role = (typeof roles)[number] | 'server';
 export const roles = ['client', 'gateway', 'replica'] as const;
 
 /** Whether rooms may depend on the state of a node with this role. */
-export function holdsRooms(role: Role | undefined): boolean {
+export function storesMessages(role: Role | undefined): boolean {
   return role === 'replica' || role === 'server';
 }
 

@@ -8,7 +8,7 @@
  * *signature* is the name of that rule. For programs under `chaos`, each class of faults has its own groups.
  */
 
-import type { CaughtFailure } from '../batch/records.ts';
+import type { RecordedFailure } from '../batch/records.ts';
 import { type FailedRun, type SeedListener, SeedLoop } from '../batch/seed-loop.ts';
 import type { RunRequest } from '../batch/tasks.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
@@ -137,10 +137,10 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     wantsCoverage: options.untilCovered,
     runs,
     lost,
-    caught: [
+    recorded: [
       ...new Set(
         [...groupFailures({ subjects, runs }), ...regrouped(subjects, loop)].flatMap((group) =>
-          caughtFailuresOf(group, loop),
+          recordedFailuresOf(group, loop),
         ),
       ),
     ],
@@ -272,7 +272,7 @@ async function recordFailures(
     if (cell === undefined) return index < maxShrunkGroups;
     return !alsoFailsWithoutFaults(cell, groups.filter(({ subject }) => subject === group.subject).map(cellOfGroup));
   });
-  const shortest = shrunk.flatMap((group) => caughtFailuresOf(group, loop).slice(0, 1));
+  const shortest = shrunk.flatMap((group) => recordedFailuresOf(group, loop).slice(0, 1));
   await shrinkFailures(shortest, loop, pool, options);
   if (loop.isInterrupted || performance.now() >= options.endMs) return;
   // Each run with a handler that never returns waits for the time limit, so one failure of this kind is enough.
@@ -283,7 +283,7 @@ async function recordFailures(
   );
   await loop.record(others);
   await shrinkFailures(
-    others.flatMap(({ ran, signature }) => loop.caught(ran, signature) ?? []),
+    others.flatMap(({ ran, signature }) => loop.recorded(ran, signature) ?? []),
     loop,
     pool,
     options,
@@ -299,11 +299,11 @@ function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number)
 /** The groups of failures, by the faults that are left after shrinking. */
 function regrouped(subjects: readonly Subject[], loop: SeedLoop): readonly FailureGroup[] {
   const { runs } = loop;
-  const caught = groupFailures({ subjects, runs }).flatMap((group) => caughtFailuresOf(group, loop));
-  return groupFailures({ subjects, runs, caught });
+  const recorded = groupFailures({ subjects, runs }).flatMap((group) => recordedFailuresOf(group, loop));
+  return groupFailures({ subjects, runs, recorded });
 }
 
 /** The recorded failures among the runs of a group with the fewest events. */
-function caughtFailuresOf({ signature, runs }: FailureGroup, loop: SeedLoop): readonly CaughtFailure[] {
-  return runs.slice(0, maxPerGroup).flatMap((ran) => loop.caught(ran, signature) ?? []);
+function recordedFailuresOf({ signature, runs }: FailureGroup, loop: SeedLoop): readonly RecordedFailure[] {
+  return runs.slice(0, maxPerGroup).flatMap((ran) => loop.recorded(ran, signature) ?? []);
 }

@@ -1,6 +1,6 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import type { BatchSubject, CaughtFailure, LostRun, RunRecord } from '../batch/records.ts';
+import type { AbortedRun, BatchSubject, RecordedFailure, RunRecord } from '../batch/records.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import type { PreparedScenario } from '../loader/prepare.ts';
 import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario/index.ts';
@@ -84,9 +84,9 @@ export interface ExplorationResults {
   /** In order of subject and seed index. */
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died. */
-  readonly lost: readonly LostRun[];
+  readonly lost: readonly AbortedRun[];
   /** The recorded failures, by subject, table cell, violated rule, events up to the violation, and seed index. */
-  readonly caught: readonly CaughtFailure[];
+  readonly recorded: readonly RecordedFailure[];
   readonly canaries: readonly Canary[];
   readonly errors: readonly ScenarioError[];
   /** The indexes of the subjects whose runs one of the `errors` has ended. */

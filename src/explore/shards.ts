@@ -6,7 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { CaughtFailure, LostRun, RunRecord } from '../batch/records.ts';
+import type { AbortedRun, RecordedFailure, RunRecord } from '../batch/records.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
@@ -60,7 +60,7 @@ function joinResults(
 ): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
   const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
-  const bySubjectAndSeed = (one: RunRecord | LostRun, other: RunRecord | LostRun) =>
+  const bySubjectAndSeed = (one: RunRecord | AbortedRun, other: RunRecord | AbortedRun) =>
     one.subject - other.subject || one.seedIndex - other.seedIndex;
   const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
   return {
@@ -73,7 +73,7 @@ function joinResults(
     runs: all.flatMap(({ runs }) => runs).sort(bySubjectAndSeed),
     // Runs whose worker died.
     lost: all.flatMap(({ lost }) => lost).sort(bySubjectAndSeed),
-    caught: shortestFailures(all.flatMap(({ caught }) => caught)),
+    recorded: shortestFailures(all.flatMap(({ recorded }) => recorded)),
     canaries: all.flatMap(({ canaries }): readonly Canary[] => canaries),
     errors: [...errors.values()],
     aborted: [...new Set(all.flatMap(({ aborted }) => aborted))],
@@ -92,8 +92,8 @@ function joinResults(
  * one machine would record. All failures of programs (which have a `folder`) stay: their key also includes the classes
  * of faults, and shrinking may have removed some.
  */
-function shortestFailures(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
-  const sorted = [...caught].sort(
+function shortestFailures(recorded: readonly RecordedFailure[]): readonly RecordedFailure[] {
+  const sorted = [...recorded].sort(
     (one, other) =>
       one.subject - other.subject ||
       (one.groupKey < other.groupKey ? -1 : one.groupKey > other.groupKey ? 1 : 0) ||
@@ -130,8 +130,11 @@ export function blobName({ index, of }: Shard): string {
 /** Lines without line ends. */
 export function* blobLines({ runs, ...results }: ExplorationResults): Generator<string> {
   const checksum = createHash('sha256');
-  const caught = results.caught.map((one) => ({ ...one, failure: JSON.parse(failureText(one.failure)) as unknown }));
-  for (const part of [{ blob: blobFormat, ...results, caught }, ...runs]) {
+  const recorded = results.recorded.map((one) => ({
+    ...one,
+    failure: JSON.parse(failureText(one.failure)) as unknown,
+  }));
+  for (const part of [{ blob: blobFormat, ...results, recorded }, ...runs]) {
     const line = JSON.stringify(part, mapToJson);
     checksum.update(line);
     yield line;
@@ -162,13 +165,13 @@ export function readBlob(lines: Iterable<string>, file: string): ExplorationResu
   if (parts.length > 0 && header?.blob !== blobFormat) return fileError('was written by another version of tutti');
   if (header == null || last !== checksumMark + checksum.digest('hex')) return fileError('is incomplete or damaged');
   const { blob: _, ...results } = header;
-  const caught: CaughtFailure[] = [];
-  for (const one of results.caught) {
+  const recorded: RecordedFailure[] = [];
+  for (const one of results.recorded) {
     const failure = readFailure(JSON.stringify(one.failure), file);
     if (!('schedule' in failure)) return failure;
-    caught.push({ ...one, failure });
+    recorded.push({ ...one, failure });
   }
-  return { ...results, caught, runs };
+  return { ...results, recorded, runs };
 }
 
 type BlobHeader = Omit<ExplorationResults, 'runs'> & { readonly blob: number };

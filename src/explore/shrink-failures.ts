@@ -1,6 +1,6 @@
 /** Shrinks the failures of an exploration on its workers, within the time that is left. */
 
-import type { CaughtFailure } from '../batch/records.ts';
+import type { RecordedFailure } from '../batch/records.ts';
 import { onEachWorker, type SeedLoop } from '../batch/seed-loop.ts';
 import type { Pool } from './workers/pool.ts';
 
@@ -23,7 +23,7 @@ interface ShrinkLimits {
 
 /** Shrinks the failures until `endMs`, a time of `performance.now()`. Each gets an equal share of the time. */
 export async function shrinkFailures(
-  failures: readonly CaughtFailure[],
+  failures: readonly RecordedFailure[],
   loop: SeedLoop,
   pool: Pool,
   { shrinkRuns, endMs, listener }: ShrinkLimits,
@@ -33,9 +33,9 @@ export async function shrinkFailures(
   // Only failures of programs have a `folder`.
   const programFailureCount = failures.filter(({ failure }) => failure.folder !== undefined).length;
   const programRuns = Math.min(shrinkRuns, max, Math.max(min, Math.floor(total / programFailureCount)));
-  const shrink = async (caught: CaughtFailure, worker: number) => {
+  const shrink = async (recorded: RecordedFailure, worker: number) => {
     // `subject` is the index of the failure's scenario.
-    const { subject, failure } = caught;
+    const { subject, failure } = recorded;
     const runs = failure.folder === undefined ? shrinkRuns : programRuns;
     listener.onShrinkStart?.(queue.length);
     const share = Math.min(1, pool.size / (queue.length + 1));
@@ -44,11 +44,11 @@ export async function shrinkFailures(
     // A `bug` is an error in tutti itself.
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'recorded' && reply.failure !== undefined)
-      loop.store({ ...caught, failure: reply.failure, report: reply.report });
+      loop.store({ ...recorded, failure: reply.failure, report: reply.report });
   };
   await onEachWorker(pool.size, (worker) => {
     const isOver = loop.isInterrupted || loop.bug !== undefined || performance.now() >= endMs;
-    const caught = isOver ? undefined : queue.shift();
-    return caught && shrink(caught, worker);
+    const recorded = isOver ? undefined : queue.shift();
+    return recorded && shrink(recorded, worker);
   });
 }

@@ -2,13 +2,13 @@
  * Summarizes the raw results of an exploration: results by scenario, distinct failures, and coverage.
  *
  * A *subject* is one scenario or regression (the failure file of a fixed bug), and a *batch* is all its runs. A
- * failure's *signature* is the name of the violated rule. A failure is *caught* once a second run of its seed has
+ * failure's *signature* is the name of the violated rule. A failure is *recorded* once a second run of its seed has
  * reproduced it and recorded its random choices. For programs under `chaos`, the *survival table* has a row for each
  * class of faults and a column for each *kind of finding*, such as lost or duplicated. A *coverage point* (`sometimes`)
  * is a named rare event that some run should reach.
  */
 
-import type { CaughtFailure, RunRecord } from '../batch/records.ts';
+import type { RecordedFailure, RunRecord } from '../batch/records.ts';
 import { batchOf, eventsToFailure, unexpectedSignature } from '../batch/records.ts';
 import type { FailedRun } from '../batch/seed-loop.ts';
 import { getOrCreate } from '../contract/maps.ts';
@@ -44,7 +44,7 @@ export interface FoundFailure {
   /** All seeds that fail with this signature. */
   readonly seeds: readonly string[];
   /** The failure file. Undefined if the seed did not fail again. */
-  readonly file: { readonly name: string; readonly caught: CaughtFailure } | undefined;
+  readonly file: { readonly name: string; readonly recorded: RecordedFailure } | undefined;
 }
 
 export interface ExplorationSummary {
@@ -74,15 +74,17 @@ export function summarize(results: ExplorationResults): ExplorationSummary {
     const own = failures.filter((failure) => failure.subject === subject);
     const fileOf = ({ row, column }: Cell) =>
       own.find(({ cell, file }) => cell?.row === row && cell.column === column && file)?.file?.name;
-    const caught = results.caught.filter((one) => subjects[one.subject] === subject);
-    return subject.faultClasses === null || subject.isRegression ? [] : survivalOf(subject, batch.runs, fileOf, caught);
+    const recorded = results.recorded.filter((one) => subjects[one.subject] === subject);
+    return subject.faultClasses === null || subject.isRegression
+      ? []
+      : survivalOf(subject, batch.runs, fileOf, recorded);
   });
   return { results, batches, failures, coverage: coverageOf(results), survival };
 }
 
 /** The name of the failure file. */
-export function caughtFileName(
-  { failure, seed }: CaughtFailure,
+export function recordedFileName(
+  { failure, seed }: RecordedFailure,
   { protocol, inputHash }: Pick<Subject, 'protocol' | 'inputHash'>,
 ): string {
   return failureFileName(failure, protocol, { inputHash, seed });
@@ -93,8 +95,8 @@ type UnmarkedFailure = Omit<FoundFailure, 'isSameAsEarlier'>;
 /** A failure repeats in several rows of a table if it needs no fault, or only a fault that those rows share. */
 function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailure[] {
   const keys = failures.map(({ subject, signature, cell, file }) => {
-    const isComparable = cell !== undefined && file?.caught.failure.counterexample !== undefined;
-    return isComparable ? `${subject.file} ${signature} ${neededKindsOf(file.caught, 'fault')}` : undefined;
+    const isComparable = cell !== undefined && file?.recorded.failure.counterexample !== undefined;
+    return isComparable ? `${subject.file} ${signature} ${neededKindsOf(file.recorded, 'fault')}` : undefined;
   });
   return failures.map((failure, index) => {
     const cells = failures.filter(({ subject }) => subject === failure.subject).map(({ cell }) => cell);
@@ -113,10 +115,10 @@ function failuresOf(results: ExplorationResults): readonly UnmarkedFailure[] {
     if (subject === undefined || shortest === undefined) return [];
     const bySeed = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
     const seeds = bySeed.map(({ result }) => result.seed);
-    const ofSignature = results.caught.filter((one) => one.subject === index && one.signature === signature);
-    const caught = runs.flatMap(({ seedIndex }) => ofSignature.filter((one) => one.seedIndex === seedIndex));
+    const ofSignature = results.recorded.filter((one) => one.subject === index && one.signature === signature);
+    const recorded = runs.flatMap(({ seedIndex }) => ofSignature.filter((one) => one.seedIndex === seedIndex));
     const cell = cellOf(shortest.result, subject);
-    const found = distinctCounterexamples(caught).map(
+    const found = distinctCounterexamples(recorded).map(
       (one): UnmarkedFailure => ({
         subject,
         signature,
@@ -125,7 +127,7 @@ function failuresOf(results: ExplorationResults): readonly UnmarkedFailure[] {
         report: one.report ?? (runs.find(({ result }) => result.seed === one.seed) ?? shortest).result,
         seed: one.seed,
         seeds,
-        file: { name: caughtFileName(one, subject), caught: one },
+        file: { name: recordedFileName(one, subject), recorded: one },
       }),
     );
     const { seed, violations, reason } = shortest.result;
@@ -158,18 +160,18 @@ export interface FailureGroup {
 }
 
 /**
- * In order of subject and key. Leaves out regressions, which have failure files already. With `caught`, shrunk failures
+ * In order of subject and key. Leaves out regressions, which have failure files already. With `recorded`, shrunk failures
  * are grouped by the faults that remain after shrinking.
  */
 export function groupFailures({
   subjects,
   runs,
-  caught = [],
+  recorded = [],
 }: Pick<ExplorationResults, 'subjects' | 'runs'> &
-  Partial<Pick<ExplorationResults, 'caught'>>): readonly FailureGroup[] {
+  Partial<Pick<ExplorationResults, 'recorded'>>): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup & { readonly runs: RunRecord[] }>();
   for (const { ran: found, signature } of runs.flatMap((each) => failedRunsOf(each, subjects[each.subject]))) {
-    const own = caught.filter(({ subject }) => subject === found.subject);
+    const own = recorded.filter(({ subject }) => subject === found.subject);
     const ran = { ...found, result: withFaultsLeft(found.result, own) };
     const key = groupKeyOf(ran, subjects[ran.subject]);
     getOrCreate(groups, key, () => ({ key, subject: ran.subject, signature, runs: [] })).runs.push(ran);
@@ -195,10 +197,10 @@ function byFewestEvents(one: RunRecord, other: RunRecord): number {
  * The failure with the fewest events for each set of needed faults and operations. If none was shrunk, the shortest
  * failure stands for all.
  */
-export function distinctCounterexamples(caught: readonly CaughtFailure[]): readonly CaughtFailure[] {
-  const byNeededKinds = new Map<string, CaughtFailure>();
-  const shrunk = caught.filter(({ failure }) => failure.counterexample !== undefined);
-  for (const one of shrunk.length > 0 ? shrunk : caught.slice(0, 1)) {
+export function distinctCounterexamples(recorded: readonly RecordedFailure[]): readonly RecordedFailure[] {
+  const byNeededKinds = new Map<string, RecordedFailure>();
+  const shrunk = recorded.filter(({ failure }) => failure.counterexample !== undefined);
+  for (const one of shrunk.length > 0 ? shrunk : recorded.slice(0, 1)) {
     const neededKinds = neededKindsOf(one);
     if (!byNeededKinds.has(neededKinds)) byNeededKinds.set(neededKinds, one);
   }
@@ -206,7 +208,7 @@ export function distinctCounterexamples(caught: readonly CaughtFailure[]): reado
 }
 
 /** The kinds of elements (faults, operations, random values) that a failure needs, without numbers, nodes and times. */
-function neededKindsOf({ failure }: CaughtFailure, only?: 'fault'): string {
+function neededKindsOf({ failure }: RecordedFailure, only?: 'fault'): string {
   const elements = elementsOf(failure.schedule).filter(({ kind }) => only === undefined || kind === only);
   return [...new Set(elements.map((element) => elementKindOf(element.class)))].sort().join(', ');
 }

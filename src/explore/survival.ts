@@ -3,7 +3,7 @@
  * column for each kind of finding, and the settings under which these runs pass. A cell is red if a run had that
  * finding, and green otherwise. A *vacuous* run, in which too little happened, counts in no row.
  */
-import type { CaughtFailure } from '../batch/records.ts';
+import type { RecordedFailure } from '../batch/records.ts';
 import { allowedClassesOfSeed, classesOfSeed, classOfFault } from '../chaos/index.ts';
 import { findingKinds, type Guarantees } from '../contract/index.ts';
 import { type RunResult, withViolationKindFirst } from '../run/index.ts';
@@ -55,11 +55,11 @@ export function resultsByFinding(result: RunResult, subject: TableSubject | unde
 }
 
 /**
- * A failed run with only the faults that shrinking has left, so that it counts in their row. `caught` are the recorded
+ * A failed run with only the faults that shrinking has left, so that it counts in their row. `recorded` are the
  * failures of its subject.
  */
-export function withFaultsLeft(failed: RunResult, caught: readonly CaughtFailure[]): RunResult {
-  const shrunk = caught.find(
+export function withFaultsLeft(failed: RunResult, recorded: readonly RecordedFailure[]): RunResult {
+  const shrunk = recorded.find(
     ({ seed, failure: { counterexample, violation } }) =>
       seed === failed.seed && counterexample !== undefined && (violation.kind ?? 'crashed') === columnOf(failed),
   );
@@ -141,15 +141,15 @@ export interface Survival {
 
 const usualColumns = ['lost', 'duplicated', 'out-of-order', 'stuck'];
 
-/** `results` has at least one run. `caught` are the recorded failures among them. */
+/** `results` has at least one run. `recorded` are the failures among them. */
 export function survivalOf(
   subject: Subject,
   results: readonly RunResult[],
   fileOf: (cell: Cell) => string | undefined,
-  caught: readonly CaughtFailure[] = [],
+  recorded: readonly RecordedFailure[] = [],
 ): Survival {
   const asFound = failedRuns(results).flatMap((result) => resultsByFinding(result, subject));
-  const failures = asFound.map((failed) => withFaultsLeft(failed, caught));
+  const failures = asFound.map((failed) => withFaultsLeft(failed, recorded));
   const cells = failures.map((failed) => cellOf(failed, subject)!);
   const reclassified = asFound
     .map((failed, at) => ({ seed: failed.seed, from: rowOf(failed, subject), to: cells[at]!.row }))

@@ -6,7 +6,7 @@
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role } from '../contract/index.ts';
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, runOptionsOf, scenarioForSchedule, withKindReportedFirst } from '../loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, scenarioForSchedule, withFindingKindFirst } from '../loader/prepare.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../random/index.ts';
 import {
   type FailureReport,
@@ -116,7 +116,7 @@ export function recordFailure(
   onProgress?: RunOptions['onProgress'],
 ): ExplainedFailure | undefined {
   // A run may have several kinds of violation, such as lost and duplicated. Report the same kind as before.
-  const prepared = withKindReportedFirst(scenarioForSchedule(given, schedule), first);
+  const prepared = withFindingKindFirst(scenarioForSchedule(given, schedule), first);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
   const ran = runWithCauses(options, first ?? {}, { checkpoints: { every: 1 } });
   const failure = failureOfRun(prepared, schedule, tool, ran);

@@ -7,7 +7,7 @@
  */
 
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, runOptionsOf, withKindReportedFirst } from '../loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, withFindingKindFirst } from '../loader/prepare.ts';
 import { type Decisions, patternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
@@ -59,7 +59,7 @@ export interface ReplayDivergence {
 
 /** If the run has several kinds of findings, the recorded kind comes first. */
 export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(withKindReportedFirst(prepared, violation), schedule), keepGoing: false };
+  return { ...runOptionsOf(withFindingKindFirst(prepared, violation), schedule), keepGoing: false };
 }
 
 /**

@@ -60,7 +60,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     guarantees,
     checksLatency,
     latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
-    knowsFaults: isComplete && isOneFile,
+    listsAllFaults: isComplete && isOneFile,
     happensBefore: isOneFile ? undefined : (at, other) => at === beforeLog || recording.isBefore(at, other),
     nameOfNode: (node) => recording.nodes.texts[node]!,
     nameOfMessage,

@@ -18,7 +18,7 @@ const firstEventLine = 2;
 export function* exportHistory({ events, scenario, isFinished, nameOf }: ExportedRun): Iterable<string> {
   const { guarantees, deadlines } = scenario;
   // Latency is checked only if the scenario sets a limit itself.
-  const latencyMs = deadlines.isDeliveryStated === true ? deadlines.deliveryUs / 1_000 : undefined;
+  const latencyMs = deadlines.hasDeliveryDeadline === true ? deadlines.deliveryUs / 1_000 : undefined;
   // `complete`: the log has every broadcast, join and fault. `unfinished`: messages may still be under way.
   yield format({ event: 'options', ...guarantees, latencyMs, complete: true, unfinished: !isFinished });
   for (const event of events) yield format({ ...lineOf(event, nameOf), time: event.atUs! / 1_000 });

@@ -221,7 +221,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
     for (const { report, description, seeds, file: failureFile } of own) {
       const replayLines = failureFile === undefined ? [] : [replayLine(pathInFolder(out, failureFile.name))];
       const [_headline, ...timeline] = violationLines(report, noColors);
-      const shrunk = counterexampleSection(failureFile?.caught.failure ?? {}, noColors);
+      const shrunk = counterexampleSection(failureFile?.recorded.failure ?? {}, noColors);
       const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
       const failing = `fails with ${seeds.length} of ${batch.runs.length} seeds`;
       problems.push({

@@ -6,7 +6,7 @@
  * runs.
  */
 
-import type { CaughtFailure } from '../batch/records.ts';
+import type { RecordedFailure } from '../batch/records.ts';
 import type { Subject } from '../explore/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
@@ -50,7 +50,11 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
  * Printed when a failure is found. Names no file, because a smaller failure may replace it. `showsTimeline`
  * explains the failure at once.
  */
-export function foundText({ seed, failure, report }: CaughtFailure, subject: Subject, showsTimeline: boolean): string {
+export function foundText(
+  { seed, failure, report }: RecordedFailure,
+  subject: Subject,
+  showsTimeline: boolean,
+): string {
   const found = `found a failure in ${subject.name} with seed ${seed}`;
   const rerun = commandLine(rerunOf(subject, seed));
   if (!showsTimeline || report === undefined)
@@ -80,7 +84,7 @@ function failureLines(
   const filePath = file === undefined || unwritten.has(file.name) ? undefined : pathInFolder(out, file.name);
   const call = filePath === undefined ? rerunOf(subject, seed) : ({ command: 'replay', file: filePath } as const);
   // Failures of programs shrink slowly, so an exploration often leaves that unfinished.
-  const canShrink = failure.cell && filePath !== undefined && file?.caught.failure.counterexample?.isMinimal !== true;
+  const canShrink = failure.cell && filePath !== undefined && file?.recorded.failure.counterexample?.isMinimal !== true;
   return [
     isVariant
       ? `This also happens with other faults or operations, as with seed ${seed}:`
@@ -88,7 +92,7 @@ function failureLines(
     '',
     ...violationLines(report, colors),
     '',
-    ...counterexampleSection(file?.caught.failure ?? {}, colors),
+    ...counterexampleSection(file?.recorded.failure ?? {}, colors),
     ...section('repeat', [commandLine(call)], colors.strong),
     ...section('shrink', canShrink ? [commandLine({ command: 'shrink', file: filePath })] : [], colors.strong),
   ];

@@ -459,7 +459,7 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       seed,
       seeds: [...seeds],
       file: file === undefined ? null : pathInFolder(out, file.name),
-      counterexample: counterexampleJson(file?.caught.failure.counterexample),
+      counterexample: counterexampleJson(file?.recorded.failure.counterexample),
     })),
     survival: exploration.survival.map(({ subject, rows, untried, unexercised, vacuous, passing }) => ({
       scenario: subject.name,

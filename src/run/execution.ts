@@ -177,10 +177,14 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
 }
 
 /**
- * A run ends with a final read of each room's stored messages. `repeatsRead` repeats that of another run in a baseline:
+ * A run ends with a final read of each room's stored messages. `finalReadToRepeat` repeats that of another run in a baseline:
  * a run without faults, which shows how many messages the system normally keeps.
  */
-function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, repeatsRead?: FinalReadPlan): Execution {
+function executeOnce(
+  options: RunOptions,
+  executionOptions: ExecutionOptions,
+  finalReadToRepeat?: FinalReadPlan,
+): Execution {
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const clock = new RunClock();
   const plan = planRun(options, clock, executionOptions.recordDecisions ?? false);
@@ -225,7 +229,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
     heal: scenario.heal,
     guarantees: scenario.guarantees,
     maxVirtualUs: scenario.limits.virtualUs,
-    repeatsRead,
+    finalReadToRepeat,
     reportsReads: observationsOf(protocol).has('readReturned'),
   });
   tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });
@@ -236,7 +240,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, re
   // `isDecided`: a violation is already certain. `endless-event`: an event ran out of time outside any handler.
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'endless-event') finishChecks({ plan, checking, simulator, phases });
-  if (checker.messages !== undefined && phases.isFinished && repeatsRead === undefined) {
+  if (checker.messages !== undefined && phases.isFinished && finalReadToRepeat === undefined) {
     recordPersistence({ scenario, simulator, phases, messages: checker.messages }, (faultFree) => {
       const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: faultFree };
       return executeOnce(baseline, {}, phases.finalReadPlan).checker.messages;
@@ -272,7 +276,7 @@ function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): Checke
     topology,
     deadlines: scenario.deadlines,
     guarantees: scenario.guarantees,
-    checksLatency: scenario.deadlines.isDeliveryStated === true,
+    checksLatency: scenario.deadlines.hasDeliveryDeadline === true,
     recoveryLimitUs: scenario.heal.withinUs,
     clock,
   });

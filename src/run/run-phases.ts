@@ -42,7 +42,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
   /** The run ends at this virtual time at the latest. */
   readonly maxVirtualUs: number;
   /** Another run's final read, to repeat without faults or probes: it shows what the system normally keeps. */
-  readonly repeatsRead?: FinalReadPlan | undefined;
+  readonly finalReadToRepeat?: FinalReadPlan | undefined;
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
   readonly protocol: Pick<SystemUnderTest, 'heartbeats' | 'neverQuiescent'>;
@@ -202,9 +202,9 @@ export class RunPhases {
   }
 
   #sendProbes(): void {
-    const { simulator, repeatsRead } = this.#options;
-    if (repeatsRead !== undefined) {
-      this.#startFinalRead(repeatsRead.readers);
+    const { simulator, finalReadToRepeat } = this.#options;
+    if (finalReadToRepeat !== undefined) {
+      this.#startFinalRead(finalReadToRepeat.readers);
       return;
     }
     this.#markProgress(simulator.nowUs);
@@ -305,15 +305,15 @@ export class RunPhases {
   }
 
   #hasPendingProbes(): boolean {
-    return this.#hasStartedProbes ? this.#probes.isPending : this.#options.repeatsRead === undefined;
+    return this.#hasStartedProbes ? this.#probes.isPending : this.#options.finalReadToRepeat === undefined;
   }
 
   #isPending(): boolean {
-    const { checker, repeatsRead } = this.#options;
+    const { checker, finalReadToRepeat } = this.#options;
     if (this.#hasPendingProbes() || this.#finalRead.isPending) return true;
     // A repeated probe may still be confirmed during the final read, and must then be delivered.
     const isSettled = checker.checksByPosition ? this.finalReadPlan !== undefined : this.#isOverdue;
-    return !isSettled && repeatsRead === undefined && checker.pending() !== undefined;
+    return !isSettled && finalReadToRepeat === undefined && checker.pending() !== undefined;
   }
 
   /**

@@ -150,7 +150,7 @@ function clientProgramsOf({ nodes }: Simulator): RunResult['clientPrograms'] {
 
 /** The limit that the scenario states for deliveries, or a note on why it was not checked. */
 function statedDeadlineOf({ scenario: { deadlines }, checker, protocol }: Execution) {
-  if (!deadlines.isDeliveryStated) return { checkedUs: null, notes: [] };
+  if (!deadlines.hasDeliveryDeadline) return { checkedUs: null, notes: [] };
   if (!checker.incompleteProperties.has(boundedLatency)) return { checkedUs: deadlines.deliveryUs, notes: [] };
   const note = `${protocol.name} does not report connected and disconnected, so deadlines.delivery is not checked`;
   return { checkedUs: null, notes: [note] };

@@ -7,7 +7,7 @@ const pollIntervalUs = 10_000;
 
 /** The nodes that cannot start yet. */
 export function waitingNodes({ nodes, nodeControl }: Simulator): readonly SimNode[] {
-  return nodes.filter((node) => node !== undefined).filter(({ id }) => nodeControl.awaitedBy(id).length > 0);
+  return nodes.filter((node) => node !== undefined).filter(({ id }) => nodeControl.unmetDependenciesOf(id).length > 0);
 }
 
 /** Calls `done` when all waiting nodes have started, or with the reason (`symptom`) after `limitUs` or a crash loop. */
@@ -36,7 +36,9 @@ export function awaitStartup(
 function findNotListening(simulator: Simulator, limitUs: number): Symptom | undefined {
   const { nodeControl } = simulator;
   for (const { id, name } of waitingNodes(simulator)) {
-    const awaited = nodeControl.awaitedBy(id).find((other) => nodeControl.awaitedBy(other).length === 0);
+    const awaited = nodeControl
+      .unmetDependenciesOf(id)
+      .find((other) => nodeControl.unmetDependenciesOf(other).length === 0);
     if (awaited === undefined) continue;
     const reason = `${simulator.node(awaited).name} has no port open to other machines after ${formatDuration(limitUs)}, so ${name} cannot start (see \`after\`); a server must listen on 0.0.0.0, not on localhost`;
     return { cause: 'not-listening', nodes: [awaited], reason };

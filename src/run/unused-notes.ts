@@ -1,6 +1,6 @@
 /** Finds the parts of a scenario that have no effect with its protocol. */
 import type { Role } from '../contract/index.ts';
-import { holdsRooms } from '../contract/values.ts';
+import { storesMessages } from '../contract/values.ts';
 import { type LinkClass, linkClasses, perLinkKeys, type Scenario, triggerEventsOf } from '../scenario/index.ts';
 import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
 import { observationsOf } from './checker.ts';
@@ -48,7 +48,8 @@ const rolesAtEnds: Readonly<Record<LinkClass, readonly [Role, ...Role[]]>> = {
 function hasLinks(link: LinkClass, nodes: Nodes): boolean {
   const [one, ...others] = rolesAtEnds[link];
   // A plain `server` counts as a replica: both hold the state of rooms.
-  const fits = (actual: Role | undefined, role: Role) => (role === 'replica' ? holdsRooms(actual) : actual === role);
+  const fits = (actual: Role | undefined, role: Role) =>
+    role === 'replica' ? storesMessages(actual) : actual === role;
   const count = (role: Role) => nodes.filter((node) => fits(node?.spec.role, role)).length;
   const ones = count(one);
   return ones > 1 || (ones > 0 && others.some((role) => count(role) > 0));

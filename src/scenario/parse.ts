@@ -72,7 +72,7 @@ export function parseScenario(
   const network = expandProgramsInRegions(whole.data.network, programs);
   const workload = resolveSenders(whole.data.workload, programs, whole.data.topology.clients);
   const hasDeliveryDeadline = source.has(['deadlines', 'delivery']);
-  const deadlines = { ...whole.data.deadlines, ...(hasDeliveryDeadline && { isDeliveryStated: true as const }) };
+  const deadlines = { ...whole.data.deadlines, ...(hasDeliveryDeadline && { hasDeliveryDeadline: true as const }) };
   return {
     scenario: {
       ...whole.data,

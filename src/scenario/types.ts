@@ -221,7 +221,7 @@ export interface Scenario {
   /** Each seed generates the workload and faults that the file leaves open. Only the generated scenario can run. */
   readonly chaos?: 'everything' | readonly FaultClass[] | undefined;
   /** Time limits for responses and deliveries. For programs, `deliveryUs` is checked only if the file sets it. */
-  readonly deadlines: Deadlines & { readonly isDeliveryStated?: true };
+  readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };
   readonly heal: HealPlan;
   /** Bounds on a run. `handlerMs` is the real CPU time that one event may take. */
   readonly limits: { readonly events: number; readonly virtualUs: number; readonly handlerMs: number };

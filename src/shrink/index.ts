@@ -17,7 +17,7 @@ import {
 import {
   type PreparedScenario,
   scenarioForSchedule,
-  withKindReportedFirst,
+  withFindingKindFirst,
   withShortTimeLimit,
 } from '../loader/prepare.ts';
 import { classesOf, quickPasses, reduceCoarsely } from './coarse.ts';
@@ -90,7 +90,7 @@ export function shrinkAndExplain(
   failure: Failure,
   options: ShrinkSettings,
 ): ExplainedFailure | undefined {
-  const prepared = withKindReportedFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
+  const prepared = withFindingKindFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false } = options;
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {

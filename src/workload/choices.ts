@@ -127,20 +127,20 @@ export class Membership {
    * The first member from `wanted` upwards, wrapping around, among `allowed` (default: all). So a choice changes as
    * little as possible when memberships change.
    */
-  nearest(room: RoomId, wanted: number, allowed?: ReadonlySet<number>): number | undefined {
+  firstMemberFrom(room: RoomId, wanted: number, allowed?: ReadonlySet<number>): number | undefined {
     const members = this.#members.get(room);
     if (members === undefined) return undefined;
     if (members.has(wanted) && allowed?.has(wanted) !== false) return wanted;
-    let nearest: number | undefined;
+    let firstMemberFrom: number | undefined;
     let shortest = Number.POSITIVE_INFINITY;
     for (const member of members) {
       const distance = wrapOneBased(member - wanted, this.#clients) % this.#clients;
       if (distance < shortest && allowed?.has(member) !== false) {
-        nearest = member;
+        firstMemberFrom = member;
         shortest = distance;
       }
     }
-    return nearest;
+    return firstMemberFrom;
   }
 }
 

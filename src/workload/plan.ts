@@ -185,7 +185,7 @@ function nearestMember(
 ): { readonly room: RoomId; readonly client: number } | undefined {
   for (let offset = 0; offset < rooms.length; offset++) {
     const room = (rooms[wrapOneBased(wantedRoom + offset, rooms.length) - 1] as RoomSpec).name;
-    const client = membership.nearest(room, wantedClient, allowed);
+    const client = membership.firstMemberFrom(room, wantedClient, allowed);
     if (client !== undefined) return { room, client };
   }
   return undefined;

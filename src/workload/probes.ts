@@ -125,5 +125,5 @@ function drawMember(
   if (membership.size(room) === 0) return undefined;
   const wanted = decisions.decide(decisionId, 1, (randomBits) => 1 + uniformBelow(randomBits, clients.length));
   // If that client is no member, the member with the next higher number is taken.
-  return membership.nearest(room, wrapOneBased(wanted, clients.length));
+  return membership.firstMemberFrom(room, wrapOneBased(wanted, clients.length));
 }

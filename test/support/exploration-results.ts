@@ -1,6 +1,6 @@
 /** Results of explorations, for tests of summaries and reports. */
 
-import type { CaughtFailure, RunRecord } from '../../src/batch/records.ts';
+import type { RecordedFailure, RunRecord } from '../../src/batch/records.ts';
 import type { ExplorationResults, Subject } from '../../src/explore/results.ts';
 import type { RunResult } from '../../src/index.ts';
 import { resultWith, violationOf } from './results.ts';
@@ -44,7 +44,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
     wantsCoverage: false,
     runs: [ranAt(0)],
     lost: [],
-    caught: [],
+    recorded: [],
     canaries: [],
     errors: [],
     aborted: [],
@@ -56,7 +56,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
 }
 
 /** The recorded failure of a run. With `acts` it was shrunk to these faults. */
-export function caughtAt(ran: RunRecord, acts?: readonly string[]): CaughtFailure {
+export function caughtAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
   const { result, subject, seedIndex } = ran;
   const { property = '', clause = '', description = '', event = 0, atUs = 0 } = result.violations[0] ?? {};
   const signature = `${property}/${clause}`;

@@ -5,7 +5,7 @@
  * *degraded* while it runs, but too slowly or with a faulty disk or clock.
  */
 import type { LinkOutage, NodeId, NodeInfo } from '../../contract/index.ts';
-import { holdsRooms } from '../../contract/values.ts';
+import { storesMessages } from '../../contract/values.ts';
 import type { Voters } from '../history/durability.ts';
 import type { RoomRecord } from '../history/room.ts';
 
@@ -170,7 +170,7 @@ export class Quorums {
   readonly #voters: Voters;
 
   constructor(nodes: readonly (NodeInfo | undefined)[], connectivity: Connectivity, voters: Voters) {
-    this.#replicas = nodes.flatMap((node) => (node && holdsRooms(node.role) ? [node] : []));
+    this.#replicas = nodes.flatMap((node) => (node && storesMessages(node.role) ? [node] : []));
     this.#connectivity = connectivity;
     this.#voters = voters;
   }

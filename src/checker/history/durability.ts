@@ -9,7 +9,7 @@
  * parses the synced files of one replica.
  */
 import type { DiskReader, NodeId, NodeInfo, RoomId, Slot } from '../../contract/index.ts';
-import { holdsRooms } from '../../contract/values.ts';
+import { storesMessages } from '../../contract/values.ts';
 import type { BroadcastRecord, Broadcasts, RoomRecord } from './room.ts';
 
 /** The log on one replica's disk. */
@@ -180,7 +180,7 @@ export class Voters {
   readonly #durability: QuorumDurability;
 
   constructor(nodes: readonly (NodeInfo | undefined)[], durability: QuorumDurability) {
-    this.#replicas = nodes.flatMap((node) => (node && holdsRooms(node.role) ? [node] : []));
+    this.#replicas = nodes.flatMap((node) => (node && storesMessages(node.role) ? [node] : []));
     this.#durability = durability;
   }
 

@@ -289,7 +289,7 @@ export class RoomMembers {
     return start < position && position <= until;
   }
 
-  get hasMemberThatMustDeliver(): boolean {
+  get hasMemberThatMustReceive(): boolean {
     return (
       this.#dueCount > 0 || [...this.#histories.values()].some(({ intervals }) => intervals.some(({ due }) => due))
     );

@@ -58,7 +58,7 @@ export class FaultLog {
 
   /** Whether a server may have been down between the two events. Always true if the history may omit faults. */
   mayHaveCrashed(fromAt: number, untilAt = never): boolean {
-    return !this.#options.knowsFaults || (this.crashAfter(fromAt)?.startAt ?? never) < untilAt;
+    return !this.#options.listsAllFaults || (this.crashAfter(fromAt)?.startAt ?? never) < untilAt;
   }
 
   /** Whether a fault that passes the filter may have hit the message on its way to the receiver. */

@@ -50,15 +50,14 @@ export class LossCheck {
 
   /** Until the history is finished, a gap counts only if the order guarantee forbids the message to arrive now. */
   check(room: Room, isFinished: boolean, anomalies: Anomalies): void {
-    // `knowsFaults`: the history lists every fault that happened.
-    const { guarantees, knowsFaults } = this.#options;
+    const { guarantees, listsAllFaults } = this.#options;
     if (guarantees.to !== 'one') this.#checkReceivers(room, isFinished, anomalies);
     else if (isFinished) this.#checkQueue(room, anomalies);
     // A gap is *hidden* if it shows only when the deliveries of several members are compared.
     const isGapless = guarantees.order === 'total' && guarantees.persisted && this.#exempt.size === 0;
     const hidden = isGapless && !anomalies.hasViolation ? findHiddenGap(room, isFinished, this.#options) : undefined;
     if (hidden !== undefined) anomalies.add(hidden);
-    if (isFinished && knowsFaults) this.#checkOutcomes(room, anomalies);
+    if (isFinished && listsAllFaults) this.#checkOutcomes(room, anomalies);
   }
 
   #checkReceivers(room: Room, isFinished: boolean, anomalies: Anomalies): void {
@@ -80,12 +79,12 @@ export class LossCheck {
 
   /** The messages whose loss may be a violation; undefined means all. */
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
-    const { guarantees, knowsFaults } = this.#options;
+    const { guarantees, listsAllFaults } = this.#options;
     // Lossy guarantees are `at-most-once` and `to: connected` (pub/sub: only current subscribers get a message).
     if (isLossy(guarantees) && subscriptions.length > 0) {
       return new Set(subscriptions.flatMap(({ startAt, endAt }) => room.sentBetween(startAt, endAt)));
     }
-    return guarantees.persisted || knowsFaults ? undefined : new Set();
+    return guarantees.persisted || listsAllFaults ? undefined : new Set();
   }
 
   /** In a queue (`to: one`), each message is owed to any one consumer. */
@@ -107,10 +106,10 @@ export class LossCheck {
     const { message, receiver, laterMessage, skippedAt } = gap;
     if (message.outcome === 'refused' || this.isExempt(message, receiver.node)) return;
     const isLost = message.firstReceiver === undefined && !this.stored.has(message);
-    const { knowsFaults, guarantees } = this.#options;
+    const { listsAllFaults, guarantees } = this.#options;
     if (message.committedAt === never) {
       const isHit = gaps.some((each) => this.#faults.affects(message, each.receiver));
-      if (isProbe(message.id) || !knowsFaults || isHit) {
+      if (isProbe(message.id) || !listsAllFaults || isHit) {
         if (isLossy(guarantees) && message.outcome === undefined) anomalies.tolerate('lost', message.id);
         return;
       }
@@ -119,7 +118,7 @@ export class LossCheck {
       anomalies.tolerate(isLost ? 'lost' : 'not-delivered', message.id);
       return;
     }
-    const hasCrashed = knowsFaults && this.#faults.mayHaveCrashed(message.sentAt, skippedAt);
+    const hasCrashed = listsAllFaults && this.#faults.mayHaveCrashed(message.sentAt, skippedAt);
     // Both report the message as *lost*. `accepted-lost` is a clause of *persisted*, `validity` of *all-or-nothing*.
     const lostClause = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
@@ -136,7 +135,7 @@ export class LossCheck {
   }
 
   #isTolerated(gap: Gap): boolean {
-    const { guarantees, knowsFaults } = this.#options;
+    const { guarantees, listsAllFaults } = this.#options;
     const { message, receiver, skippedAt = never } = gap;
     if (guarantees.to === 'connected') {
       if (!this.#wasConnected(gap)) return true;
@@ -145,7 +144,7 @@ export class LossCheck {
     // A client may also miss a message while it is not subscribed, even if no fault happened.
     const { subscriptions } = receiver;
     const isSubscribed = (receiver.subscriptionBefore(message.sentAt)?.endAt ?? -1) >= skippedAt;
-    if (!knowsFaults || (subscriptions.length > 0 && !isSubscribed)) return true;
+    if (!listsAllFaults || (subscriptions.length > 0 && !isSubscribed)) return true;
     return this.#faults.affects(message, receiver, ({ startAt }) => startAt < skippedAt);
   }
 
@@ -154,14 +153,14 @@ export class LossCheck {
    * time that a delivery may take.
    */
   #wasConnected({ message, receiver, skippedAt = never }: Gap): boolean {
-    const { latencyLimitUs, knowsFaults, happensBefore } = this.#options;
+    const { latencyLimitUs, listsAllFaults, happensBefore } = this.#options;
     const { subscriptions, firstArrivalAt, node } = receiver;
     const untilUs = (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
     const isInTime = ({ startAt, startUs = 0 }: Fault) => startAt < skippedAt && startUs <= untilUs;
     if (message.sentAt < 0) return false;
     if (subscriptions.length === 0) {
       // If the client does not report its subscriptions, only a delivery shows that it is subscribed.
-      if (!knowsFaults || firstArrivalAt > message.sentAt) return false;
+      if (!listsAllFaults || firstArrivalAt > message.sentAt) return false;
       return !this.#faults.affects(message, receiver, isInTime);
     }
     const subscription = receiver.subscriptionBefore(message.sentAt);
@@ -169,7 +168,7 @@ export class LossCheck {
     const { startAt, endAt, endUs = 0 } = subscription;
     // A subscription that later messages came through was unbroken.
     const isUnbroken = endAt === never || skippedAt < endAt;
-    if (!isUnbroken && (endUs < untilUs || !knowsFaults)) return false;
+    if (!isUnbroken && (endUs < untilUs || !listsAllFaults)) return false;
     return !this.#faults.affects(message, receiver, (fault) => {
       if (!isInTime(fault)) return false;
       // The scope `crash` is a server that goes down, and `server` is any other fault of one.

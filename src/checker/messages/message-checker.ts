@@ -246,7 +246,7 @@ export class MessageChecker {
   #arrived(message: MessageRecord, receiver: Receiver, event: Receipt): void {
     const { node, at, atUs } = event;
     const { id, sentUs = never, sentAt } = message;
-    const { checksLatency, latencyLimitUs, knowsFaults, recoveryLimitUs = never } = this.#options;
+    const { checksLatency, latencyLimitUs, listsAllFaults, recoveryLimitUs = never } = this.#options;
     if (message.outcome === 'refused') this.#reportRefused(id, event);
     this.#isPersistenceTested ||= this.#showsSurvival(message, receiver, at);
     commit(message, event);
@@ -272,7 +272,7 @@ export class MessageChecker {
       id,
       event,
       (name, who) =>
-        `${name} took ${latencyMs} ms to reach ${who}${knowsFaults ? faults : ''}; the limit is ${limitMs} ms`,
+        `${name} took ${latencyMs} ms to reach ${who}${listsAllFaults ? faults : ''}; the limit is ${limitMs} ms`,
     );
   }
 

@@ -21,7 +21,7 @@ export interface MessageCheckerOptions {
   /** After its end, a fault excuses late deliveries for at most this long. Undefined: without a limit. */
   readonly recoveryLimitUs?: number | undefined;
   /** Whether the history lists every fault. If not, a loss is tolerated if some unlisted fault could excuse it. */
-  readonly knowsFaults: boolean;
+  readonly listsAllFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((at: number, other: number) => boolean) | undefined;
   /** Whether the server lost power while it was down. A recorded history does not know. */

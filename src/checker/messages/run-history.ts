@@ -92,7 +92,7 @@ export class RunHistory implements Property {
       checksLatency,
       recoveryLimitUs,
       latencyLimitUs: deadlines.deliveryUs,
-      knowsFaults: true,
+      listsAllFaults: true,
       lostPower: (node, { startAt, endAt }) =>
         this.#powerLosses.some((loss) => loss.node === node && startAt < loss.at && loss.at <= endAt),
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,

@@ -293,7 +293,7 @@ function isDeliveryDue(broadcast: BroadcastRecord, { room }: BroadcastRequest): 
   if (broadcast.delivered) return false;
   const position = broadcast.positionIn(room);
   // 0: the message has no position in the room's log yet.
-  return position === 0 ? room.members.hasMemberThatMustDeliver : room.members.isMissingAt(position);
+  return position === 0 ? room.members.hasMemberThatMustReceive : room.members.isMissingAt(position);
 }
 
 export const liveness: PropertyFactory = {

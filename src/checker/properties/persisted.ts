@@ -123,7 +123,7 @@ class Persisted extends DurableConfirmations {
    * must deliver count.
    */
   #lostIn(room: RoomRecord): readonly BroadcastRecord[] {
-    if (room.unpositioned.size === 0 || !(this.appliedIsReported || room.members.hasMemberThatMustDeliver)) return [];
+    if (room.unpositioned.size === 0 || !(this.appliedIsReported || room.members.hasMemberThatMustReceive)) return [];
     return [...room.unpositioned].filter(({ delivered }) => this.appliedIsReported || !delivered);
   }
 

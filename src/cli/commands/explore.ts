@@ -2,13 +2,13 @@
  * `tutti explore`: runs many seeds on all cores, and shrinks the failures. A *subject* is one scenario, or one
  * regression (the failure file of a fixed bug). A *shard* is the part of the seeds that one machine runs. A scenario
  * lists under `sometimes` the events that some run must reach; they are then *covered*. `--until-covered` adds *rounds*
- * of seeds until they are. A *caught* failure is one that was recorded for replay.
+ * of seeds until they are.
  */
 import { availableParallelism } from 'node:os';
 import type { RunRequest } from '../../batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import { type Subject, unsharded } from '../../explore/results.ts';
-import { caughtFileName, summarize } from '../../explore/summary.ts';
+import { recordedFileName, summarize } from '../../explore/summary.ts';
 import { setV8Flags } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
@@ -141,17 +141,17 @@ export async function exploreScenarios(
           progress.addResult(result);
           show();
         },
-        onFailure: (caught) => {
-          const subject = subjects[caught.subject];
+        onFailure: (recorded) => {
+          const subject = subjects[recorded.subject];
           if (subject === undefined) return;
-          const file = caughtFileName(caught, subject);
-          saveFailure(output, file, caught.failure);
+          const file = recordedFileName(recorded, subject);
+          saveFailure(output, file, recorded.failure);
           progress.addFailure(file);
           // Failures of programs (those with a `folder`) take minutes to shrink, so print the first one in full now.
           const showsTimeline =
-            loggedGroups.size === 0 && caught.failure.folder !== undefined && settings.shrinkRuns > 0;
-          if (!loggedGroups.has(caught.groupKey)) terminal.log(foundText(caught, subject, showsTimeline));
-          loggedGroups.add(caught.groupKey);
+            loggedGroups.size === 0 && recorded.failure.folder !== undefined && settings.shrinkRuns > 0;
+          if (!loggedGroups.has(recorded.groupKey)) terminal.log(foundText(recorded, subject, showsTimeline));
+          loggedGroups.add(recorded.groupKey);
         },
       },
     });

@@ -3,7 +3,7 @@
  * names the rule that a run violated. The *unit* of a batch is what its runs differ by: the seed, or the disk sync.
  */
 import { InputError } from '../../api/inputs.ts';
-import { batchOf, type CaughtFailure, unexpectedSignature } from '../../batch/records.ts';
+import { batchOf, type RecordedFailure, unexpectedSignature } from '../../batch/records.ts';
 import { SeedLoop } from '../../batch/seed-loop.ts';
 import { failureFileName, fileNamePartsOf } from '../../failures/failure.ts';
 import { regressionExpectation } from '../../failures/file.ts';
@@ -194,9 +194,9 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   const { expect, seed } = regression === undefined ? prepared.scenario : regressionExpectation;
   // The loop can run several scenarios (subjects). Here it has one, with index 0.
   const subject = { expect, seed, isRegression: regression !== undefined };
-  let caught: CaughtFailure | undefined;
+  let recorded: RecordedFailure | undefined;
   const nameParts = batchUnit(runs) === 'seed' ? fileNamePartsOf(prepared) : {};
-  const fileNameOf = ({ failure }: CaughtFailure) => failureFileName(failure, prepared.protocol.name, nameParts);
+  const fileNameOf = ({ failure }: RecordedFailure) => failureFileName(failure, prepared.protocol.name, nameParts);
   const loop = new SeedLoop([subject], worker, {
     tool,
     // The share of runs that are repeated and compared. The smallest share repeats only the first run.
@@ -211,10 +211,10 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
     listener: {
       // Saved at once, in case the process is killed. A failure with fewer events replaces the file.
       onFailure(shorter) {
-        const [name, earlier] = [fileNameOf(shorter), caught && fileNameOf(caught)];
+        const [name, earlier] = [fileNameOf(shorter), recorded && fileNameOf(recorded)];
         saveFailure(output, name, shorter.failure);
         if (earlier !== undefined && earlier !== name) removeIfPossible(output.pathOf(earlier));
-        caught = shorter;
+        recorded = shorter;
       },
     },
   });
@@ -225,11 +225,11 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   });
   const unfinished = records.length < runs.length;
   const batch = records.length === 0 ? undefined : batchOf(subject, records, { unit: batchUnit(runs), unfinished });
-  return { loop, batch, failure: batch && caught && savedFailureOf(caught, fileNameOf(caught), batch, output) };
+  return { loop, batch, failure: batch && recorded && savedFailureOf(recorded, fileNameOf(recorded), batch, output) };
 }
 
 function savedFailureOf(
-  { failure, seed }: CaughtFailure,
+  { failure, seed }: RecordedFailure,
   name: string,
   batch: Batch,
   output: OutputFolder,

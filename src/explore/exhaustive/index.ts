@@ -28,7 +28,7 @@ import {
   maxStates,
   sortIntoSharedMemory,
 } from './branch.ts';
-import { type Deviation, type NodeOutage, scheduleOf, withFaultsFor } from './deviations.ts';
+import { type Deviation, type NodeOutage, scheduleOf, withOutageRules } from './deviations.ts';
 
 export interface SearchOptions extends PoolOptions {
   /** The most deviations in one run. */
@@ -79,9 +79,9 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   const { keepsGoing, prunes = true, signal, tool } = options;
   rejectStartOrder(prepared);
   // All faults end (heal) at `healAtUs`.
-  const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withFaultsFor(prepared, []));
+  const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageRules(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
-  const searched = withFaultsFor(prepared, allOutages);
+  const searched = withOutageRules(prepared, allOutages);
   const counts = new SearchCounts();
   const isStopped = () => signal?.aborted === true;
   const isOver = () => isStopped() || (counts.failing.size > 0 && !keepsGoing);
@@ -173,7 +173,7 @@ function failureOfDeviations(
   { healAtUs, runs, tool }: { readonly healAtUs: number; readonly runs: number; readonly tool: string },
 ): { readonly failure: Failure; readonly prepared: PreparedScenario } {
   const outages = deviations.flatMap(({ outage }) => outage ?? []);
-  const searched = withFaultsFor(prepared, outages);
+  const searched = withOutageRules(prepared, outages);
   // A schedule holds all random decisions of a run. Each of its overrides sets one decision.
   const schedule = scheduleOf(deviations, healAtUs);
   const failure = failureOf(searched, schedule, tool);

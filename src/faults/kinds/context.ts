@@ -150,7 +150,7 @@ export interface SimulatorControl {
   schedule(timeUs: number, callback: () => void): void;
   /** Whether more events are due in this microsecond. */
   readonly hasMoreEventsNow: boolean;
-  readonly nodeControl: Omit<NodeControl, 'heal' | 'awaitedBy'>;
+  readonly nodeControl: Omit<NodeControl, 'heal' | 'unmetDependenciesOf'>;
   readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze' | 'setDrift'>;
   /** `clog` holds packets back, and `grey` makes links slow and lossy. */
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;

@@ -8,7 +8,7 @@
  */
 
 import type { NodeId } from '../../contract/index.ts';
-import { holdsRooms } from '../../contract/values.ts';
+import { storesMessages } from '../../contract/values.ts';
 import { uniformBelow } from '../../random/index.ts';
 import type { DiskAction } from '../../scenario/types.ts';
 import {
@@ -56,7 +56,7 @@ export class DiskInjector {
   #isEligible(action: DiskAction, { id, retired, spec }: FaultTarget): boolean {
     const { disks } = this.#context.simulator;
     // Skip permanently removed (`retired`) nodes, and nodes without files whose role does not store messages.
-    if (retired || (!holdsRooms(spec.role) && disks.files(id).length === 0)) return false;
+    if (retired || (!storesMessages(spec.role) && disks.files(id).length === 0)) return false;
     switch (action.verb) {
       case 'disk-stall':
         return !disks.isStalled(id);

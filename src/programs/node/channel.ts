@@ -19,7 +19,7 @@ export interface ThreadCalls extends SystemCalls {
 }
 
 /** One event for the process to handle, and the time at which it happens. */
-export type Step = readonly [event: MachineEvent, clocks: ClockReadings];
+export type TimedEvent = readonly [event: MachineEvent, clocks: ClockReadings];
 export type Call = [group: keyof ThreadCalls, name: string, ...parameters: unknown[]];
 
 /**

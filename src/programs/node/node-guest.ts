@@ -4,7 +4,7 @@
  * handles one event of the machine.
  */
 import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessSpec, SystemCalls } from '../machine/guest.ts';
-import { type Call, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from './channel.ts';
+import { type Call, copyOfView, type ThreadCalls, type ThreadMessage, type TimedEvent } from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
 import { type Thread, takeThread } from './threads.ts';
 import { NoAnswer, Watchdog } from './watchdog.ts';
@@ -53,7 +53,7 @@ export class NodeGuest implements Guest {
   }
 
   /** Executes system calls until the process waits or exits. */
-  #serve(step: Step): GuestState {
+  #serve(step: TimedEvent): GuestState {
     const { channel } = this.#thread;
     let reply: unknown = step;
     for (;;) {

@@ -46,7 +46,7 @@ export class NodeControl {
   restart(id: NodeId): void {
     const node = this.#node(id);
     if (node.state !== 'down' || node.retired) return;
-    if (this.awaitedBy(id).length > 0) {
+    if (this.unmetDependenciesOf(id).length > 0) {
       this.#restartAfter(id, readinessPollUs);
       return;
     }
@@ -61,7 +61,7 @@ export class NodeControl {
   }
 
   /** The nodes that a program still waits for. Its first start needs all copies of a dependency, a restart only one. */
-  awaitedBy(id: NodeId): readonly NodeId[] {
+  unmetDependenciesOf(id: NodeId): readonly NodeId[] {
     const { spec, state, retired, incarnation } = this.#node(id);
     if (spec.program === undefined || state !== 'down' || retired) return [];
     return spec.after.flatMap((copies) => {

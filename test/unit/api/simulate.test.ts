@@ -92,11 +92,11 @@ describe('simulate()', () => {
   });
 
   it('takes a mutant, and a schedule instead of a seed', () => {
-    const caught = simulate(powerLoss, ackBeforeSync);
-    expect(caught.mutant).toBe('ack-before-sync');
-    expect(caught.verdict).toBe('violated');
-    const protocol = caught.prepared.protocol;
-    const told = materialize({ scenario: caught.prepared.scenario, protocol, schedule: scheduleOfSeed('1') });
+    const recorded = simulate(powerLoss, ackBeforeSync);
+    expect(recorded.mutant).toBe('ack-before-sync');
+    expect(recorded.verdict).toBe('violated');
+    const protocol = recorded.prepared.protocol;
+    const told = materialize({ scenario: recorded.prepared.scenario, protocol, schedule: scheduleOfSeed('1') });
     const again = simulate(powerLoss, { schedule: told });
     expect([again.seed, again.digest]).toEqual(['defaults', simulate(powerLoss).digest]);
   });

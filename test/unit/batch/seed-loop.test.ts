@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { CaughtFailure, RunRecord } from '../../../src/batch/records.ts';
+import type { RecordedFailure, RunRecord } from '../../../src/batch/records.ts';
 import { SeedLoop } from '../../../src/batch/seed-loop.ts';
 import { shrinkFailures } from '../../../src/explore/shrink-failures.ts';
 import { failedRunsOf, groupFailures } from '../../../src/explore/summary.ts';
@@ -34,7 +34,7 @@ const subjects = [subjectWith()];
 function loopOn(
   pool: Pool,
   stopOnFirst: boolean,
-  onFailure: (caught: CaughtFailure) => void = () => undefined,
+  onFailure: (recorded: RecordedFailure) => void = () => undefined,
 ): SeedLoop {
   return new SeedLoop(subjects, seedWorkersOf(pool), {
     buildsTimelines: false,

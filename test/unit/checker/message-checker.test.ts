@@ -22,7 +22,7 @@ it.each([
     guarantees: completeGuarantees({}),
     latencyLimitUs: 0,
     checksLatency: false,
-    knowsFaults: true,
+    listsAllFaults: true,
     nameOfNode: String,
     nameOfMessage: String,
   });

@@ -167,7 +167,7 @@ describe('an exploration', () => {
     expect(seedsRun(results)).toEqual(['0:1', '0:2']);
     const { failures } = summarize(results);
     expect(failures.length).toBeGreaterThan(0);
-    expect(failures.every(({ file }) => file !== undefined && file.caught.failure.counterexample === undefined)).toBe(
+    expect(failures.every(({ file }) => file !== undefined && file.recorded.failure.counterexample === undefined)).toBe(
       true,
     );
   });
@@ -177,8 +177,8 @@ describe('an exploration', () => {
     const { failures } = summarize(await runExploration(plan, { seeds: undefined, forMs: 1, shrinkRuns: 100 }));
     expect(failures.length).toBeGreaterThan(0);
     for (const { file } of failures) {
-      expect(file?.caught.failure.violation).toBeDefined();
-      expect(file?.caught.failure.counterexample).toBeUndefined();
+      expect(file?.recorded.failure.violation).toBeDefined();
+      expect(file?.recorded.failure.counterexample).toBeUndefined();
     }
   });
 
@@ -194,7 +194,7 @@ describe('an exploration', () => {
     });
     const { failures } = summarize(results);
     expect(new Set(failures.map(({ file }) => file?.name)).size).toBe(failures.length);
-    expect(failures.every(({ file }) => (file?.caught.failure.counterexample?.elements.length ?? 0) > 0)).toBe(true);
+    expect(failures.every(({ file }) => (file?.recorded.failure.counterexample?.elements.length ?? 0) > 0)).toBe(true);
     expect(written[0]).toMatch(/^\d$/);
     const [first] = failures;
     const fastest = results.runs

@@ -35,12 +35,12 @@ describe('counterexamples', () => {
   if (one === undefined || other === undefined || third === undefined) throw new Error('three runs');
 
   it('are distinct if they need other kinds of faults, not other counts, nodes or times', () => {
-    const caught = [
+    const recorded = [
       caughtAt(one, ['crash-leader #1', 'power-loss-replica #1']),
       caughtAt(other, ['power-loss-r1 #4', 'crash-s1 #2', 'crash-s1 #3']),
       caughtAt(third, ['crash-leader #1']),
     ];
-    expect(distinctCounterexamples(caught).map(({ seedIndex }) => seedIndex)).toEqual([0, 2]);
+    expect(distinctCounterexamples(recorded).map(({ seedIndex }) => seedIndex)).toEqual([0, 2]);
   });
 
   it('represent failures that were not shrunk; without any, one failure does', () => {

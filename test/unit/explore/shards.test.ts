@@ -13,7 +13,7 @@ function part(index: number, given: Partial<ExplorationResults> = {}): { file: s
 }
 
 describe('a blob', () => {
-  const results = explorationWith({ runs: [ran, ranAt(1)], caught: [caughtAt(ran, ['crash-leader #1'])] });
+  const results = explorationWith({ runs: [ran, ranAt(1)], recorded: [caughtAt(ran, ['crash-leader #1'])] });
 
   it('is read as it was written', () => {
     expect(readBlob(blobLines(results), 'f')).toEqual(results);
@@ -60,10 +60,13 @@ describe('parts', () => {
   });
 
   it('keep the shortest failures of each signature, as one machine would', () => {
-    const caught = (places: readonly number[]) =>
+    const recorded = (places: readonly number[]) =>
       places.map((at) => caughtAt(failingAt(at, 'persisted/lost', 99 - at)));
-    const { results } = mergeShards([part(1, { caught: caught([8, 4, 0]) }), part(2, { caught: caught([9, 7, 1]) })]);
-    expect(results.caught.map(({ seedIndex }) => seedIndex)).toEqual([9, 8, 7]);
+    const { results } = mergeShards([
+      part(1, { recorded: recorded([8, 4, 0]) }),
+      part(2, { recorded: recorded([9, 7, 1]) }),
+    ]);
+    expect(results.recorded.map(({ seedIndex }) => seedIndex)).toEqual([9, 8, 7]);
   });
 
   it.each([

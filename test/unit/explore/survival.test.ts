@@ -124,13 +124,13 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
       return { subject: 0, seedIndex, result, selfCheck: undefined };
     });
     const ran = runs.find(({ result }) => result.seed === seed)!;
-    const { failure, ...recorded } = caughtAt(ran, left);
-    const caught = {
-      ...recorded,
+    const { failure, ...rest } = caughtAt(ran, left);
+    const recorded = {
+      ...rest,
       failure: { ...failure, violation: { ...failure.violation, kind: 'lost' as const } },
       report: { ...ran.result, ...(left && { faults: new Map(left.map((name) => [name, 1])) }) },
     };
-    const { survival, failures } = summarize(explorationWith({ subjects: [subject], runs, caught: [caught] }));
+    const { survival, failures } = summarize(explorationWith({ subjects: [subject], runs, recorded: [recorded] }));
     return { table: survival[0]!, failures, text: survivalText(survival[0]!, 'failures', colorsAt(0)) };
   }
 

@@ -24,7 +24,7 @@ const reachable = ['leader-changed', 'torn'];
 const bad: Partial<ExplorationResults> = {
   subjects: [subjectWith({ reachable }), subjectWith({ name: 'steady', file: 's/steady.yaml', reachable })],
   runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
-  caught: [caughtAt(failing, ['crash-leader #1'])],
+  recorded: [caughtAt(failing, ['crash-leader #1'])],
   lost: [{ subject: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
   canaries: [{ ...canary, isCaught: false, description: 'persisted should have been violated, and the run held' }],
 };
@@ -64,15 +64,15 @@ leader-crash  rooms  fails with 1 seed (2)
   faults      crash 9, drop 636
   sometimes   leader-changed 3
   never       rooms: torn
-  canary      rooms+forgets was NOT caught in steady with seed 1: persisted should have been violated, and the run held
+  canary      rooms+forgets was NOT recorded in steady with seed 1: persisted should have been violated, and the run held
   no result   steady seed 2: out of memory, with 64 MB of heap`.slice(1),
     );
   });
 
   it('reports one failure that happens with different faults once', () => {
     const other = failingAt(2, 'exactly-once/twice', 95);
-    const caught = [caughtAt(failing, ['crash-leader #1']), caughtAt(other, ['pause-leader #1'])];
-    const told = text(summarize(explorationWith({ runs: [failing, other], caught })));
+    const recorded = [caughtAt(failing, ['crash-leader #1']), caughtAt(other, ['pause-leader #1'])];
+    const told = text(summarize(explorationWith({ runs: [failing, other], recorded })));
     expect(told.match(/fails with/g)).toHaveLength(1);
     expect(told).toContain('\nThis also happens with other faults or operations, as with seed 3:\n');
     expect(told.match(/tutti replay/g)).toHaveLength(2);

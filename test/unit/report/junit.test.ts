@@ -31,7 +31,7 @@ const canary = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed:
 const everything: Partial<ExplorationResults> = {
   subjects: [subjectWith({ name: hostile, file: hostile }), subjectWith({ name: 'steady' }), subjectWith()],
   runs: [ranAt(0), failing, ranAt(0, {}, 1), failingAt(1, 'ordered/gap', 7, 1)],
-  caught: [{ ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } }],
+  recorded: [{ ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } }],
   lost: [
     { subject: 1, seedIndex: 2, seed: '3', why: hostile },
     { subject: 2, seedIndex: 0, seed: '1', why: 'out of memory' },

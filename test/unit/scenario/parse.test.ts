@@ -220,7 +220,7 @@ it('disks, clocks, limits and heal are read in their units', () => {
   expect(told.clocks).toEqual({ skewUs: 100_000, driftPpm: 50 });
   expect(told.limits).toEqual({ events: 9, virtualUs: 60_000_000, handlerMs: 1_500 });
   expect(told.heal).toEqual({ mode: 'core', withinUs: 3_000_000 });
-  expect(told.deadlines).toEqual({ responseUs: 2_000_000, deliveryUs: 800_000, isDeliveryStated: true });
+  expect(told.deadlines).toEqual({ responseUs: 2_000_000, deliveryUs: 800_000, hasDeliveryDeadline: true });
 });
 
 it('a workload is read in its units', () => {

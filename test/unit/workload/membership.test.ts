@@ -17,11 +17,11 @@ describe('requested membership', () => {
 
   it('finds the next member upwards, wrapping around', () => {
     const membership = new Membership([{ name: 'general', members: [4, 2] }], five);
-    expect([1, 2, 3, 4, 5].map((wanted) => membership.nearest('general', wanted))).toEqual([2, 2, 4, 4, 2]);
-    expect(membership.nearest('general', 1, new Set([4, 5]))).toBe(4);
-    expect(membership.nearest('general', 2, new Set([4, 5]))).toBe(4);
-    expect(membership.nearest('general', 2, new Set([3]))).toBeUndefined();
-    expect(membership.nearest('nowhere', 2)).toBeUndefined();
+    expect([1, 2, 3, 4, 5].map((wanted) => membership.firstMemberFrom('general', wanted))).toEqual([2, 2, 4, 4, 2]);
+    expect(membership.firstMemberFrom('general', 1, new Set([4, 5]))).toBe(4);
+    expect(membership.firstMemberFrom('general', 2, new Set([4, 5]))).toBe(4);
+    expect(membership.firstMemberFrom('general', 2, new Set([3]))).toBeUndefined();
+    expect(membership.firstMemberFrom('nowhere', 2)).toBeUndefined();
   });
 
   it('wraps numbers around', () => {

@@ -5,7 +5,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { programUid } from '../kernel/kernel.ts';
 import { array, i64, timespec, timeval } from '../kernel/struct.ts';
-import { AT_EMPTY_PATH, lookUp, pathArgument, type Target, targetAt, targetOf } from './paths.ts';
+import { AT_EMPTY_PATH, lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
 
 const UTIME_NOW = 2 ** 30 - 1;
 const UTIME_OMIT = 2 ** 30 - 2;
@@ -31,18 +31,18 @@ export const attributeCalls: CallTable = {
 };
 
 /** For pipes and sockets the call succeeds without effect. */
-function set({ kernel }: Call, target: Target, attributes: Partial<Attributes>): Result {
+function set({ kernel }: Call, target: ResolvedFile, attributes: Partial<Attributes>): Result {
   return target instanceof Inode ? kernel.machine.inodes.setAttributes(target, attributes) : 0;
 }
 
 /** chmod(2). A symbolic link has no mode of its own. */
-function chmod(call: Call, target: Target, mode: number): Result {
+function chmod(call: Call, target: ResolvedFile, mode: number): Result {
   if (target instanceof Inode && target.kind === 'symlink') fail('EOPNOTSUPP');
   return set(call, target, { mode: mode & 0o7777 });
 }
 
 /** chown(2). The owner and the group are the arguments from `index` on. */
-function chown(call: Call, target: Target, index: number): Result {
+function chown(call: Call, target: ResolvedFile, index: number): Result {
   const isUnchanged = [call.int(index), call.int(index + 1)].every((id) => id === -1 || id === programUid);
   return isUnchanged ? set(call, target, {}) : fail('EPERM');
 }
@@ -52,7 +52,11 @@ function wallUs({ kernel: { clock } }: Call): number {
 }
 
 /** A missing timestamp defaults to the current time. */
-function setTimes(call: Call, target: Target, [atimeUs = wallUs(call), mtimeUs = wallUs(call)]: number[]): Result {
+function setTimes(
+  call: Call,
+  target: ResolvedFile,
+  [atimeUs = wallUs(call), mtimeUs = wallUs(call)]: number[],
+): Result {
   return set(call, target, { atimeUs, mtimeUs });
 }
 
@@ -64,7 +68,7 @@ function utime(call: Call): Result {
 }
 
 /** utimes(2) */
-function utimes(call: Call, target: Target, address: number): Result {
+function utimes(call: Call, target: ResolvedFile, address: number): Result {
   const times = address === 0 ? [] : call.memory.get(address, array(timeval, 2));
   const timesUs = times.map(({ seconds, microseconds }) => seconds * 1e6 + microseconds);
   return setTimes(call, target, timesUs);

@@ -115,7 +115,7 @@ function mmap(call: Call): Result {
   if (path !== undefined) return withRealFile(call, path, (descriptor) => map(descriptor, offset));
   const cache = kernel.get(PageCache);
   const start = cache.offsetOf(file);
-  if (allowsStores) kernel.machine.inodes.allowStores(file);
+  if (allowsStores) kernel.machine.inodes.allowMappedWrites(file);
   return map(cache.programDescriptor, start + offset);
 }
 

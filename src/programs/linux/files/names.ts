@@ -18,7 +18,7 @@ import {
   pathArgument,
   pathAt,
   pathContextOf,
-  type Target,
+  type ResolvedFile,
   targetAt,
   targetOf,
 } from './paths.ts';
@@ -91,7 +91,7 @@ function rename(call: Call, from: string, to: string, flags: number): Blocking<R
 }
 
 /** readlink(2). The buffer and its size are the arguments from `index` on. */
-function readlink(call: Call, link: Target, index: number): Result {
+function readlink(call: Call, link: ResolvedFile, index: number): Result {
   const size = call.int(index + 1);
   if (link instanceof OpenDescription || link.kind !== 'symlink' || size <= 0) fail('EINVAL');
   const bytes = Buffer.from(link.target).subarray(0, size);
@@ -100,7 +100,7 @@ function readlink(call: Call, link: Target, index: number): Result {
 }
 
 /** chdir(2) */
-function chdir(call: Call, target: Target): Result {
+function chdir(call: Call, target: ResolvedFile): Result {
   pathContextOf(call.process).cwd = asDirectory(target);
   return 0;
 }

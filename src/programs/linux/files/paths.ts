@@ -19,7 +19,7 @@ export const AT_EMPTY_PATH = 0x1000;
  * The file that a path or descriptor refers to. A `SyntheticNode` is in /proc or /sys. An `OpenDescription` is a pipe,
  * a socket or another file without a path.
  */
-export type Target = Inode | SyntheticNode | OpenDescription;
+export type ResolvedFile = Inode | SyntheticNode | OpenDescription;
 
 interface PathContext {
   cwd: Inode | SyntheticNode;
@@ -48,13 +48,13 @@ export function pathContextOf(process: Process): PathContext {
 }
 
 /** The file behind a descriptor, or the working directory. */
-export function targetOf(process: Process, descriptor: number): Target {
+export function targetOf(process: Process, descriptor: number): ResolvedFile {
   if (descriptor === AT_FDCWD) return pathContextOf(process).cwd;
   const description = descriptorsOf(process).get(descriptor);
   return description instanceof PathDescription ? description.node : description;
 }
 
-export function asDirectory(target: Target): Inode | SyntheticNode {
+export function asDirectory(target: ResolvedFile): Inode | SyntheticNode {
   return target instanceof OpenDescription || target.kind !== 'directory' ? fail('ENOTDIR') : target;
 }
 
@@ -77,14 +77,14 @@ export function pathAt(call: Call, index: number): string {
 }
 
 /** The file that the first two arguments of an `…at` call name. */
-export function targetAt(call: Call, flags: number): Target {
+export function targetAt(call: Call, flags: number): ResolvedFile {
   const path = flags & AT_EMPTY_PATH && call.pointer(1) === 0 ? '' : call.string(1);
   if (path === '' && flags & AT_EMPTY_PATH) return targetOf(call.process, call.int(0));
   return lookUp(call.process, absolutePath(call.process, path, call.int(0)), !(flags & AT_SYMLINK_NOFOLLOW));
 }
 
 /** `path` is absolute. */
-export function lookUp(process: Process, path: string, follows = true): Target {
+export function lookUp(process: Process, path: string, follows = true): ResolvedFile {
   if (!isSynthetic(path)) return orFail(process.kernel.machine.inodes.find(path, follows));
   const normal = posix.resolve(path).replace(/^\/dev\/fd\b/, '/proc/self/fd');
   if (!isSynthetic(normal)) return lookUp(process, normal, follows);
@@ -94,7 +94,7 @@ export function lookUp(process: Process, path: string, follows = true): Target {
 }
 
 /** The magic links of proc(5), which lead to an open file even if it is unlinked. */
-function findMagicLink(caller: Process, path: string, follows: boolean): Target | undefined {
+function findMagicLink(caller: Process, path: string, follows: boolean): ResolvedFile | undefined {
   const [, pid, descriptor, rest] = /^\/proc\/(self|\d+)\/(?:cwd|fd\/(\d+))(\/.*)?$/.exec(path) ?? [];
   const process = pid === 'self' ? caller : caller.kernel.processes.get(Number(pid));
   if (process === undefined) return undefined;

@@ -8,7 +8,7 @@ import { fail, orFail } from '../kernel/errno.ts';
 import { programUid } from '../kernel/kernel.ts';
 import { chars, i64, struct, timespec, u32 } from '../kernel/struct.ts';
 import { statStruct } from '../x86-64.ts';
-import { lookUp, pathArgument, type Target, targetAt, targetOf } from './paths.ts';
+import { lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
 import { emptyStatus } from './synthetic.ts';
 
 const X_OK = 1;
@@ -86,11 +86,11 @@ class AnonymousInodes {
   }
 }
 
-function statusOf({ kernel }: Call, target: Target): FileStatus {
+function statusOf({ kernel }: Call, target: ResolvedFile): FileStatus {
   return target instanceof OpenDescription ? kernel.get(AnonymousInodes).statusOf(target) : target.status;
 }
 
-function fileSystemOf(target: Target) {
+function fileSystemOf(target: ResolvedFile) {
   if (!(target instanceof Inode)) return fileSystems.proc;
   return target.isOnTmpfs ? fileSystems.tmpfs : fileSystems.overlay;
 }
@@ -101,7 +101,7 @@ function timeOf(timeUs: number) {
 }
 
 /** The fields of both `stat` and `statx`. */
-function fieldsOf(call: Call, target: Target) {
+function fieldsOf(call: Call, target: ResolvedFile) {
   const status = statusOf(call, target);
   return {
     mask: STATX_BASIC_STATS | STATX_BTIME,
@@ -122,7 +122,7 @@ function fieldsOf(call: Call, target: Target) {
 }
 
 /** stat(2) */
-function stat(call: Call, target: Target, address: number): Result {
+function stat(call: Call, target: ResolvedFile, address: number): Result {
   call.memory.set(address, statStruct, fieldsOf(call, target));
   return 0;
 }
@@ -134,7 +134,7 @@ function statx(call: Call): Result {
 }
 
 /** statfs(2) */
-function statfs(call: Call, target: Target): Result {
+function statfs(call: Call, target: ResolvedFile): Result {
   const { totalBytes, freeBytes } = orFail(call.kernel.machine.files.statfs('/'));
   const blocks = totalBytes / blockBytes;
   const freeBlocks = freeBytes / blockBytes;
@@ -153,7 +153,7 @@ function statfs(call: Call, target: Target): Result {
 }
 
 /** access(2). Only the permission to execute is enforced. */
-function access(call: Call, target: Target, mode: number): Result {
+function access(call: Call, target: ResolvedFile, mode: number): Result {
   return mode & X_OK && !isExecutable(statusOf(call, target)) ? fail('EACCES') : 0;
 }
 

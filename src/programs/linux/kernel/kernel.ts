@@ -46,7 +46,7 @@ export interface Subsystem {
    * The thread returns to its own code. `isRestartable`: its call has failed with `EINTR`, and `SA_RESTART` applies to
    * that call.
    */
-  onResume?(thread: Thread, isRestartable: boolean): void;
+  onReturnToUserMode?(thread: Thread, isRestartable: boolean): void;
   /** An instruction has raised a signal, such as SIGSEGV. The real signal is discarded. */
   onCpuFault?(thread: Thread, signal: number, siginfo: Buffer): void;
 }

@@ -9,7 +9,7 @@ export class Hooks {
 
   add(subsystem: Subsystem): void {
     this.#all.push(subsystem);
-    if (subsystem.onResume !== undefined || subsystem.hasSignal !== undefined) this.#frequent.push(subsystem);
+    if (subsystem.onReturnToUserMode !== undefined || subsystem.hasSignal !== undefined) this.#frequent.push(subsystem);
   }
 
   /** Ignores `EFAULT`, because a hook has no system call to fail. Linux also ignores a bad address at thread exit. */
@@ -24,8 +24,8 @@ export class Hooks {
   }
 
   /** The thread returns to user mode. `isRestartable`: its call has failed with `EINTR`, and `SA_RESTART` applies. */
-  onResume(thread: Thread, isRestartable: boolean): void {
-    for (const subsystem of this.#frequent) subsystem.onResume?.(thread, isRestartable);
+  onReturnToUserMode(thread: Thread, isRestartable: boolean): void {
+    for (const subsystem of this.#frequent) subsystem.onReturnToUserMode?.(thread, isRestartable);
   }
 
   hasSignal(thread: Thread): boolean {

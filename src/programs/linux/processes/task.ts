@@ -72,7 +72,7 @@ export class Task {
   #runToStop(): void {
     const { thread } = this;
     const { hooks } = this.#context;
-    hooks.onResume(thread, this.#isRestartable);
+    hooks.onReturnToUserMode(thread, this.#isRestartable);
     this.#isRestartable = false;
     if (thread.process.isStopped || thread.process.isDying) return;
     const stop = thread.tracee.run();

@@ -50,7 +50,7 @@ export class Signals implements Subsystem {
     return this.of(thread.process).hasHandlerToRun(thread);
   }
 
-  onResume(thread: Thread, isRestartable: boolean): void {
+  onReturnToUserMode(thread: Thread, isRestartable: boolean): void {
     this.of(thread.process).runHandlers(thread, isRestartable);
   }
 

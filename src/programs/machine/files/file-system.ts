@@ -101,9 +101,9 @@ export class FileSystem {
     writtenBytes: () => this.#writtenBytes(),
     map: (file, memory) => this.#map(file, memory),
     // From now on, writes to a shared memory mapping of the file (stores) change the file.
-    allowStores: (file) => {
+    allowMappedWrites: (file) => {
       this.#overlay.copyUp(file);
-      this.#overlay.mappings.allowStores(file);
+      this.#overlay.mappings.allowMappedWrites(file);
     },
     unmapAll: () => this.#overlay.mappings.clear(),
     save: () => saveTree(this.#overlay),

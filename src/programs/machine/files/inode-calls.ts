@@ -35,7 +35,7 @@ export interface InodeCalls {
   /** Fills `memory`, and keeps it coherent with the file until `unmapAll`. */
   map(file: Inode, memory: MappedMemory): void;
   /** Stores to the memory of a mapped file change the file from now on. */
-  allowStores(file: Inode): void;
+  allowMappedWrites(file: Inode): void;
   unmapAll(): void;
   /** A snapshot of all files that differ from those that every machine starts with, including unsynced data. */
   save(): SavedNode;

@@ -39,7 +39,7 @@ export class Mappings {
   }
 
   /** Call this for a writable shared mapping. The file must be on the simulated disk. */
-  allowStores(file: Inode): void {
+  allowMappedWrites(file: Inode): void {
     this.#writable.add(file);
     if (!file.isOnTmpfs) this.#writeBack.beforeEachFlush(() => this.collectAllMappedWrites());
   }

@@ -2,12 +2,12 @@
  * libuv's event loop on virtual time, under Node's own timers: timers, poll, check, close (docs.libuv.org, "Design
  * overview"). A turn is one iteration, and it is busy if it does not wait. It runs within one callback of the real
  * loop, so no real I/O callback can run in between. Events from the simulator wait in the `inbox`. `spendTime` lets
- * virtual time pass, and `block` waits for an event or a deadline. `system` and `systemOneWay` call the simulator.
+ * virtual time pass, and `block` waits for an event or a deadline.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { MachineEvent } from '../../machine/guest.ts';
 import { memoryMb } from '../channel.ts';
-import { binding, errorOf, exit, internal, replace, system, systemOneWay } from './system.ts';
+import { binding, errorOf, exit, internal, replace, simulator, simulatorOneWay } from './system.ts';
 import { block, inbox, monotonicUs, spendTime, startUs } from './time.ts';
 
 type Task = () => void;
@@ -88,7 +88,7 @@ export function queueTask(task: Task, delayUs = 0): void {
 
 /** Like `queueTask`, after a random delay (derived from `name`): thread pool work completes in any order. */
 export function queueWork(name: string, task: Task, extraUs = 0): void {
-  const draw = system.process.random(name);
+  const draw = simulator.process.random(name);
   queueTask(task, extraUs + minWorkUs + Math.floor(draw * draw * draw * draw * (maxWorkUs - minWorkUs)));
 }
 
@@ -163,7 +163,7 @@ function isAlive(): boolean {
 export function countClockRead(): void {
   if (++clockReadCount !== maxClockReads) return;
   const [location = 'an unknown line'] = /(?<=[( ]|file:\/\/)\/.*:\d+/.exec(String(new Error().stack)) ?? [];
-  systemOneWay.process.warn(
+  simulatorOneWay.process.warn(
     `blocks its event loop: it reads the clock ${maxClockReads} times without waiting, at ${location}`,
   );
 }
@@ -172,7 +172,7 @@ export function countClockRead(): void {
 function reportTimerDurations(): void {
   if (reportedTimersMs.size >= maxReportedTimers) return;
   for (const durationMs in timerListMap) {
-    if (!reportedTimersMs.has(durationMs)) systemOneWay.process.noteTimer(Number(durationMs) * 1_000);
+    if (!reportedTimersMs.has(durationMs)) simulatorOneWay.process.noteTimer(Number(durationMs) * 1_000);
     reportedTimersMs.add(durationMs);
   }
 }
@@ -183,7 +183,7 @@ function poll(): void {
   busyTurnCount = isBusy ? busyTurnCount + 1 : 0;
   clockReadCount = 0;
   if (busyTurnCount === maxBusyTurns) {
-    systemOneWay.process.warn(
+    simulatorOneWay.process.warn(
       `runs ${maxBusyTurns} turns of its event loop without waiting; look for a loop of setImmediate`,
     );
   }

@@ -12,7 +12,7 @@ import {
   type NodeInternal,
   processSpec,
   replace,
-  systemOneWay,
+  simulatorOneWay,
 } from './system.ts';
 
 // A program may replace the global.
@@ -43,7 +43,7 @@ export function installProcess(): void {
     _getActiveHandles: () =>
       activeHandles().flatMap((handle: NodeInternal) => handle[binding('symbols').owner_symbol] ?? []),
     _fatalException: onUncaught,
-    _rawDebug: (...args: unknown[]) => systemOneWay.process.print(`${internal('util').format(...args)}\n`),
+    _rawDebug: (...args: unknown[]) => simulatorOneWay.process.print(`${internal('util').format(...args)}\n`),
   });
   // The machine has no permissions, so dropping privileges changes nothing.
   for (const name of credentialSetters) replace(process, { [name]: () => undefined });
@@ -60,7 +60,7 @@ function outputStream(fd: number): object {
   const decoder = new (internal('string_decoder').StringDecoder)();
   const stream = new Writable({
     write(chunk: Buffer, _encoding, done) {
-      systemOneWay.process.print(decoder.write(chunk));
+      simulatorOneWay.process.print(decoder.write(chunk));
       done();
     },
     // Node's standard streams stay open, also after a failed `pipeline`.

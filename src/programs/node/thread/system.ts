@@ -5,7 +5,7 @@
 import { readlinkSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import type { GuestState, ProcessSpec, ThrownError } from '../../machine/guest.ts';
-import { Channel, copyOfView, type Step, type ThreadCalls, type ThreadMessage } from '../channel.ts';
+import { Channel, copyOfView, type ThreadCalls, type ThreadMessage, type TimedEvent } from '../channel.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Node's internals have no types, and differ between versions.
 export type NodeInternal = any;
@@ -107,10 +107,10 @@ function linuxThreadId(): number {
 export let processSpec: ProcessSpec;
 
 /** Blocks until this thread is assigned a process. Returns its first event, with the clock readings. */
-export function receiveProcessSpec(): Step {
+export function receiveProcessSpec(): TimedEvent {
   channel.awaitTurn();
   processSpec = channel.receive() as ProcessSpec;
-  return channel.receive() as Step;
+  return channel.receive() as TimedEvent;
 }
 
 /** Bounds the queue of a program that prints without end. */
@@ -151,10 +151,10 @@ type WithoutResults<Calls> = {
 };
 
 /** Each call costs a round trip to the simulator's thread. */
-export const system = stubs(exchange) as ThreadCalls;
+export const simulator = stubs(exchange) as ThreadCalls;
 
 /** The same calls without a result or a round trip. They copy their arguments at once, and keep their order. */
-export const systemOneWay = stubs(enqueue) as {
+export const simulatorOneWay = stubs(enqueue) as {
   readonly [Group in keyof ThreadCalls]: WithoutResults<ThreadCalls[Group]>;
 };
 
@@ -165,9 +165,9 @@ export function beforeEachWaitForEvent(listener: () => void): void {
 }
 
 /** Lets the simulator continue, and blocks until the next event. */
-export function waitForNextEvent(deadlineUs: number | undefined): Step {
+export function waitForNextEvent(deadlineUs: number | undefined): TimedEvent {
   for (const listener of waitListeners) listener();
-  return exchange({ type: 'waiting', deadlineUs }) as Step;
+  return exchange({ type: 'waiting', deadlineUs }) as TimedEvent;
 }
 
 /** Ends the process. The thread blocks until the simulator terminates it, so not even a `finally` runs. */
@@ -214,6 +214,10 @@ export function refuseUnsimulated(call: string, advice: string): never {
   Error.stackTraceLimit = 100;
   const error = new RefusedCall(`${call} cannot be simulated; ${advice}`);
   Error.stackTraceLimit = stackTraceLimit;
-  systemOneWay.process.reportViolation('banned', `calls ${call}, which cannot be simulated; ${advice}`, errorOf(error));
+  simulatorOneWay.process.reportViolation(
+    'banned',
+    `calls ${call}, which cannot be simulated; ${advice}`,
+    errorOf(error),
+  );
   throw error;
 }

@@ -4,7 +4,7 @@
  */
 import type { UserReport } from '../../machine/user-messages.ts';
 import { keepAlive, subscribe } from './event-loop.ts';
-import { errorOf, systemOneWay } from './system.ts';
+import { errorOf, simulatorOneWay } from './system.ts';
 
 type Listener = (request: object) => unknown;
 
@@ -14,11 +14,11 @@ export function installUserApi(): void {
     listen(kind: string, listener: Listener) {
       listeners.set(kind, [...(listeners.get(kind) ?? []), listener]);
       keepAlive(listeners, true);
-      systemOneWay.process.report({ type: 'listens', kind });
+      simulatorOneWay.process.report({ type: 'listens', kind });
     },
-    report: (report: UserReport) => systemOneWay.process.report(report),
+    report: (report: UserReport) => simulatorOneWay.process.report(report),
     assert(condition: unknown, description: string) {
-      if (!condition) systemOneWay.process.reportViolation('asserted', description, errorOf(new Error(description)));
+      if (!condition) simulatorOneWay.process.reportViolation('asserted', description, errorOf(new Error(description)));
     },
   };
   Object.defineProperty(globalThis, Symbol.for('tutti.simulation'), { value: simulation });

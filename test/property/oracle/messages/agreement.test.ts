@@ -31,7 +31,7 @@ function check(events: readonly HistoryEvent[], guarantees: Guarantees, isFinish
     guarantees,
     latencyLimitUs,
     checksLatency: true,
-    knowsFaults: true,
+    listsAllFaults: true,
     nameOfNode: String,
     nameOfMessage: String,
   });

@@ -23,7 +23,7 @@ function map({ system: { inodes } }: TestFileSystem, file: number): Buffer {
     clearFrom: (offset) => memory.fill(0, offset),
     skipHole: (offset) => offset,
   });
-  inodes.allowStores(node);
+  inodes.allowMappedWrites(node);
   return memory;
 }
 

@@ -3,7 +3,7 @@
 import type { Failure } from '../../../machine/failure.ts';
 import { type Answer, type FileStatus, openFlags } from '../../../machine/files/calls.ts';
 import type { SourceNode } from '../../../machine/files/source-tree.ts';
-import { binding, internal, system, systemOneWay } from '../system.ts';
+import { binding, internal, simulator, simulatorOneWay } from '../system.ts';
 import { absolute, applyUmask } from './paths.ts';
 import { findIfUnchanged, sourceTree, whileFilesMayChange } from './source.ts';
 import { awaitDisk, type ErrorContext, type FsCoroutine, orThrow, type Path, runNow } from './work.ts';
@@ -42,8 +42,8 @@ export function machineFile(fd: number): number {
   const local = sourceFiles.get(fd);
   const path = local?.node.path ?? (devices.has(fd) ? `/dev/${devices.get(fd)}` : undefined);
   if (path !== undefined && !machineFiles.has(fd)) {
-    const file = orThrow(runNow(awaitDisk(system.files.open(path, local ? 0 : openFlags.O_RDWR, 0))), 'open', path);
-    systemOneWay.files.seek(file, local?.position ?? 0);
+    const file = orThrow(runNow(awaitDisk(simulator.files.open(path, local ? 0 : openFlags.O_RDWR, 0))), 'open', path);
+    simulatorOneWay.files.seek(file, local?.position ?? 0);
     machineFiles.set(fd, file);
     sourceFiles.delete(fd);
   }
@@ -69,7 +69,7 @@ export function* open(
   const node = flags === 0 || whole.startsWith('/dev/') ? orThrow(findIfUnchanged(whole, true), ...call) : undefined;
   if (node?.kind === 'device') return allocate(devices, node.name);
   if (node?.kind === 'file') return allocate(sourceFiles, { node, position: 0 });
-  const ask = () => system.files.open(whole, flags, applyUmask(mode));
+  const ask = () => simulator.files.open(whole, flags, applyUmask(mode));
   return allocate(machineFiles, orThrow(yield* flags === 0 ? awaitDisk(ask()) : mutatingCall(ask), ...call));
 }
 
@@ -82,18 +82,19 @@ function allocate<Entry>(table: Map<number, Entry>, entry: Entry): number {
 
 export function close(fd: number): void {
   const file = machineFiles.get(fd);
-  if (file !== undefined) systemOneWay.files.close(file);
+  if (file !== undefined) simulatorOneWay.files.close(file);
   if (tables.filter((table) => table.delete(fd)).length === 0) orThrow({ errno: 'EBADF' }, 'close');
 }
 
 export function fstat(fd: number): FileStatus {
-  return sourceFiles.get(fd)?.node.status ?? orThrow(system.files.stat(machineFile(fd)), 'fstat');
+  return sourceFiles.get(fd)?.node.status ?? orThrow(simulator.files.stat(machineFile(fd)), 'fstat');
 }
 
 export function* read(fd: number, length: number, offset?: number): FsCoroutine<Uint8Array> {
   if (devices.get(fd)?.endsWith('random')) return internal('crypto').randomBytes(length);
   const local = sourceFiles.get(fd);
-  if (local === undefined) return orThrow(yield* awaitDisk(system.files.read(machineFile(fd), length, offset)), 'read');
+  if (local === undefined)
+    return orThrow(yield* awaitDisk(simulator.files.read(machineFile(fd), length, offset)), 'read');
   local.bytes ??= sourceTree().read(local.node);
   const from = offset ?? local.position;
   const bytes = orThrow<Uint8Array>(local.bytes ?? { errno: 'EACCES' }, 'read').subarray(from, from + length);
@@ -103,11 +104,11 @@ export function* read(fd: number, length: number, offset?: number): FsCoroutine<
 
 export function* write(fd: number, bytes: Uint8Array, offset?: number): FsCoroutine<number> {
   const device = devices.get(fd);
-  if (device === 'stdout' || device === 'stderr') systemOneWay.process.print(Buffer.from(bytes).toString());
+  if (device === 'stdout' || device === 'stderr') simulatorOneWay.process.print(Buffer.from(bytes).toString());
   if (device !== undefined) return bytes.length;
   // The simulator's thread keeps the bytes. Sending them there copies an ArrayBuffer, but not a SharedArrayBuffer.
   const own = bytes.buffer instanceof ArrayBuffer ? bytes : new Uint8Array(bytes);
-  return orThrow(yield* awaitDisk(system.files.write(machineFile(fd), own, offset)), 'write');
+  return orThrow(yield* awaitDisk(simulator.files.write(machineFile(fd), own, offset)), 'write');
 }
 
 /** Closes the descriptor after `use` has ended. */

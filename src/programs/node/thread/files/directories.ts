@@ -5,7 +5,7 @@
 import { posix } from 'node:path';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry } from '../../../machine/files/calls.ts';
-import { system } from '../system.ts';
+import { simulator } from '../system.ts';
 import { mutatingCall } from './descriptors.ts';
 import { direntTypes, type Encoding, encodePath } from './formats.ts';
 import { absolute, applyUmask, entriesOf, kindOf, statusOf } from './paths.ts';
@@ -14,7 +14,7 @@ import { asBindingFunction, decodePath, type FsCoroutine, orThrow, type Path, wi
 const suffixCharacters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
 
 function makeOne(path: Path, mode: number): FsCoroutine<0 | Failure> {
-  return mutatingCall(() => system.files.mkdir(absolute(path), applyUmask(mode)));
+  return mutatingCall(() => simulator.files.mkdir(absolute(path), applyUmask(mode)));
 }
 
 /** Returns the first directory that it has created. */
@@ -46,12 +46,12 @@ function* mkdtemp(prefix: Path, encoding: Encoding): FsCoroutine<string | Buffer
 }
 
 export function* remove(syscall: 'unlink' | 'rmdir', path: Path): FsCoroutine {
-  orThrow(yield* mutatingCall(() => system.files[syscall](absolute(path))), syscall, path);
+  orThrow(yield* mutatingCall(() => simulator.files[syscall](absolute(path))), syscall, path);
 }
 
 export function* addName(syscall: 'link' | 'symlink' | 'rename', from: Path, to: Path): FsCoroutine {
   const first = syscall === 'symlink' ? decodePath(from) : absolute(from);
-  orThrow(yield* mutatingCall(() => system.files[syscall](first, absolute(to))), syscall, from, to);
+  orThrow(yield* mutatingCall(() => simulator.files[syscall](first, absolute(to))), syscall, from, to);
 }
 
 export function scandir(path: Path): readonly DirectoryEntry[] {

@@ -1,12 +1,12 @@
 /**
- * The functions of the `fs` binding that read and set the attributes of files. `system` makes the system calls of the
- * simulated machine, which has its own ids for open files (`machineFile`). The functions return generators
+ * The functions of the `fs` binding that read and set the attributes of files. The
+ * simulated machine has its own ids for open files (`machineFile`). The functions return generators
  * (`FsCoroutine`) that yield while they wait for the disk, so one body serves synchronous and asynchronous calls.
  */
 
 import { isFailure } from '../../../machine/failure.ts';
 import type { Attributes } from '../../../machine/files/calls.ts';
-import { system } from '../system.ts';
+import { simulator } from '../system.ts';
 import { fstat, machineFile, mutatingCall } from './descriptors.ts';
 import { type Encoding, encodePath, statFields, statfsFields, toStatArray, validMode } from './formats.ts';
 import { absolute, kindOf, realpathOf, statusOf } from './paths.ts';
@@ -45,7 +45,7 @@ function access(path: Path, wanted: unknown): FsCoroutine {
 export function* setAttributes(syscall: string, file: Path | number, attributes: Partial<Attributes>): FsCoroutine {
   const isOpen = typeof file === 'number';
   const target = isOpen ? machineFile(file) : { path: absolute(file), follows: !syscall.startsWith('l') };
-  const result = yield* mutatingCall(() => system.files.setAttributes(target, attributes));
+  const result = yield* mutatingCall(() => simulator.files.setAttributes(target, attributes));
   if (isOpen) orThrow(result, syscall);
   else orThrow(result, syscall, file);
 }
@@ -61,7 +61,7 @@ const utimes = (syscall: string) => (file: Path | number, atimeSeconds: number, 
   setAttributes(syscall, file, { atimeUs: Math.round(atimeSeconds * 1e6), mtimeUs: Math.round(mtimeSeconds * 1e6) });
 
 export function readlink(path: Path): string {
-  return orThrow(system.files.readlink(absolute(path)), 'readlink', path);
+  return orThrow(simulator.files.readlink(absolute(path)), 'readlink', path);
 }
 
 export const metadataByPath = {
@@ -72,7 +72,7 @@ export const metadataByPath = {
   lstat: stat('lstat'),
   statfs: (path: Path, isBigint: boolean) =>
     withoutDiskWait(() =>
-      toStatArray(statfsFields(orThrow(system.files.statfs(absolute(path)), 'statfs', path)), isBigint),
+      toStatArray(statfsFields(orThrow(simulator.files.statfs(absolute(path)), 'statfs', path)), isBigint),
     ),
   readlink: (path: Path, encoding: Encoding) => withoutDiskWait(() => encodePath(readlink(path), encoding)),
   realpath: (path: Path, encoding: Encoding) =>

@@ -5,7 +5,7 @@
 
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry, FileStatus } from '../../../machine/files/calls.ts';
-import { internal, processSpec, replace, system } from '../system.ts';
+import { internal, processSpec, replace, simulator } from '../system.ts';
 import { findIfUnchanged, sourceTree } from './source.ts';
 import { decodePath, orThrow, type Path } from './work.ts';
 
@@ -42,7 +42,7 @@ export function absolute(path: Path): string {
 
 export function statusOf(path: Path, followsLinks: boolean): FileStatus | Failure {
   const found = findIfUnchanged(absolute(path), followsLinks);
-  if (found === undefined) return system.files.stat({ path: absolute(path), follows: followsLinks });
+  if (found === undefined) return simulator.files.stat({ path: absolute(path), follows: followsLinks });
   return isFailure(found) ? found : found.status;
 }
 
@@ -53,12 +53,12 @@ export function kindOf(path: Path, followsLinks: boolean): FileStatus['kind'] | 
 
 export function realpathOf(path: Path): string | Failure {
   const found = findIfUnchanged(absolute(path), true);
-  if (found === undefined) return system.files.realpath(absolute(path));
+  if (found === undefined) return simulator.files.realpath(absolute(path));
   return isFailure(found) ? found : found.path;
 }
 
 export function entriesOf(path: Path): readonly DirectoryEntry[] | Failure {
   const found = findIfUnchanged(path.length === 0 ? '' : `${absolute(path)}/`, true);
-  if (found === undefined) return system.files.readdir(absolute(path));
+  if (found === undefined) return simulator.files.readdir(absolute(path));
   return isFailure(found) ? found : sourceTree().list(found);
 }

@@ -7,7 +7,7 @@
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { find } from '../../../machine/files/resolve-path.ts';
 import { childPath, type RealFiles, type SourceNode, SourceTree } from '../../../machine/files/source-tree.ts';
-import { binding, processSpec, system } from '../system.ts';
+import { binding, processSpec, simulator } from '../system.ts';
 import type { FsCoroutine } from './work.ts';
 
 const real = { ...binding('fs') };
@@ -53,7 +53,7 @@ export function findIfUnchanged(path: string, followsLinks: boolean): SourceNode
 }
 
 function refresh(): void {
-  for (const changed of system.files.changedPaths(changedPaths.size)) changedPaths.add(changed);
+  for (const changed of simulator.files.changedPaths(changedPaths.size)) changedPaths.add(changed);
   isStale = false;
 }
 

@@ -5,7 +5,7 @@
 
 import { isFailure } from '../../../machine/failure.ts';
 import { openFlags } from '../../../machine/files/calls.ts';
-import { system } from '../system.ts';
+import { simulator } from '../system.ts';
 import { closeAfter, fstat, linuxFlags, machineFile, open, read, write } from './descriptors.ts';
 import { bytesOf, offsetOf } from './formats.ts';
 import { statusOf } from './paths.ts';
@@ -30,7 +30,7 @@ function partOf(view: ArrayBufferView, offset: number | null, length: number | n
 }
 
 function* sync(fd: number, syscall: string): FsCoroutine {
-  orThrow(yield* awaitDisk(system.files.fsync(machineFile(fd))), syscall);
+  orThrow(yield* awaitDisk(simulator.files.fsync(machineFile(fd))), syscall);
 }
 
 /** The first argument of each function is a file descriptor. */
@@ -47,7 +47,7 @@ export const readWriteOperations = {
   fsync: (fd: number) => sync(fd, 'fsync'),
   fdatasync: (fd: number) => sync(fd, 'fdatasync'),
   *ftruncate(fd: number, size: number): FsCoroutine {
-    orThrow(yield* awaitDisk(system.files.ftruncate(machineFile(fd), size)), 'ftruncate');
+    orThrow(yield* awaitDisk(simulator.files.ftruncate(machineFile(fd), size)), 'ftruncate');
   },
 };
 
@@ -82,7 +82,7 @@ export function* copyFile(from: Path, to: Path, options: number): FsCoroutine {
     if (options & COPYFILE_FICLONE_FORCE) orThrow({ errno: 'ENOTSUP' }, ...errorContext);
     const flags = O_WRONLY | O_CREAT | (options & COPYFILE_EXCL ? O_EXCL : O_TRUNC);
     yield* closeAfter(yield* open(to, flags, mode, errorContext), function* (copy) {
-      system.files.setAttributes(machineFile(copy), { mode });
+      simulator.files.setAttributes(machineFile(copy), { mode });
       while ((yield* write(copy, yield* read(source, chunkBytes))) === chunkBytes);
     });
   });

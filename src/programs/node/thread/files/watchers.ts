@@ -1,12 +1,12 @@
 /**
  * The handles of `fs.watch` and `fs.watchFile`. Node's `fs` already holds references to their classes, so only their
- * methods are replaced. The real handles never start. `system` makes system calls on the simulated machine.
+ * methods are replaced. The real handles never start.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { posix } from 'node:path';
 import { isFailure } from '../../../machine/failure.ts';
 import { keepAlive, queueWork, subscribe } from '../event-loop.ts';
-import { binding, internal, type NodeInternal, replace, system, systemOneWay } from '../system.ts';
+import { binding, internal, type NodeInternal, replace, simulator, simulatorOneWay } from '../system.ts';
 import { type Encoding, encodePath, statFields, toStatArray } from './formats.ts';
 import { absolute, statusOf } from './paths.ts';
 import { decodePath, errorNumberOf, type Path } from './work.ts';
@@ -39,14 +39,14 @@ function startWatch(
   _isRecursive: boolean,
   encoding: Encoding,
 ): number {
-  const watch = system.files.watch(absolute(path));
+  const watch = simulator.files.watch(absolute(path));
   if (isFailure(watch)) return errorNumberOf(watch);
   const report = (change: string, name = posix.basename(decodePath(path))) =>
     this.onchange(0, change, encodePath(name, encoding));
   listeners.set(watch, AsyncResource.bind(report));
   active.set(this, () => {
     listeners.delete(watch);
-    systemOneWay.files.unwatch(watch);
+    simulatorOneWay.files.unwatch(watch);
   });
   replace(this, { initialized: true });
   keepAlive(this, isPersistent);

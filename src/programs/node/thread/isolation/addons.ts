@@ -12,7 +12,7 @@ import {
   processSpec,
   refuseUnsimulated,
   replace,
-  systemOneWay,
+  simulatorOneWay,
 } from '../system.ts';
 import { afterRealPromise, afterRealWork } from '../thread-pool.ts';
 
@@ -48,7 +48,7 @@ function checkAddon(name: string): void {
     : `if it only computes, add \`addons: [${base.startsWith('@') ? `'${base}'` : base}]\` to the program`;
   // An addon that does I/O fails the run if the scenario lists it.
   if (isListed) refuseUnsimulated(`the native addon of ${name}`, advice);
-  systemOneWay.process.warn(`may not load the native addon of ${name}; ${advice}`);
+  simulatorOneWay.process.warn(`may not load the native addon of ${name}; ${advice}`);
   failToLoad(`the native addon of ${name} is not allowed; ${advice}`);
 }
 

@@ -5,7 +5,7 @@
 
 import { primordials, resetBuiltin } from '../builtins.ts';
 import { replaceDate } from '../clocks.ts';
-import { beforeEachWaitForEvent, binding, internal, type NodeInternal, replace, systemOneWay } from '../system.ts';
+import { beforeEachWaitForEvent, binding, internal, type NodeInternal, replace, simulatorOneWay } from '../system.ts';
 import { installAddons } from './addons.ts';
 import { restrictModules } from './allow-list.ts';
 import { fixLocale, fixTimeZone } from './locale.ts';
@@ -40,7 +40,7 @@ function watchTimeZone(): void {
     if (TZ === checked) return;
     checked = TZ;
     if (!/^(?:Etc\/)?(?:UTC|GMT)$/.test(TZ))
-      systemOneWay.process.warn(`has TZ=${TZ}, but every simulated machine uses UTC`);
+      simulatorOneWay.process.warn(`has TZ=${TZ}, but every simulated machine uses UTC`);
   };
   check();
   beforeEachWaitForEvent(check);
@@ -90,7 +90,7 @@ function isolateContext(global: NodeInternal, sandbox: object): void {
     replaceDate(global);
     isolateGlobals(global);
   } else
-    systemOneWay.process.warn(
+    simulatorOneWay.process.warn(
       'makes a context of `vm` whose globals cannot be replaced, so it may read the real clock',
     );
   for (const name of changedGlobals) if (own[name] !== undefined) Reflect.defineProperty(sandbox, name, own[name]);

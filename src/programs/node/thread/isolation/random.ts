@@ -10,7 +10,7 @@ import {
   type NodeInternal,
   processSpec,
   replace,
-  systemOneWay,
+  simulatorOneWay,
   whenLoaded,
 } from '../system.ts';
 import { warnOnUse } from './warnings.ts';
@@ -64,7 +64,7 @@ function checkSeeding({ randomFillSync }: NodeInternal): void {
   const sample: Uint8Array = randomFillSync(new Uint8Array(16));
   nextForBytes = seeded;
   if (sample.every((byte) => byte === 1)) return;
-  systemOneWay.process.warn(
+  simulatorOneWay.process.warn(
     `gets real random bytes, because tutti cannot seed them on Node ${process.version}; use an older Node`,
   );
 }

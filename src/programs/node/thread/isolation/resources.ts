@@ -5,7 +5,7 @@ import {
   type NodeInternal,
   processSpec,
   replace,
-  systemOneWay,
+  simulatorOneWay,
   whenLoaded,
 } from '../system.ts';
 import { monotonicUs, startUs } from '../time.ts';
@@ -122,7 +122,7 @@ function replaceHeapStatistics(): void {
     updateHeapSpaceStatisticsBuffer: ignore,
     // Flags would apply to all threads.
     setFlagsFromString: (flags: string) =>
-      systemOneWay.process.warn(`sets ${flags} in V8, which the simulator ignores`),
+      simulatorOneWay.process.warn(`sets ${flags} in V8, which the simulator ignores`),
   });
 }
 

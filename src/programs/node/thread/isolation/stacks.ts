@@ -3,7 +3,7 @@
  * make runs differ between machines. Positions in TypeScript refer to the source.
  */
 import { isTypeScript } from '../modules/typescript.ts';
-import { binding, internal, system } from '../system.ts';
+import { binding, internal, simulator } from '../system.ts';
 
 const isTypeScriptFrame = (frame: NodeJS.CallSite): boolean => isTypeScript(frame.getFileName() ?? '');
 
@@ -17,6 +17,6 @@ export function installStacks(): void {
     const visible = frames.filter((frame) => !frame.getFileName()?.startsWith(ownFolder));
     const stack = prepareStackTraceCallback(global, error, visible);
     if (typeof stack !== 'string') return stack;
-    return withoutNodeNames(visible.some(isTypeScriptFrame) ? system.modules.applySourceMaps(stack) : stack);
+    return withoutNodeNames(visible.some(isTypeScriptFrame) ? simulator.modules.applySourceMaps(stack) : stack);
   });
 }

@@ -1,12 +1,12 @@
 /** Warnings about calls that are not simulated, and whose results differ between runs. */
-import { type NodeInternal, replace, systemOneWay } from '../system.ts';
+import { type NodeInternal, replace, simulatorOneWay } from '../system.ts';
 
 type Condition = (args: NodeInternal[]) => boolean;
 
 /** Warns when one of these functions or classes is used. Names that this version of Node lacks are skipped. */
 export function warnOnUse(owner: NodeInternal, names: readonly string[], warning: string, applies?: Condition): void {
   const check = (args: unknown[]) => {
-    if (applies?.(args) ?? true) systemOneWay.process.warn(warning);
+    if (applies?.(args) ?? true) simulatorOneWay.process.warn(warning);
     return args;
   };
   for (const name of names.filter((each) => owner[each] !== undefined)) {

@@ -1,9 +1,9 @@
 /**
  * Compiles modules with V8's code cache from earlier processes of the same program, and leaves a cache for later ones.
- * A process is a worker thread here. `system` and `systemOneWay` call the simulator's thread, which keeps the caches.
+ * A process is a worker thread here. The simulator's thread keeps the caches.
  */
 import type { CachedCode } from '../../modules/calls.ts';
-import { beforeEachWaitForEvent, binding, internal, type NodeInternal, system, systemOneWay } from '../system.ts';
+import { beforeEachWaitForEvent, binding, internal, type NodeInternal, simulator, simulatorOneWay } from '../system.ts';
 import { keepDefaultExport } from './typescript.ts';
 
 const { compileFunctionForCJSLoader } = binding('contextify');
@@ -30,7 +30,7 @@ let cache: ReadonlyMap<string, CachedCode> = new Map();
 const compiled: CompiledModule[] = [];
 
 export function installCodeCache(): void {
-  cache = system.modules.loadCode();
+  cache = simulator.modules.loadCode();
   let events = 0;
   // The process waits once after each event.
   beforeEachWaitForEvent(() => {
@@ -45,10 +45,10 @@ function cachedCode(name: string, checksum: number): CachedCode | undefined {
 
 function save(events: number): void {
   if ((bundleCode?.events ?? 0) < events)
-    systemOneWay.modules.saveBundleCode({ events, bytes: bundle.createCachedData() });
+    simulatorOneWay.modules.saveBundleCode({ events, bytes: bundle.createCachedData() });
   const isStale = ({ name, checksum }: CompiledModule) => (cachedCode(name, checksum)?.events ?? 0) < events;
   if (!compiled.some(isStale)) return;
-  cache = system.modules.loadCode();
+  cache = simulator.modules.loadCode();
   const stale = compiled.filter(isStale).map((module) => ({ ...module, code: module.serialize() }));
   const memory = new SharedArrayBuffer(stale.reduce((sum, { code }) => sum + code.length, 0));
   const entries = new Map<string, CachedCode>();
@@ -59,7 +59,7 @@ function save(events: number): void {
     offset += code.length;
     entries.set(name, { checksum, events, bytes });
   }
-  systemOneWay.modules.saveCode(entries);
+  simulatorOneWay.modules.saveCode(entries);
 }
 
 /** Like `compileFunctionForCJSLoader`, but as a script: only a script can be serialized after it has run. */

@@ -1,5 +1,5 @@
 /** The options of `NODE_OPTIONS` that concern modules. */
-import { processSpec, systemOneWay } from '../system.ts';
+import { processSpec, simulatorOneWay } from '../system.ts';
 
 /** TypeScript loaders are skipped, because tutti compiles TypeScript itself. */
 const compilers = /^(?:tsx|ts-node|tsconfig-paths|jiti|esbuild-register|@swc-node)(?:\/|$)/;
@@ -20,7 +20,7 @@ export function readNodeOptions(): Readonly<Record<'require' | 'import' | 'condi
   for (const [, name = '', quoted = '', value = quoted] of given) {
     if ((lists[name] !== options.conditions && compilers.test(value)) || harmless.test(name)) continue;
     if (lists[name] === undefined)
-      systemOneWay.process.warn(`has ${name} in NODE_OPTIONS, which the simulator ignores`);
+      simulatorOneWay.process.warn(`has ${name} in NODE_OPTIONS, which the simulator ignores`);
     else lists[name].push(value);
   }
   return options;

@@ -1,11 +1,10 @@
 /**
  * Caches module resolutions and sources of installed packages across processes. Without this cache, resolving and
- * reading take a third of the startup of a process with Socket.IO. The simulator's thread keeps the cache, and `system`
- * calls into that thread.
+ * reading take a third of the startup of a process with Socket.IO. The simulator's thread keeps the cache.
  */
 import { isFailure } from '../../../machine/failure.ts';
 import { findIfUnchanged, listChangedPaths } from '../files/source.ts';
-import { internal, system, systemOneWay } from '../system.ts';
+import { internal, simulator, simulatorOneWay } from '../system.ts';
 
 const { readFileSync } = internal<typeof import('node:fs')>('fs');
 
@@ -23,7 +22,7 @@ function isInstalled(path: string): boolean {
  */
 export function memoize<Value>(path: string, lookup: string, compute: () => Value): Value {
   if (!isInstalled(path)) return compute();
-  cache ??= system.modules.loadLookups();
+  cache ??= simulator.modules.loadLookups();
   const key = `${path}\0${lookup}`;
   if (cache.has(key)) return cache.get(key) as Value;
   const { emitWarning } = process;
@@ -37,7 +36,7 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
     const value = compute();
     const hostFile = findIfUnchanged(path, true);
     const realPath = hostFile === undefined || isFailure(hostFile) ? undefined : hostFile.realPaths[0];
-    if (!hasWarned) systemOneWay.modules.saveLookup(key, value, realPath);
+    if (!hasWarned) simulatorOneWay.modules.saveLookup(key, value, realPath);
     return value;
   } finally {
     process.emitWarning = emitWarning;

@@ -5,7 +5,7 @@
  */
 import { isFailure } from '../../../machine/failure.ts';
 import { findIfUnchanged } from '../files/source.ts';
-import { internal, system } from '../system.ts';
+import { internal, simulator } from '../system.ts';
 import { memoize } from './package-cache.ts';
 
 const { basename, dirname, join, resolve } = internal<typeof import('node:path')>('path');
@@ -21,7 +21,7 @@ export const pathOf = (location: string): string => (location.startsWith('file:'
 
 /** 0 for a file, 1 for a directory, negative if there is neither. */
 function moduleStat(path: string): number {
-  const found = findIfUnchanged(path, true) ?? system.files.stat({ path, follows: true });
+  const found = findIfUnchanged(path, true) ?? simulator.files.stat({ path, follows: true });
   return isFailure(found) ? -2 : Number(found.kind === 'directory');
 }
 

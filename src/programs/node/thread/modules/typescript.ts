@@ -1,6 +1,6 @@
 /** TypeScript as `tsx` runs it: imports may leave out the extension, say `.js` for `.ts`, and use tsconfig `paths`. */
 import type { CompiledSource } from '../../modules/calls.ts';
-import { internal, type NodeInternal, processSpec, system } from '../system.ts';
+import { internal, type NodeInternal, processSpec, simulator } from '../system.ts';
 import { isFile, packageTypeOf } from './packages.ts';
 
 const { dirname, join } = internal<typeof import('node:path')>('path');
@@ -17,7 +17,8 @@ export function importsLikeTypeScript(importer: string): boolean {
 }
 
 export function compile(file: string): CompiledSource {
-  const result = compiled.get(file) ?? system.modules.compile(file, readFileSync(file, 'utf8'), declaredFormat(file));
+  const result =
+    compiled.get(file) ?? simulator.modules.compile(file, readFileSync(file, 'utf8'), declaredFormat(file));
   if ('message' in result) {
     const stack = `SyntaxError: ${result.message}\n    at ${file}:${result.line}:${result.column}`;
     throw Object.assign(new SyntaxError(result.message), { stack });
@@ -36,7 +37,7 @@ export function resolveTypeScript(specifier: string, importer: string): string |
   if (specifier.startsWith('/')) return withExtension(specifier);
   if (/^\.\.?$/.test(specifier)) return withExtension(join(dirname(importer), specifier, '/'));
   if (/^\.\.?\//.test(specifier)) return withExtension(join(dirname(importer), specifier));
-  return system.modules.aliases(specifier, importer).map(withExtension).find(Boolean);
+  return simulator.modules.aliases(specifier, importer).map(withExtension).find(Boolean);
 }
 
 export function withExtension(path: string): string | undefined {

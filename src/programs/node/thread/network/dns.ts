@@ -1,7 +1,7 @@
 /** Node's binding `cares_wrap` on the simulated host names. Each name has one IPv4 address, and no other records. */
 import { isFailure } from '../../../machine/failure.ts';
 import { queueWork } from '../event-loop.ts';
-import { binding, replace, system } from '../system.ts';
+import { binding, replace, simulator } from '../system.ts';
 import { type Request, statusOf, uvError } from './stream-handle.ts';
 
 interface Query {
@@ -31,7 +31,7 @@ export function installDns(): void {
 
 function getaddrinfo(request: Request, name: string, family: number, hints: number): number {
   queueWork('dns', () => {
-    const address = system.sockets.resolve(name);
+    const address = simulator.sockets.resolve(name);
     if (isFailure(address)) request.oncomplete(statusOf(address), null);
     else if (family !== 6) request.oncomplete(0, [address]);
     else if (address === '127.0.0.1') request.oncomplete(0, ['::1']);
@@ -43,7 +43,7 @@ function getaddrinfo(request: Request, name: string, family: number, hints: numb
 
 function getnameinfo(request: Request, address: string, port: number): number {
   queueWork('dns', () => {
-    const name = system.sockets.reverse(address);
+    const name = simulator.sockets.reverse(address);
     if (isFailure(name)) request.oncomplete(statusOf(name), null, null);
     else request.oncomplete(0, name, services.get(port) ?? String(port));
   });
@@ -97,7 +97,7 @@ class ChannelWrap {
   #ask(query: Query, call: 'resolve' | 'reverse', nameOrAddress: string, answer: (found: string) => Answer): number {
     this.#pending.add(query);
     queueWork('dns', () => {
-      const found = system.sockets[call](nameOrAddress);
+      const found = simulator.sockets[call](nameOrAddress);
       if (!this.#pending.delete(query)) query.oncomplete('ECANCELLED');
       else if (isFailure(found)) query.oncomplete('ENOTFOUND');
       else query.oncomplete(...answer(found));

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { invalidateChangedPaths } from '../files/source.ts';
-import { binding, internal, system } from '../system.ts';
+import { binding, internal, simulator } from '../system.ts';
 import { SocketHandle } from './socket-handle.ts';
 import { type Request, statusOf, uvError } from './stream-handle.ts';
 
@@ -17,7 +17,7 @@ export class Pipe extends SocketHandle {
 
   bind(name: string): number {
     const path = pathOf(name);
-    const failure = system.sockets.bind(this.ensureSocket('unix'), { path });
+    const failure = simulator.sockets.bind(this.ensureSocket('unix'), { path });
     // `bind` may create a file, so this thread's cached list of changed paths is stale.
     invalidateChangedPaths();
     if (failure === undefined && path.startsWith('/')) this.#socketFile = path;

@@ -1,11 +1,11 @@
 /**
- * libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. `system` makes its system calls;
- * `systemOneWay` does not wait for their results.
+ * libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine.
+ * `simulatorOneWay` makes system calls without waiting for their results.
  */
 import { isFailure } from '../../../machine/failure.ts';
 import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions } from '../../../machine/network/calls.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
-import { system, systemOneWay } from '../system.ts';
+import { simulator, simulatorOneWay } from '../system.ts';
 import { type Request, StreamHandle, statusOf, uvError } from './stream-handle.ts';
 
 const maxReadBytes = 65_536;
@@ -53,7 +53,7 @@ export abstract class SocketHandle extends StreamHandle {
   }
 
   listen(): number {
-    const status = this.socket === undefined ? uvError('EINVAL') : statusOf(system.sockets.listen(this.socket));
+    const status = this.socket === undefined ? uvError('EINVAL') : statusOf(simulator.sockets.listen(this.socket));
     this.#isListening = status === 0;
     this.#updateKeepsProcessAlive();
     return status;
@@ -86,7 +86,7 @@ export abstract class SocketHandle extends StreamHandle {
     if (this.#isClosed) return;
     const cancelled = [this.#connecting, ...this.#writes.splice(0).map(({ complete }) => complete), this.#shuttingDown];
     if (this.socket !== undefined) {
-      systemOneWay.sockets.close(this.socket);
+      simulatorOneWay.sockets.close(this.socket);
       handles.delete(this.socket);
     }
     this.socket = this.#connecting = this.#shuttingDown = undefined;
@@ -128,26 +128,26 @@ export abstract class SocketHandle extends StreamHandle {
       else this.#read();
       return;
     }
-    if (this.#connecting !== undefined) this.#connected(statusOf(system.sockets.takeError(this.socket!)));
+    if (this.#connecting !== undefined) this.#connected(statusOf(simulator.sockets.takeError(this.socket!)));
     this.#continueWrites();
   }
 
   protected ensureSocket(family: Family): SocketId {
     if (this.socket !== undefined) return this.socket;
-    const socket = this.#adopt(system.sockets.socket(family));
-    systemOneWay.sockets.setOptions(socket, this.#options);
+    const socket = this.#adopt(simulator.sockets.socket(family));
+    simulatorOneWay.sockets.setOptions(socket, this.#options);
     return socket;
   }
 
   protected setOptions(options: SocketOptions): number {
     if (this.socket === undefined) this.#options = { ...this.#options, ...options };
-    else systemOneWay.sockets.setOptions(this.socket, options);
+    else simulatorOneWay.sockets.setOptions(this.socket, options);
     return 0;
   }
 
   protected startConnect(request: Request, family: Family, address: SocketAddress): number {
     if (this.#isClosed) return uvError('EINVAL');
-    const status = statusOf(system.sockets.connect(this.ensureSocket(family), address));
+    const status = statusOf(simulator.sockets.connect(this.ensureSocket(family), address));
     if (status === 0) this.#awaitConnect(request);
     return status;
   }
@@ -172,7 +172,7 @@ export abstract class SocketHandle extends StreamHandle {
   #tryWrite(bytes: Uint8Array): Uint8Array | number {
     for (let offset = 0; offset < bytes.length; offset += maxWriteBytes) {
       const part = bytes.subarray(offset, offset + maxWriteBytes);
-      const count = system.sockets.write(this.socket!, part);
+      const count = simulator.sockets.write(this.socket!, part);
       if (isFailure(count)) return count.errno === 'EAGAIN' ? bytes.subarray(offset) : statusOf(count);
       if (count < part.length) return bytes.subarray(offset + count);
     }
@@ -197,7 +197,7 @@ export abstract class SocketHandle extends StreamHandle {
     const complete = this.#shuttingDown;
     if (complete === undefined || this.#writes.length > 0 || this.#connecting !== undefined) return;
     this.#shuttingDown = undefined;
-    complete(statusOf(system.sockets.shutdown(this.socket!)));
+    complete(statusOf(simulator.sockets.shutdown(this.socket!)));
   }
 
   #awaitConnect(request: Request): void {
@@ -215,7 +215,7 @@ export abstract class SocketHandle extends StreamHandle {
   }
 
   #accept(): void {
-    const socket = system.sockets.accept(this.socket!);
+    const socket = simulator.sockets.accept(this.socket!);
     if (isFailure(socket)) return;
     const client = this.createAcceptedHandle();
     client.#adopt(socket);
@@ -226,7 +226,7 @@ export abstract class SocketHandle extends StreamHandle {
   #read(): void {
     if (!this.#isReading || !this.#isReadable) return;
     this.#isReadable = false;
-    const result = system.sockets.read(this.socket!, this.userBuffer?.length ?? maxReadBytes);
+    const result = simulator.sockets.read(this.socket!, this.userBuffer?.length ?? maxReadBytes);
     if (!isFailure(result) && result.length > 0) this.emitBytes(result);
     else {
       this.readStop();

@@ -1,7 +1,7 @@
 /** The `TCP` of Node's binding `tcp_wrap`, after libuv's src/unix/tcp.c. */
 import { isFailure } from '../../../machine/failure.ts';
 import type { Family, InetAddress } from '../../../machine/network/calls.ts';
-import { binding, system } from '../system.ts';
+import { binding, simulator } from '../system.ts';
 import { SocketHandle } from './socket-handle.ts';
 import { type Request, statusOf, uvError } from './stream-handle.ts';
 
@@ -81,7 +81,7 @@ export class TCP extends SocketHandle {
       ipv6Only: (flags & constants.UV_TCP_IPV6ONLY) !== 0,
       reusePort: (flags & constants.UV_TCP_REUSEPORT) !== 0,
     });
-    const status = statusOf(system.sockets.bind(this.ensureSocket(family), address));
+    const status = statusOf(simulator.sockets.bind(this.ensureSocket(family), address));
     if (status !== uvError('EADDRINUSE')) return status;
     this.#delayedStatus = status;
     return 0;
@@ -96,7 +96,7 @@ export class TCP extends SocketHandle {
 
   #fillAddress(call: 'localAddress' | 'peerAddress', result: object): number {
     if (this.#delayedStatus !== 0 || this.socket === undefined) return this.#delayedStatus || uvError('EBADF');
-    const name = system.sockets[call](this.socket);
+    const name = simulator.sockets[call](this.socket);
     if (isFailure(name)) return statusOf(name);
     const { address, port } = name as InetAddress;
     Object.assign(result, { address, family: address.includes(':') ? 'IPv6' : 'IPv4', port });
