@@ -210,11 +210,13 @@ function isPureDate(args: readonly unknown[], isNew: boolean): boolean {
   return typeof instant !== 'object' || Object.prototype.toString.call(instant) === '[object Date]';
 }
 
-/** ISO dates without a time mean UTC. Every other text needs a zone. */
+/**
+ * ISO dates without a time mean UTC. Every other text needs a zone. An offset follows a time: `01-02-2020` has none.
+ */
 function isPureDateText(text: unknown): boolean {
   return (
     typeof text === 'string' &&
-    (/^[+-]?\d{4,6}(?:-\d\d){0,2}$/.test(text) || /(?:Z|GMT|UTC|[+-]\d\d:?\d\d)$/.test(text))
+    (/^[+-]?\d{4,6}(?:-\d\d){0,2}$/.test(text) || /(?:Z|GMT|UTC|(?:GMT|UTC|:[\d.]+) ?[+-]\d\d:?\d\d)$/.test(text))
   );
 }
 

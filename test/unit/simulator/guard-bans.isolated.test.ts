@@ -53,6 +53,7 @@ const banned: readonly (readonly [description: string, call: () => unknown])[] =
   ['calls new Date()', () => Reflect.construct(noon.constructor as DateConstructor, [])],
   ['calls Date.now()', () => Date.now()],
   ['calls Date.now()', () => [0].map(Date.now)],
+  ['calls Date.parse()', () => Date.parse('01-02-2020')],
   ['calls Date.parse()', () => Date.parse('1 January 2020')],
   ['calls Date.prototype.getHours()', () => noon.getHours()],
   ['calls Date.prototype.setMinutes()', () => new Date(0).setMinutes(1)],
