@@ -13,7 +13,7 @@ type ReadOperation = Extract<Operation, { kind: 'read' }>;
 const pageSize = 100;
 
 /** Final reads are numbered from here, above all reads of a workload. */
-const firstReadNumber = 1_000_000_000;
+export const firstReadNumber = 1_000_000_000;
 
 /** The catch-up of a final reader counts as complete after this much silence. */
 const catchUpQuietUs = 30_000_000;

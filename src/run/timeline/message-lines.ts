@@ -15,6 +15,7 @@ import {
 import { getOrCreate } from '../../contract/maps.ts';
 import { eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
+import { firstReadNumber } from '../final-read.ts';
 import { isFault } from './fault-lines.ts';
 import { entriesAbout, mentions } from './mentions.ts';
 import { affectedNodesOf, type Line, type TracedFailure } from './types.ts';
@@ -217,33 +218,53 @@ function withoutRepetitions(lines: readonly Line[]): readonly Line[] {
 }
 
 /**
- * The read that shows the violation: one in the violating event, or for a lost message the *final read*, which fetches
- * each room's history page by page at the end of the run.
+ * The read that shows the violation: one in the violating event, or the *final read*, which fetches each room's history
+ * page by page at the end of the run.
  */
-export function readLines(messageId: MessageId, { entries, finding, nameOf }: TracedFailure): readonly Line[] {
-  const healedIn = entries.find(({ what }) => what === 'heal')?.event ?? finding.event;
-  const reports = (name: string) => entries.filter((entry) => entry.what === 'observe' && entry.name === name);
-  const argumentsOf = ({ detail }: TraceEntry) => detail as readonly unknown[];
+export function readLines(messageId: MessageId, failure: TracedFailure): readonly Line[] {
+  const { finding, nameOf } = failure;
+  const pages = violatingPages(failure);
+  const last = pages.at(-1);
+  if (last === undefined) return [];
+  const { entry, isFinal } = last;
+  const messageIds = pages
+    .flatMap((page) => (page.entry.node === entry.node ? page.messages : []))
+    .map((message) => message.id)
+    .filter((each) => isProbe(messageId) || !isProbe(each));
+  const read = isFinal ? 'the final read' : `a read of ${nameOf(entry.node)}`;
+  const count = messageIds.length === 1 ? '1 message' : `${messageIds.length} messages`;
+  const copies = messageIds.filter((each) => each === messageId).length;
+  const earlier = messageIds.slice(0, messageIds.indexOf(messageId));
+  const order = finding.related !== undefined && earlier.includes(finding.related) ? ` after ${finding.related}` : '';
+  const content =
+    [`and not ${messageId}`, `including ${messageId}${order}`][copies] ?? `including ${copies} copies of ${messageId}`;
+  return [{ entry, text: `${read} returns ${count}, ${content}` }];
+}
+
+interface Page {
+  readonly entry: TraceEntry;
+  readonly messages: readonly Message[];
+  readonly isFinal: boolean;
+}
+
+function violatingPages({ entries, finding }: TracedFailure): readonly Page[] {
   const readIds = new Set(
     entries.flatMap(({ what, detail }) => {
       const { kind, room, read } = (what === 'perform' ? detail : {}) as Readonly<Record<string, unknown>>;
       return kind === 'read' && room === finding.room ? [read] : [];
     }),
   );
-  // The violating event may hold only the last page of the final read, even another room's, so earlier pages count.
-  const endsWithPage = reports('readReturned').some(({ event }) => event === finding.event);
-  const sinceEvent = finding.kind === 'lost' || endsWithPage ? Math.min(healedIn, finding.event) : finding.event;
-  const pages = reports('readReturned').filter((page) => readIds.has(argumentsOf(page)[0]) && page.event >= sinceEvent);
-  const entry = pages.at(-1);
-  if (entry === undefined) return [];
-  const messageIds = pages
-    .flatMap((page) => (page.node === entry.node ? (argumentsOf(page)[2] as readonly Message[]) : []))
-    .map((message) => message.id)
-    .filter((each) => isProbe(messageId) || !isProbe(each));
-  const read = entry.event > healedIn ? 'the final read' : `a read of ${nameOf(entry.node)}`;
-  const count = messageIds.length === 1 ? '1 message' : `${messageIds.length} messages`;
-  const copies = messageIds.filter((each) => each === messageId).length;
-  const content =
-    [`and not ${messageId}`, `including ${messageId}`][copies] ?? `including ${copies} copies of ${messageId}`;
-  return [{ entry, text: `${read} returns ${count}, ${content}` }];
+  const pages = entries.flatMap((entry) => {
+    if (entry.what !== 'observe' || entry.name !== 'readReturned') return [];
+    const [read, , messages] = entry.detail as readonly [number, number, readonly Message[]];
+    return readIds.has(read) ? [{ entry, messages, isFinal: read >= firstReadNumber }] : [];
+  });
+  const inViolatingEvent = pages.find(({ entry }) => entry.event === finding.event);
+  if (inViolatingEvent?.isFinal === false) return [inViolatingEvent];
+  const final = pages.filter(({ isFinal }) => isFinal);
+  if (finding.kind === 'lost' || inViolatingEvent !== undefined) return final;
+  // The final read is checked once all rooms have been read, which may be in a later event than its last page.
+  const isAboutDelivery = entries.some(({ event, name }) => event === finding.event && name === 'delivered');
+  const isAboutContent = ['duplicated', 'out-of-order', 'altered'].includes(finding.kind ?? '');
+  return isAboutContent && !isAboutDelivery ? final.filter(({ entry }) => entry.node === finding.nodes[0]) : [];
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../src/contract/index.ts';
+import { firstReadNumber } from '../../../src/run/final-read.ts';
 import { mentions } from '../../../src/run/timeline/mentions.ts';
 import { timelineOf } from '../../../src/run/timeline/timeline.ts';
 import type { TimelineFinding, TracedFailure } from '../../../src/run/timeline/types.ts';
@@ -41,8 +42,8 @@ describe('the timeline', () => {
       { what: 'power-loss' },
       { name: 'sync', inputs: ['data/log'] },
       { what: 'heal', node: 0 },
-      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: 1 } },
-      report(3, 'readReturned', 1, 1, [makeMessage('c1-12', 'hi')]),
+      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: firstReadNumber } },
+      report(3, 'readReturned', firstReadNumber, 1, [makeMessage('c1-12', 'hi')]),
     ];
     expect(linesOf(trace, lost)).toEqual([
       'c1 sends c1-1',
@@ -54,17 +55,33 @@ describe('the timeline', () => {
     ]);
   });
 
-  it('ends with the final read of a duplicate, also if another room is read last', () => {
+  it('ends with the final read of a duplicate, also if it is checked after later events', () => {
+    const trace: Entry[] = [
+      sent,
+      { what: 'heal', node: 0 },
+      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: firstReadNumber } },
+      report(3, 'readReturned', firstReadNumber, 1, [message, message]),
+      { what: 'perform', node: 3, detail: { kind: 'read', room: 'random', read: firstReadNumber + 1 } },
+      report(3, 'readReturned', firstReadNumber + 1, 1, []),
+      { what: 'fire', name: 'heartbeat' },
+    ];
+    expect(linesOf(trace, { ...lost, kind: 'duplicated' }).at(-1)).toBe(
+      '✗ the final read returns 2 messages, including 2 copies of c1-1',
+    );
+  });
+
+  it('shows one read of the workload, also if two return together after the faults', () => {
+    const page = (read: number) => ({ ...report(3, 'readReturned', read, 1, [message, message]), event: 5 });
     const trace: Entry[] = [
       sent,
       { what: 'heal', node: 0 },
       { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: 1 } },
-      report(3, 'readReturned', 1, 1, [message, message]),
-      { what: 'perform', node: 3, detail: { kind: 'read', room: 'random', read: 2 } },
-      report(3, 'readReturned', 2, 1, []),
+      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: 2 } },
+      page(1),
+      page(2),
     ];
-    expect(linesOf(trace, { ...lost, kind: 'duplicated' }).at(-1)).toBe(
-      '✗ the final read returns 2 messages, including 2 copies of c1-1',
+    expect(linesOf(trace, { ...lost, kind: 'duplicated', event: 5 })).toContain(
+      '✗ a read of c2 returns 2 messages, including 2 copies of c1-1',
     );
   });
 
