@@ -202,7 +202,7 @@ const received: z.ZodType<EventPattern> = mapping({
 
 const wrote: z.ZodType<EventPattern> = mapping({
   wrote: targetSchema.describe(
-    'A write of one of these nodes has reached the page cache. The fault comes before the process can sync it.',
+    'A write of one of these nodes has succeeded. The fault comes before the process gets the result, and so before a sync.',
   ),
 }).transform((input): EventPattern => ({ kind: 'wrote', of: input.wrote }));
 

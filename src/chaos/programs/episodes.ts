@@ -140,8 +140,8 @@ export class Episodes {
     const { profile, roundTripUs, kinds } = this.#options;
     const client = random.chance(80) ? this.#mainTarget : random.oneOf(this.#clients);
     const durationUs = this.#drawLength(kind);
-    const canHitWrite = kind.losesUnsyncedData && nodesHitBy({ hits: 'disk' }, profile).length > 0;
-    if (canHitWrite && random.chance(50)) this.#addFaultAfterWrite(kind, client, durationUs);
+    const writers = kind.losesUnsyncedData ? nodesHitBy(kind, profile).filter((node) => node.writesMessages) : [];
+    if (writers.length > 0 && random.chance(50)) this.#addFaultAfterWrite(kind, writers, client, durationUs);
     else {
       if (this.#has('in-flight', 85)) this.#addMessagesInFlight(client);
       const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), durationUs);
@@ -173,9 +173,14 @@ export class Episodes {
    * Sends a few messages, and injects the fault right after one of the writes that follow. A service that syncs each
    * write has unsynced data for about a millisecond, which a fault at a random time misses.
    */
-  #addFaultAfterWrite(kind: OutageKind, client: string | undefined, durationUs: number): void {
+  #addFaultAfterWrite(
+    kind: OutageKind,
+    writers: readonly ProfiledNode[],
+    client: string | undefined,
+    durationUs: number,
+  ): void {
     const count = this.#random.integer(1, 4);
-    const target = this.#drawTarget({ hits: 'disk' }, client);
+    const target = this.#drawServers(writers);
     const timing = { from: formatDuration(this.nowUs), after: { wrote: target }, nth: this.#random.integer(1, count) };
     this.#send(this.#drawSender(client), this.nowUs, count, this.#messageLatencyUs);
     this.nowUs += count * this.#messageLatencyUs;
@@ -269,10 +274,12 @@ export class Episodes {
     return this.#random.oneOf(senders.some(isPreferred) ? senders.filter(isPreferred) : senders);
   }
 
-  /** One server, all instances of its program, or all servers. */
-  #drawTarget(kind: Pick<OutageKind, 'hits'>, client: string | undefined): readonly string[] {
-    if (kind.hits === 'client') return [client!];
-    const nodes = nodesHitBy(kind, this.#options.profile);
+  #drawTarget(kind: OutageKind, client: string | undefined): readonly string[] {
+    return kind.hits === 'client' ? [client!] : this.#drawServers(nodesHitBy(kind, this.#options.profile));
+  }
+
+  /** One of the nodes, all instances of its program, or all of them. */
+  #drawServers(nodes: readonly ProfiledNode[]): readonly string[] {
     const one = this.#random.oneOf(nodes);
     const instances = nodes.filter(({ program }) => program === one.program);
     return this.#random.oneOf([[one], [one], [one], instances, nodes]).map(({ name }) => name);

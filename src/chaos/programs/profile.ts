@@ -23,6 +23,8 @@ export interface ProfiledNode {
   readonly isBackend: boolean;
   /** It has written a file. */
   readonly usesDisk: boolean;
+  /** It has written at least once for every two messages, as a log or a database does. */
+  readonly writesMessages: boolean;
   /** The kinds of requests that the program listens for, such as `broadcast` and `join`. */
   readonly handledRequests: ReadonlySet<string>;
 }
@@ -95,6 +97,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
           isReliable,
           isBackend,
           usesDisk,
+          writesMessages: profiling.writesMessages(id),
           handledRequests,
         },
       ];
@@ -172,6 +175,13 @@ class ProfilingRun {
   #workloadStartUs = Number.POSITIVE_INFINITY;
   #latestConnect: TraceEntry | undefined;
   #previousEvent = 0;
+  /** Between the first message and the idle period: the messages, and the writes by node. */
+  #messageCount = 0;
+  readonly #writeCounts = new Map<number, number>();
+
+  writesMessages(node: number): boolean {
+    return 2 * (this.#writeCounts.get(node) ?? 0) >= Math.max(1, this.#messageCount);
+  }
 
   record(entry: TraceEntry): void {
     const { what, name, node, atUs, event, detail } = entry;
@@ -180,7 +190,12 @@ class ProfilingRun {
     const isIdle = atUs >= this.#workloadStartUs + idle.fromUs && atUs < this.#workloadStartUs + idle.untilUs;
     if (isIdle && event !== this.#previousEvent) this.idleEvents++;
     this.#previousEvent = event;
-    if (what === 'disk' && name === 'write') this.writers.add(node);
+    const isWrite = what === 'disk' && name === 'write';
+    if (isWrite) this.writers.add(node);
+    if (atUs >= this.#workloadStartUs && atUs < this.#workloadStartUs + idle.fromUs) {
+      if (isWrite) this.#writeCounts.set(node, (this.#writeCounts.get(node) ?? 0) + 1);
+      if (what === 'observe' && name === 'broadcast') this.#messageCount++;
+    }
     if (what === 'perform' && kind === 'connect') this.#latestConnect = entry;
     if (what === 'send' && kind === 'syn' && node === this.#latestConnect?.node)
       this.reconnectUs ??= atUs - this.#latestConnect.atUs;

@@ -92,6 +92,12 @@ describe('drawn scenarios', () => {
     expect(faults.has('lost-sector') || faults.has('kept-sector')).toBe(true);
   });
 
+  it('wait for no write of a server that writes only when it starts', () => {
+    const rules = drawn(chaosChat('memory pid-file', { chaos: ['power-loss'] }), 1).flatMap(({ faults }) => faults);
+    expect(JSON.stringify(rules)).toContain('power-loss');
+    expect(JSON.stringify(rules)).not.toContain('wrote');
+  });
+
   it('restart all servers after the last message', () => {
     const isFinal = ({ faults, operations }: Scenario) =>
       faults.some(
