@@ -156,7 +156,9 @@ export interface ContractViolation {
 export interface Property extends Partial<Observations>, Partial<EnvironmentEvents> {
   /** Describes an open liveness obligation ("c7 lacks general#41"); undefined if there is none. Called often. */
   pending?(): string | undefined;
-  /** Called when faults have ended and the time for recovery has run out. Reports a violation for each open obligation. */
+  /**
+   * Called when faults have ended and the time for recovery has run out. Reports a violation for each open obligation.
+   */
   onDeadline?(): void;
 }
 

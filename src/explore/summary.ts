@@ -160,8 +160,8 @@ export interface FailureGroup {
 }
 
 /**
- * In order of subject and key. Leaves out regressions, which have failure files already. With `recorded`, shrunk failures
- * are grouped by the faults that remain after shrinking.
+ * In order of subject and key. Leaves out regressions, which have failure files already. With `recorded`, shrunk
+ * failures are grouped by the faults that remain after shrinking.
  */
 export function groupFailures({
   subjects,

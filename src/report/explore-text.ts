@@ -60,7 +60,7 @@ export function foundText(
   if (!showsTimeline || report === undefined)
     return `${found}: ${failure.violation.description}\n  to see its timeline now: ${rerun}`;
   const lines = violationLines(report, colorsAt(0));
-  return [`${found}, not yet shrunk:`, '', ...lines, '', `  to repeat it now: ${rerun}`, ''].join('\n');
+  return [`${found}:`, '', ...lines, '', `  to repeat it now: ${rerun}`, ''].join('\n');
 }
 
 /** The call that repeats a run. `sets` are the values of `--set`, which override keys of the scenario. */

@@ -177,8 +177,8 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
 }
 
 /**
- * A run ends with a final read of each room's stored messages. `finalReadToRepeat` repeats that of another run in a baseline:
- * a run without faults, which shows how many messages the system normally keeps.
+ * A run ends with a final read of each room's stored messages. `finalReadToRepeat` repeats that of another run in a
+ * baseline: a run without faults, which shows how many messages the system normally keeps.
  */
 function executeOnce(
   options: RunOptions,
@@ -197,8 +197,7 @@ function executeOnce(
   checker.addObserver(reconnectTimes);
 
   const needsEventNames =
-    executionOptions.recordDecisions === true ||
-    (schedule.faults !== undefined && ScheduledFaults.needEvents(schedule.faults));
+    executionOptions.recordDecisions === true || ScheduledFaults.needEvents(schedule.faults ?? []);
   const tracers = new Tracers();
   if (executionOptions.tracer !== undefined) tracers.add(executionOptions.tracer);
   const isTraced = executionOptions.tracer !== undefined || needsEventNames || needsEvents(scenario.faults);

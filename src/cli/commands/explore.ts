@@ -147,9 +147,9 @@ export async function exploreScenarios(
           const file = recordedFileName(recorded, subject);
           saveFailure(output, file, recorded.failure);
           progress.addFailure(file);
-          // Failures of programs (those with a `folder`) take minutes to shrink, so print the first one in full now.
-          const showsTimeline =
-            loggedGroups.size === 0 && recorded.failure.folder !== undefined && settings.shrinkRuns > 0;
+          // Failures of programs (those with a `folder`) take minutes to explore and shrink, so print the first one in
+          // full now.
+          const showsTimeline = loggedGroups.size === 0 && recorded.failure.folder !== undefined;
           if (!loggedGroups.has(recorded.groupKey)) terminal.log(foundText(recorded, subject, showsTimeline));
           loggedGroups.add(recorded.groupKey);
         },
