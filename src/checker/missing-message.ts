@@ -4,8 +4,8 @@
  * findings of the message checker, which follows every message by its id, take precedence. Rooms that are too large for
  * the message checker get their finding from the deliveries of the one client.
  *
- * The clause `gap` means that the client skipped a position, and `differs` that two clients got different messages at
- * one position. A finding's `related` message is the one that overtook or replaced the missing one.
+ * A *clause* is one rule of a guarantee: `gap` means that the client skipped a position, and `differs` that two clients
+ * got different messages at one position. A finding's `related` message overtook or replaced the missing one.
  */
 import { messageIdOf } from '../bytes/index.ts';
 import type { FindingKind, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
@@ -55,7 +55,7 @@ export class MissingMessage {
     const { nodes, clause, related, messageId: missing } = this.#detected;
     if (node !== nodes[0] || room !== this.#detected.room || this.isDecided) return;
     const messageId = messageIdOf(message.bytes);
-    // `behind`: the client delivers a position that it had skipped.
+    // `analysis` compares this delivery with the client's cursor. `behind`: the client had skipped its position.
     if (missing === undefined ? history.analysis?.placement !== 'behind' : messageId !== missing) return;
     this.#hasArrived = true;
     // If two clients differ at a position, the other client may be the one that skipped a message.

@@ -174,7 +174,7 @@ function unexpectedViolations(expect: Expectation, runs: readonly RunResult[], u
   });
 }
 
-/** The properties that a run violates, or that it got stuck before checking (`undecidedClause`). */
+/** The properties that a run violates, or with a rule that it got stuck before checking (`undecidedClause`). */
 export function violatedPropertiesOf({ violations, undecidedClause }: RunResult): readonly string[] {
   const violated = violations.flatMap(({ property, consequences: alsoViolated = [] }) => [property, ...alsoViolated]);
   return undecidedClause === null ? violated : [...violated, undecidedClause.property];

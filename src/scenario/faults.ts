@@ -239,7 +239,9 @@ const clientFaults: VerbSchemas<FaultRule> = new Map([
     targetSchema.describe('The clients disconnect.'),
     {
       for: durationField('100ms..1s', 'Time until they connect again.'),
-      silent: flag().optional().describe('For programs: packets vanish and no connection is reset, as in a tunnel.'),
+      silent: flag()
+        .optional()
+        .describe('For programs: packets vanish and no connection is reset, as on a phone without signal.'),
     },
     (target, input) => ({ target, durationUs: input.for, ...(input.silent && { isSilent: true }) }),
   ),

@@ -22,8 +22,8 @@ export function dropUnusedLines(shrinker: Shrinker): void {
   for (const name of ['atLeast', 'settings', 'network', 'disk', 'clocks']) {
     const { [name]: section, ...rest } = shrinker.failing.prepared.data;
     if (section === undefined || tryData(shrinker, rest)) continue;
-    // Backwards, because a key may need the one before it: `straggler` (the delay of late copies) needs `straggle`
-    // (their rate).
+    // Backwards, because a key may need the one before it: `straggler` (the delay of late duplicate packets) needs
+    // `straggle` (their rate).
     for (const key of Object.keys(section ?? {}).reverse()) {
       const { data } = shrinker.failing.prepared;
       const { [key]: _, ...others } = data[name] as PreparedScenario['data'];

@@ -177,6 +177,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'readStarted',
       'readReturned',
       'applied',
+      // A replica has loaded a room from a snapshot or its disk.
       'restored',
       'memberJoined',
       'memberLeft',
@@ -198,12 +199,13 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'requestVote',
       'requestVoteResponse',
     ],
+    // Checks that the commands of operators take effect.
     properties: [commandsApplied],
     // Each shard must survive one corrupted copy of each log entry, and the permanent loss of a minority of its voters.
     // The hard state is Raft's term and vote, which two files hold.
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
     // The commands of operators. `drain` moves clients or leadership away from a node, `serve` accepts clients again,
-    // `lead` asks for leadership, and `voters` changes the voters.
+    // `lead` asks for leadership, and `voters` changes the voters. Generated scenarios send `followedBy` soon after.
     commands: {
       gateway: [
         { name: 'drain', followedBy: 'serve' },

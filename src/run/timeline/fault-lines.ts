@@ -6,7 +6,7 @@ import type { NodeId, Operation } from '../../contract/index.ts';
 import { type ClockChange, eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';
 import type { Connections } from './connections.ts';
-import { exitNotes } from './output-lines.ts';
+import { exitReasons } from './output-lines.ts';
 import { affectedNodesOf, type Line, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** Up to this many faults are all shown, even if they seem unrelated to the failure. */
@@ -42,7 +42,7 @@ export function faultLines(
   const showsAll = showsAllFaults || faults.length <= fewFaults;
   const matters = (node: NodeId) => showsAll || involved.has(node) || !isClient(node);
   const shown = new Set(faults.filter(({ what }) => showsAll || eventKinds[what].fault !== 'packet'));
-  const notes = exitNotes(entries);
+  const reasons = exitReasons(entries);
   const lines: Line[] = [];
   const booted = new Set<NodeId>();
   const offline = new Set<NodeId>();
@@ -52,7 +52,7 @@ export function faultLines(
     const { what, node } = entry;
     if (!sidesOf(entry).every((side) => side.some(matters))) continue;
     const add = (role: Line['role']) =>
-      lines.push({ entry, role, text: describeFault(notes.get(entry) ?? entry, failure) });
+      lines.push({ entry, role, text: describeFault(reasons.get(entry) ?? entry, failure) });
     const kind = (entry.detail as { readonly kind?: string } | undefined)?.kind;
     if (shown.has(entry)) {
       add('fault');

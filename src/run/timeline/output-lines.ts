@@ -15,7 +15,7 @@ export function latestOutput(failure: TracedFailure, involved: ReadonlySet<NodeI
   // If the violation is an exit, its description already gives the reason, so the note would repeat it.
   const last = entries.filter(({ event }) => event === finding.event);
   const repeated = last.some(({ what }) => what === 'violation') ? last.filter(isNote) : [];
-  const hidden = new Set([...startupOutput(failure), ...exitNotes(entries).values(), ...repeated]);
+  const hidden = new Set([...startupOutput(failure), ...exitReasons(entries).values(), ...repeated]);
   return entries
     .filter((entry) => isOutput(entry) && involved.has(entry.node) && !hidden.has(entry))
     .slice(-maxPrinted);
@@ -36,7 +36,7 @@ export function outputAtReceipts(failure: TracedFailure): readonly TraceEntry[] 
 }
 
 /** For each exit of a program, tutti's note with the reason: `ends with SIGTERM`. */
-export function exitNotes(entries: readonly TraceEntry[]): ReadonlyMap<TraceEntry, TraceEntry> {
+export function exitReasons(entries: readonly TraceEntry[]): ReadonlyMap<TraceEntry, TraceEntry> {
   const byExit = new Map<TraceEntry, TraceEntry>();
   const byNode = new Map<NodeId, TraceEntry>();
   for (const entry of entries) {

@@ -3,7 +3,7 @@ import type { NodeId, Violation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import type { NameOf } from '../describe.ts';
 
-/** A violation, or the end of a stuck run. */
+/** A violation without its text and the names of the broken rule, or the end of a stuck run. */
 export type TimelineFinding = Omit<Violation, 'property' | 'clause' | 'description'>;
 
 export interface TracedFailure {
