@@ -186,21 +186,20 @@ function executeOnce(
   finalReadToRepeat?: FinalReadPlan,
 ): Execution {
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
+  const { recordDecisions = false, tracer } = executionOptions;
   const clock = new RunClock();
-  const plan = planRun(options, clock, executionOptions.recordDecisions ?? false);
+  const plan = planRun(options, clock, recordDecisions);
   const { protocol, scenario, layout, operations, chaosEndUs } = plan;
   const checking = checkerFor(options, plan, clock);
   const { checker, status, budget, diskReaders } = checking;
   const statistics = new Statistics(clock.nowUs);
   const reconnectTimes = new ReconnectTimes(clock.nowUs);
-  checker.addObserver(statistics);
-  checker.addObserver(reconnectTimes);
+  for (const observer of [statistics, reconnectTimes]) checker.addObserver(observer);
 
-  const needsEventNames =
-    executionOptions.recordDecisions === true || ScheduledFaults.needEvents(schedule.faults ?? []);
+  const needsEventNames = recordDecisions || ScheduledFaults.needEvents(schedule.faults ?? []);
   const tracers = new Tracers();
-  if (executionOptions.tracer !== undefined) tracers.add(executionOptions.tracer);
-  const isTraced = executionOptions.tracer !== undefined || needsEventNames || needsEvents(scenario.faults);
+  if (tracer !== undefined) tracers.add(tracer);
+  const isTraced = tracer !== undefined || needsEventNames || needsEvents(scenario.faults);
   const simulator = createSimulator(options, executionOptions, {
     plan,
     checking,

@@ -116,19 +116,41 @@ const seriesEnd = 4;
 
 /** Folds the middle of each long series of faults into one line that counts them by kind. */
 export function foldFaults(lines: readonly Line[]): readonly Line[] {
+  return foldSeries(
+    lines,
+    ({ role }) => role !== undefined,
+    (faults) => {
+      const kinds = faults.map(({ entry }) => kindOf(entry));
+      const counts = [...new Set(kinds)].map((kind) => `${kind} ${kinds.filter((each) => each === kind).length}`);
+      return `${faults.length} more faults (${counts.join(', ')}); shrinking shows which are needed`;
+    },
+  );
+}
+
+/** Folds only programs that exit by themselves and restart, again and again. Injected faults all stay. */
+export function foldCrashLoops(lines: readonly Line[]): readonly Line[] {
+  return foldSeries(
+    lines,
+    ({ entry }) => entry.what === 'boot' || kindOf(entry) === 'exit',
+    (exits) => `${exits.length} more exits and restarts`,
+  );
+}
+
+function foldSeries(
+  lines: readonly Line[],
+  isInSeries: (line: Line) => boolean,
+  describe: (faults: readonly Line[]) => string,
+): readonly Line[] {
   const groups: Line[][] = [];
   for (const line of lines) {
     const group = groups.at(-1);
-    if (line.role !== undefined && group?.[0]?.role !== undefined) group.push(line);
+    if (group !== undefined && isInSeries(line) && isInSeries(group[0]!)) group.push(line);
     else groups.push([line]);
   }
   return groups.flatMap((group) => {
     const middle = group.slice(seriesEnd, -seriesEnd).filter(({ role }) => role === 'fault');
     if (middle.length < 3) return group;
-    const kinds = middle.map(({ entry }) => kindOf(entry));
-    const counts = [...new Set(kinds)].map((kind) => `${kind} ${kinds.filter((each) => each === kind).length}`);
-    const text = `${middle.length} more faults (${counts.join(', ')}); shrinking shows which are needed`;
-    return [...group.slice(0, seriesEnd), { ...middle[0]!, text }, ...group.slice(-seriesEnd)];
+    return [...group.slice(0, seriesEnd), { ...middle[0]!, text: describe(middle) }, ...group.slice(-seriesEnd)];
   });
 }
 

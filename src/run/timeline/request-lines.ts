@@ -12,7 +12,7 @@ import type { TraceEntry } from '../../simulator/index.ts';
 import { type Connections, type Exchange, opensStream, type Write } from './connections.ts';
 import { isDelivery, messageOf, positionOf } from './deliveries.ts';
 import { isTcpAccept } from './fault-lines.ts';
-import { isSegment } from './mentions.ts';
+import { entriesAbout, isSegment } from './mentions.ts';
 import { affectedNodesOf, isMessageMissing, type Line, type TracedFailure } from './types.ts';
 import { describeWrites } from './write-text.ts';
 
@@ -52,6 +52,35 @@ export class RequestLines {
       ...(violating === undefined ? affectedNodesOf(this.#failure).flatMap((node) => this.#lastPoll(node)) : []),
       ...(violating !== undefined && isDelivery(violating) ? this.#pollLinesWithCursor(violating) : []),
     ];
+  }
+
+  /** What servers ask their database or broker, for an instance that has the connections that servers open. */
+  explainServers(clientLines: readonly Line[]): readonly Line[] {
+    return [...clientLines.flatMap(({ entry }) => this.#backendRequestLines(entry)), ...this.#serverPolls()];
+  }
+
+  /** The first request that a server makes to a database or a broker when it receives this request of a client. */
+  #backendRequestLines(request: TraceEntry): readonly Line[] {
+    const { entries, isClient } = this.#failure;
+    if (!isClient(request.node) || request.event < this.#sentEvent) return [];
+    const receipts = entries.filter(
+      ({ what, node, cause }) => what === 'receive' && node === request.other && cause === request.event,
+    );
+    const caused = this.#connections.exchanges
+      .filter(({ client }) => client === request.other)
+      .flatMap((exchange) => this.#requestsOf(exchange))
+      .find(({ entry }) => receipts.some(({ event }) => event === entry.event));
+    return caused === undefined ? [] : [this.#requestLine(caused)];
+  }
+
+  /** If the affected client's server has never received the missing message, its own last poll may show why. */
+  #serverPolls(): readonly Line[] {
+    const { entries, finding } = this.#failure;
+    if (finding.messageId === undefined || !(isMessageMissing(this.#failure) || finding.kind === 'stuck')) return [];
+    const server = entries.findLast((entry) => entry.node === finding.nodes[0] && isTcpAccept(entry))?.other;
+    const receipts = entriesAbout(entries, finding.messageId).filter(({ what }) => what === 'receive');
+    const hasIt = receipts.some(({ node, other }) => node === server && !this.#failure.isClient(other));
+    return server === undefined || hasIt ? [] : this.#lastPoll(server);
   }
 
   /** Also shows the client's last message before the poll. That message's position is usually the cursor. */

@@ -10,7 +10,7 @@ import { describeEvent } from '../describe.ts';
 import { isEvent } from '../event-list.ts';
 import type { TimelineStep } from '../result.ts';
 import { Connections, connectionOf, opensStream } from './connections.ts';
-import { faultLines, foldFaults, isTcpAccept } from './fault-lines.ts';
+import { faultLines, foldCrashLoops, foldFaults, isTcpAccept } from './fault-lines.ts';
 import { mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
 import { latestOutput, outputAtReceipts } from './output-lines.ts';
@@ -36,11 +36,15 @@ export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
   const last = violatingEntry(failure, ofFinding);
   const requests = new RequestLines(failure, connections, ofFinding);
   const ofRequests = requests.explain([...faults, ...ofFinding], last);
+  // A server is the client of its database or broker.
+  const ofServers = new Connections({ ...failure, isClient: (node) => !failure.isClient(node) });
+  const backendRequests = new RequestLines(failure, ofServers, ofFinding).explainServers(ofRequests);
   // If several lines describe one entry, the last in this list wins. So a lost packet is shown with its message, and a
   // faulty disk sync with the data that it lost.
   const byEntry = new Map(
     [
       ...context,
+      ...backendRequests,
       ...firstConnectionLines(failure, ofFinding),
       ...faults.filter((line) => !isReplaced(line, ofRequests)),
       ...ofRequests,
@@ -52,7 +56,7 @@ export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
     ].map((line) => [line.entry, line]),
   );
   const ordered = entries.flatMap((entry) => byEntry.get(entry) ?? []);
-  const lines = failure.showsAllFaults ? ordered : foldFaults(ordered);
+  const lines = failure.showsAllFaults ? foldCrashLoops(ordered) : foldFaults(ordered);
   const suffixes = lineSuffixesOf(lines, finding.nodes[0], connections);
   const steps = lines.map(({ entry, text, role }, nth): TimelineStep => {
     const { atUs, event, name } = entry;

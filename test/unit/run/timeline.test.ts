@@ -141,6 +141,7 @@ describe('the timeline', () => {
     expect(linesOf(crashes, { kind: 'stuck' })[4]).toMatch(/^! 92 more faults \(crash 92\)/);
     const exits = crashes.map((crash) => ({ ...crash, name: 'exit' }));
     expect(linesOf(exits, { kind: 'stuck' })[4]).toMatch(/^! 92 more faults \(exit 92\)/);
+    expect(linesOf(exits, { kind: 'stuck' }, { showsAllFaults: true })[4]).toBe('! 92 more exits and restarts');
   });
 });
 
@@ -252,6 +253,23 @@ describe('the requests of a client in a timeline', () => {
     expect(linesOf([...opens, sent, ...poll(), ...poll()], { ...lost, atUs: 1 }).slice(1, -1)).toEqual([
       'c2 asks q1: GET /?after=7',
       'q1 answers c2: HTTP 200 []',
+    ]);
+  });
+
+  it("show what the client's server asks its database, on a reconnect and in its last poll", () => {
+    const { opens, asks } = connection('3.1');
+    const toDatabase = (kind: string, sequence = 0, text = ''): Entry => {
+      const bytes = text === '' ? undefined : Buffer.from(text);
+      return { what: 'send', other: 4, detail: { kind, connection: '1.1', sequence, bytes, summary: text } };
+    };
+    const before: Entry[] = [toDatabase('syn'), { what: 'boot', node: 3 }, sent, { what: 'crash', node: 3 }];
+    const untilRequest = [...before, ...opens, ...asks('resume 7')];
+    const catchUp = { ...toDatabase('data', 0, 'XRANGE 7'), event: untilRequest.length };
+    const polls = [toDatabase('data', 8, 'XREAD 9'), toDatabase('data', 15, 'XREAD $')];
+    expect(linesOf([...untilRequest, catchUp, ...polls], { ...lost, atUs: 1 }).slice(-4, -1)).toEqual([
+      'c2 connects to q1: resume 7',
+      'q1 connects to q2: XRANGE 7',
+      'q1 asks q2: XREAD $',
     ]);
   });
 
