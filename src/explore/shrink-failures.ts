@@ -10,6 +10,9 @@ import type { Pool } from './workers/pool.ts';
  */
 const programShrinkRuns = { total: 240, min: 20, max: 80 };
 
+/** Once its time is up, shrinking finishes the current run, and takes two more to describe and record the result. */
+const runsAfterDeadline = 3;
+
 export interface ShrinkListener {
   /** `waiting` counts the failures that come after this one. */
   onShrinkStart?(waiting: number): void;
@@ -37,9 +40,12 @@ export async function shrinkFailures(
     // `subject` is the index of the failure's scenario.
     const { subject, failure } = recorded;
     const runs = failure.folder === undefined ? shrinkRuns : programRuns;
+    const found = loop.runs.find((ran) => ran.subject === subject && ran.seedIndex === recorded.seedIndex);
+    const leftMs = endMs - performance.now() - runsAfterDeadline * (found?.result.wallMs ?? 0);
+    if (leftMs <= 0) return;
     listener.onShrinkStart?.(queue.length);
     const share = Math.min(1, pool.size / (queue.length + 1));
-    const untilMs = Date.now() + (endMs - performance.now()) * share;
+    const untilMs = Date.now() + leftMs * share;
     const reply = await pool.run({ kind: 'shrink', subject, failure, runs, untilMs }, worker);
     // A `bug` is an error in tutti itself.
     if (reply.kind === 'bug') loop.bug = reply;

@@ -142,6 +142,22 @@ describe('a seed loop', () => {
     }
   });
 
+  it('does not start to shrink a failure if its runs would end after the deadline', async () => {
+    const pool = new HeldPool();
+    const ran = failingAt(2, 'ordered/gap', 100);
+    const loop = loopOn(pool, false);
+    const running = loop.run([{ subject: 0, seedIndex: ran.seedIndex, seed: ran.result.seed }].values());
+    await pool.answer(0, () => ({ kind: 'ran', result: { ...ran.result, wallMs: 20_000 }, selfCheck: undefined }));
+    while (pool.open.length > 0) await pool.answer(0, replyTo);
+    await running;
+    void shrinkFailures([caughtAt(ran)], loop, pool, {
+      shrinkRuns: 9,
+      endMs: performance.now() + 40_000,
+      listener: {},
+    });
+    expect(pool.open).toEqual([]);
+  });
+
   it('continues after a lost seed', async () => {
     const pool = new HeldPool();
     const loop = loopOn(pool, false);
