@@ -7,7 +7,7 @@
  */
 
 import type { RecordedFailure } from '../batch/records.ts';
-import type { Subject } from '../explore/results.ts';
+import type { ExplorationResults, Subject } from '../explore/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
@@ -98,6 +98,14 @@ function failureLines(
   ];
 }
 
+/** For programs under `chaos`, a seed's number decides its classes of faults, so a search skips some numbers. */
+function skippedSeedsLines({ runs, subjects: [subject, ...others], shard, ended }: ExplorationResults): string[] {
+  if (subject?.faultClasses === undefined || others.length > 0 || (shard?.of ?? 1) > 1 || ended !== 'done') return [];
+  const seeds = runs.map(({ result }) => Number(result.seed)).sort((a, b) => a - b);
+  const [first = 0, last = 0] = [seeds[0], seeds.at(-1)];
+  return last - first >= seeds.length ? [`seeds ${first} to ${last}, without some of red or excluded classes`] : [];
+}
+
 function summaryLines(exploration: ExplorationSummary, colors: Colors): string[] {
   const { results, coverage, batches } = exploration;
   const { runs, subjects, lost: runsWithoutResult, shard, seeds, wantsCoverage, ended } = results;
@@ -109,11 +117,13 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
   const explored = [
     `${pluralize(runs.length, 'run')} of ${pluralize(batches.length, 'scenario')}${describeSeedsPerScenario(seedsEach, shard)}`,
     `${shortDuration(virtualUs)} of virtual time, ${pluralize(events, 'event')}`,
+    ...skippedSeedsLines(results),
   ];
+  const runsMs = runs.reduce((total, { result }) => total + result.wallMs, 0);
   const speed = [
     `${runsPerS < 0.1 ? '' : `${formatCount(runsPerS)} runs and `}${formatCount(eventsPerS)} events per second`,
     workers === 0 ? 'in one thread' : `by ${pluralize(workers, 'worker')}`,
-    `in ${shortDuration(wallMs * 1000)}`,
+    `in ${shortDuration(wallMs * 1000)}${runsMs > wallMs ? ` (the runs add up to ${shortDuration(runsMs * 1000)})` : ''}`,
   ];
   const { protocols, scenarios } = coverage;
   const reached = sumCounts(protocols.map((one) => one.reached));

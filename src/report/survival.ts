@@ -80,11 +80,16 @@ export function passingAdvice({ subject, rows, passing }: Survival): { sentence:
   const { chaos, guarantees, firstSeed, seeds } = passing;
   // Leave out the `--set` options that would override the suggested lines.
   const set = subject.sets.filter((setting) => !/^(chaos|guarantees)\b/.test(setting));
+  const hasFindings = rows.some(({ findings }) => findings.length > 0);
+  if (!hasFindings && rows.reduce((total, { runs }) => total + runs, 0) < minConvincingRuns) {
+    const longer = commandLine({ command: 'explore', file: subject.file, options: { for: '5m', set: subject.sets } });
+    return { sentence: `No failure yet, but too few runs to trust. Search further: ${longer}`, lines: [] };
+  }
   const options = { ...(firstSeed > 1 && { seed: String(firstSeed) }), seeds: String(seeds), set };
   const command = commandLine({ command: 'explore', file: subject.file, options });
   const advice = `run \`${command}\` in CI, with these lines in the scenario:`;
   return {
-    sentence: rows.some(({ findings }) => findings.length > 0)
+    sentence: hasFindings
       ? [
           'Fix the failures first. Unless shrinking has shown that a failure needs its faults, the bug may also happen',
           'without them, and a shorter `chaos:` list only hides it.',

@@ -77,9 +77,11 @@ export function counterexampleSection(failure: ShrunkFailure, colors: Colors): s
   if (failure.counterexample === undefined) return [];
   const { cluster, found } = failure;
   const sizes = new Set([cluster, found?.cluster].flatMap((cluster) => (cluster ? [describeCluster(cluster)] : [])));
+  // The user has named each program, so their number matters only if shrinking has changed it.
+  const showsCluster = cluster !== undefined && (failure.scenario?.programs === undefined || sizes.size > 1);
   return [
     ...section('shrunk', counterexampleLines(failure), colors.strong),
-    ...section('cluster', cluster === undefined ? [] : [[...sizes].join(', found with ')], colors.strong),
+    ...section('cluster', !showsCluster ? [] : [[...sizes].join(', found with ')], colors.strong),
     ...section('found', found === undefined ? [] : [found.violation.description], colors.strong),
   ];
 }

@@ -4,7 +4,9 @@
  * lists under `sometimes` the events that some run must reach; they are then *covered*. `--until-covered` adds *rounds*
  * of seeds until they are.
  */
+
 import { availableParallelism } from 'node:os';
+import type { RecordedFailure } from '../../batch/records.ts';
 import type { RunRequest } from '../../batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import { type Subject, unsharded } from '../../explore/results.ts';
@@ -117,8 +119,7 @@ export async function exploreScenarios(
   const show = () => terminal.progress(progress.text());
   // A single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
-  // A group: the failures of one subject that violate a guarantee in the same way, in the same cell of the final table.
-  const loggedGroups = new Set<string>();
+  const announce = failureAnnouncer(terminal);
   try {
     const results = await explore(plan, {
       ...settings,
@@ -147,11 +148,7 @@ export async function exploreScenarios(
           const file = recordedFileName(recorded, subject);
           saveFailure(output, file, recorded.failure);
           progress.addFailure(file);
-          // Failures of programs (those with a `folder`) take minutes to explore and shrink, so print the first one in
-          // full now.
-          const showsTimeline = loggedGroups.size === 0 && recorded.failure.folder !== undefined;
-          if (!loggedGroups.has(recorded.groupKey)) terminal.log(foundText(recorded, subject, showsTimeline));
-          loggedGroups.add(recorded.groupKey);
+          announce(recorded, subject);
         },
       },
     });
@@ -160,6 +157,22 @@ export async function exploreScenarios(
     clearInterval(progressTimer);
     interrupts.stop();
   }
+}
+
+/**
+ * Logs the first failure of each group: the failures of one subject that violate a guarantee in the same way, in the
+ * same cell of the final table.
+ */
+function failureAnnouncer(terminal: Terminal): (recorded: RecordedFailure, subject: Subject) => void {
+  const groups = new Set<string>();
+  const signatures = new Set<string>();
+  return (recorded, subject) => {
+    // Failures of programs (those with a `folder`) take minutes to shrink, so each kind is explained at once.
+    const showsTimeline = recorded.failure.folder !== undefined && !signatures.has(recorded.signature);
+    if (!groups.has(recorded.groupKey)) terminal.log(foundText(recorded, subject, showsTimeline));
+    groups.add(recorded.groupKey);
+    signatures.add(recorded.signature);
+  };
 }
 
 function runName({ subject, seed }: RunRequest, subjects: readonly Subject[]): string {

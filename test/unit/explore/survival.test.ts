@@ -163,7 +163,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
         }),
       ]);
     expect(survivalText(withFaults('kept-sector'), 'failures', colorsAt(0))).toMatch(
-      /lost or torn in 40 power losses.*To keep the green/s,
+      /lost or torn in 40 power losses.*too few runs to trust. Search further: npx tutti explore chat.yaml --for 5m$/s,
     );
     expect(withFaults('lost-sector').harmlessPowerLosses).toBe(0);
   });

@@ -64,7 +64,7 @@ leader-crash  rooms  fails with 1 seed (2)
   faults      crash 9, drop 636
   sometimes   leader-changed 3
   never       rooms: torn
-  canary      rooms+forgets was NOT recorded in steady with seed 1: persisted should have been violated, and the run held
+  canary      rooms+forgets was NOT caught in steady with seed 1: persisted should have been violated, and the run held
   no result   steady seed 2: out of memory, with 64 MB of heap`.slice(1),
     );
   });
