@@ -7,7 +7,7 @@
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { colorsAt, pluralize } from './format.ts';
-import type { ErrorJson } from './json.ts';
+import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
 import { checkedText } from './sections.ts';
 import { survivalMarkdown } from './survival.ts';

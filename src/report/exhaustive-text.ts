@@ -8,7 +8,8 @@ import type { SearchResult } from '../explore/exhaustive/index.ts';
 import type { Replay } from '../failures/replay.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
-import { counterexampleJson, type ErrorJson, type Report, reportOf } from './json.ts';
+import { counterexampleJson, reportOf } from './json.ts';
+import type { ErrorJson, Report } from './json-schema.ts';
 import { counterexampleText } from './run-text.ts';
 import { section } from './sections.ts';
 

@@ -7,17 +7,8 @@ export { type ExhaustiveReport, exhaustiveJson, exhaustiveText } from './exhaust
 export { differenceText, explainText } from './explain-text.ts';
 export { explorationText, foundText } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
-export {
-  type ErrorJson,
-  explorationReport,
-  joinLines,
-  type Report,
-  reportChunks,
-  reportJsonSchema,
-  reportOf,
-  reportSchema,
-  runLine,
-} from './json.ts';
+export { explorationReport, joinLines, reportChunks, reportOf, runLine } from './json.ts';
+export { type ErrorJson, type Report, reportJsonSchema, reportSchema } from './json-schema.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
 export { isFixed, listingLines, replayText, shrinkText } from './replay-text.ts';
 export {

@@ -1,0 +1,310 @@
+/**
+ * The schema of the report that `--json` prints. Commands print one such object even if they fail. Fields may be
+ * added; renaming one or changing its meaning needs a new major version.
+ *
+ * A *property* is a checked guarantee, and a *clause* one of its rules. A *mutant* is a protocol with a deliberate bug.
+ * `sometimes` names are coverage points. A run is `vacuous` if too little happened to prove anything. An *element* is
+ * one fault, operation or random value that a failure needs. A *batch* is all runs of one scenario (the *subject*). A
+ * *self-check* repeats a run to test determinism. A *finding* is a violation or a stuck run; its kind is `lost`,
+ * `duplicated` and so on.
+ */
+import { z } from 'zod';
+import { findingKinds, guaranteeValues } from '../contract/index.ts';
+
+const countSchema = z.int().nonnegative();
+const countsSchema = z.record(z.string(), countSchema);
+const verdictSchema = z.enum(['held', 'violated', 'stuck', 'vacuous']);
+const mutantSchema = z.string().nullable();
+const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mutantSchema };
+
+const failureSchema = z.strictObject({
+  ...scenarioFields,
+  signature: z.string().describe('property and clause'),
+  description: z.string(),
+  seed: z.string().describe('the seed of the failure file'),
+  seeds: z.array(z.string()).describe('all seeds that fail with this signature'),
+  file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
+  counterexample: z
+    .strictObject({
+      elements: z.array(
+        z.strictObject({
+          kind: z.enum(['fault', 'operation', 'random']),
+          description: z.string(),
+          // The verdict or signature of the run without this element.
+          resultWithout: z.string().optional(),
+        }),
+      ),
+      elementsBefore: countSchema.describe('number of elements before shrinking'),
+      isMinimal: z.boolean().describe('whether each element is needed'),
+    })
+    .nullable()
+    .describe('what the failure needs; null if it was not shrunk'),
+});
+
+const coverageSchema = z.strictObject({
+  protocols: z.array(
+    z.strictObject({
+      protocol: z.string(),
+      mutant: z.string().nullable(),
+      reached: countsSchema.describe('names of `sometimes`, with the number of seeds that reached them'),
+      notReached: z.array(z.string()),
+    }),
+  ),
+  scenarios: z
+    .array(z.strictObject({ ...scenarioFields, notReached: z.array(z.string()) }))
+    .describe('scenarios whose `sometimes` was not reached by any seed'),
+});
+
+/** A canary is a mutant with a scenario and a seed that are known to expose its bug. */
+const canarySchema = z.strictObject({
+  protocol: z.string(),
+  mutant: z.string().nullable().describe('null if the protocol has no canary'),
+  scenario: z.string().nullable(),
+  seed: z.string().nullable(),
+  isCaught: z.boolean(),
+  description: z.string(),
+});
+
+/** The table at the end of `explore`: for each class of faults, how many runs had each kind of finding. */
+const survivalSchema = z.strictObject({
+  scenario: z.string(),
+  rows: z.array(
+    z.strictObject({
+      faults: z.string().describe('`no faults`, a class of faults, or `mixed`'),
+      runs: countSchema,
+      findings: z.array(z.strictObject({ kind: z.string(), runs: countSchema, file: z.string().nullable() })),
+    }),
+  ),
+  untried: z.array(z.string()).describe('classes that no seed has drawn'),
+  unexercised: z.array(z.string()).describe('classes that were drawn, but no such fault happened'),
+  vacuous: z
+    .array(z.strictObject({ faults: z.string(), runs: countSchema }))
+    .describe('runs with too little to check, which `rows` do not count'),
+  passing: z
+    .strictObject({
+      chaos: z.array(z.string()),
+      guarantees: z.record(z.string(), z.union([z.string(), z.boolean()])),
+      firstSeed: countSchema,
+      seeds: countSchema,
+    })
+    .nullable()
+    .describe('the settings under which these runs pass; null if there are none'),
+});
+
+/** Only in reports of `explore`, and of `merge`, which joins explorations. `run` has `failures` too. */
+const explorationFields = {
+  failures: z
+    .array(failureSchema)
+    .optional()
+    .describe('unexpected failures, one for each signature and set of needed faults; for run, the first of a scenario'),
+  survival: z.array(survivalSchema).optional().describe('for programs under `chaos`: findings by class of faults'),
+  coverage: coverageSchema.optional(),
+  canaries: z.array(canarySchema).optional().describe('known bugs that the checks must find'),
+  lost: z
+    .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
+    .optional()
+    .describe('seeds without a result, because their worker died'),
+  // The part of the seeds that this exploration ran, if several share the work.
+  shard: z
+    .strictObject({ index: countSchema, of: countSchema })
+    .nullable()
+    .optional()
+    .describe('null if all seeds were run'),
+  // A deviation from the default order of events is a lost or late packet, a crash or a power loss.
+  search: z
+    .strictObject({
+      ...scenarioFields,
+      deviations: countSchema.describe('the most deviations from the default order in one run'),
+      runs: z.array(countSchema).describe('number of runs with no deviation, with one, …'),
+      states: countSchema.describe('number of distinct states'),
+      hasMoreStates: z.boolean().describe('whether there were more states than can be counted'),
+      isComplete: z.boolean().describe('whether the search covered every run within the bound'),
+    })
+    .optional()
+    .describe('the runs that explore --exhaustive has searched'),
+  measured: z
+    .strictObject({
+      wallMs: countSchema,
+      workers: countSchema,
+      runsPerS: z.number().nonnegative(),
+      eventsPerS: z.number().nonnegative(),
+    })
+    .optional()
+    .describe('real time, which differs between executions'),
+};
+
+const violationSchema = z.strictObject({
+  kind: z.enum(findingKinds).nullable().describe('what happened to the message'),
+  property: z.string(),
+  clause: z.string(),
+  description: z.string(),
+  event: countSchema.describe('number of the violating event, from 1'),
+  atUs: countSchema.describe('virtual time'),
+  nodes: z.array(countSchema).describe('ids of the nodes concerned'),
+  room: z.string().nullable(),
+  // The sequence number of the message in its room (a chat room or topic).
+  position: countSchema.nullable(),
+  messageId: z.string().nullable().describe('the message that the finding is about'),
+  related: z.string().nullable().describe('a second message that shows the violation'),
+  affected: z.array(z.string()).describe('all messages with the same violation'),
+});
+
+/** The last fault that could have lost the message, and where its copies were just before. */
+const copiesBeforeLossSchema = z.strictObject({
+  atUs: countSchema,
+  event: countSchema,
+  messageId: z.string(),
+  faults: z.array(z.string()).describe('faults at that time; empty if it is the time of the violation'),
+  affectedNodes: z.array(z.string()),
+  replicas: z.array(
+    z.strictObject({
+      node: z.string(),
+      onDisk: z.boolean().describe('whether its synced files contain the message'),
+      inMemory: z.boolean().describe('whether its process had received or applied the message since it booted'),
+      unsynced: z.array(z.strictObject({ file: z.string(), sectors: countSchema })),
+      pendingOperations: countSchema.describe('disk operations in progress'),
+    }),
+  ),
+});
+
+const runSchema = z.strictObject({
+  scenario: z.string(),
+  protocol: z.string(),
+  mutant: mutantSchema,
+  seed: z.string(),
+  verdict: verdictSchema,
+  guarantees: z
+    .strictObject({
+      delivery: z.enum(guaranteeValues.delivery),
+      order: z.enum(guaranteeValues.order),
+      // Which members of a room must get a message.
+      to: z.enum(guaranteeValues.to),
+      persisted: z.boolean(),
+    })
+    .describe('the run was checked against these'),
+  deliveryDeadlineUs: countSchema.nullable().describe('`deadlines.delivery`, if it is stated and was checked'),
+  counts: z.strictObject({
+    sent: countSchema,
+    confirmed: countSchema,
+    violated: countsSchema.describe('messages, by kind of finding'),
+    tolerated: countsSchema.describe('anomalies that the guarantees allow, by kind'),
+  }),
+  // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could
+  // show whether messages survived.
+  persistence: z.enum(['not-claimed', 'not-exercised', 'tested', 'untestable']),
+  reason: z.string().nullable().describe('why the run is stuck or vacuous'),
+  asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
+  violation: violationSchema.nullable().describe('the first violation'),
+  otherViolations: z.array(violationSchema).describe('all other violations, in order'),
+  timeline: z
+    .array(
+      z.strictObject({
+        atUs: countSchema,
+        event: countSchema,
+        text: z.string(),
+        mark: z.enum(['fault', 'violation']).nullable(),
+        detail: z.string().optional().describe('the event as the trace describes it'),
+      }),
+    )
+    .describe('the timeline of the failure'),
+  copiesBeforeLoss: copiesBeforeLossSchema.nullable().describe('where copies of the message were when it was lost'),
+  digest: z.string().describe('identifies the run: 16 hex digits'),
+  events: countSchema,
+  virtualUs: countSchema,
+  wallMs: z.number().nonnegative().describe('real time, which differs between executions'),
+  // Messages that the workload sent.
+  broadcasts: countSchema,
+  deliveries: countSchema,
+  // The results of broadcasts, as their senders know them.
+  outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
+  faults: countsSchema,
+  sometimes: countsSchema,
+  neverReached: z.array(z.string()),
+  beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
+  // Checks that were not possible, and why.
+  notChecked: z.array(z.string()),
+  generatedScenario: z
+    .record(z.string(), z.unknown())
+    .nullable()
+    .describe('the scenario that `chaos` drew for this seed'),
+  notes: z.array(z.string()),
+  warnings: z.array(z.string()),
+  clientPrograms: z
+    .array(z.strictObject({ client: z.string(), program: z.string() }))
+    .optional()
+    .describe('for a failed run with several client programs: the program that each client runs'),
+  stuck: z
+    .strictObject({
+      cause: z.string(),
+      nodes: z.array(z.string()),
+      // The message that a client waited for while later ones got through, and the end of that wait.
+      stranded: z.strictObject({ messageId: z.string(), event: countSchema, atUs: countSchema }).optional(),
+      output: z.array(z.strictObject({ node: z.string(), lines: z.array(z.string()) })),
+    })
+    .nullable()
+    .describe('the cause of a stuck run, with the last output of programs'),
+  latencyUs: z
+    .strictObject({ p50: countSchema, p99: countSchema, max: countSchema })
+    .describe('from the broadcast to each delivery'),
+  reconnects: z
+    .strictObject({ count: countSchema, p50: countSchema, p99: countSchema, max: countSchema })
+    .describe('clients that were disconnected, and microseconds until they had caught up'),
+});
+
+const eventSchema = z.strictObject({ atUs: countSchema, text: z.string() });
+
+const selfCheckSchema = z.strictObject({
+  seed: z.string().describe('the seed that was run twice'),
+  divergence: z
+    .strictObject({
+      cause: z.enum(['shared', 'unrepeatable']).describe('shared: processes share state, or keep it across a restart'),
+      event: countSchema.nullable().describe('the first event that differs; null if unknown'),
+      first: eventSchema
+        .nullable()
+        .describe('the event in the first run; null if that run had ended, or the difference did not show again'),
+      second: eventSchema.nullable().describe('the event in the second run'),
+    })
+    .nullable()
+    .describe('null if both runs have the same digest'),
+});
+
+const scenarioResultSchema = z.strictObject({
+  scenario: z.string(),
+  protocol: z.string(),
+  mutant: mutantSchema,
+  expected: z.string(),
+  verdict: verdictSchema,
+  asExpected: z.boolean(),
+  problems: z.array(z.string()).describe('what is not as expected, as sentences'),
+  selfChecks: z.array(selfCheckSchema).describe('one for each run that was repeated'),
+});
+
+const errorSchema = z.strictObject({
+  file: z.string().describe('the file or command-line option with the mistake'),
+  line: countSchema.nullable().describe('from 1; null if the mistake is not in a file'),
+  column: countSchema.nullable(),
+  message: z.string(),
+  remedy: z.string().nullable(),
+});
+
+export const reportSchema = z.strictObject({
+  tool: z.string().describe('name and version'),
+  asExpected: z.boolean().describe('true exactly when the exit code is 0'),
+  exitCode: z.int(),
+  interrupted: z.boolean(),
+  errors: z.array(errorSchema).describe('mistakes that kept runs from starting'),
+  scenarios: z.array(scenarioResultSchema).describe('each with the result over all its seeds'),
+  runs: z.array(runSchema),
+  ...explorationFields,
+});
+
+export function reportJsonSchema(): object {
+  return { title: 'Results of tutti', ...z.toJSONSchema(reportSchema) };
+}
+
+type DeepReadonly<Value> = unknown extends Value ? Value : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
+
+export type Report = DeepReadonly<z.infer<typeof reportSchema>>;
+export type ErrorJson = z.infer<typeof errorSchema>;
+export type SelfCheckJson = z.infer<typeof selfCheckSchema>;
+export type ViolationJson = z.infer<typeof violationSchema>;
