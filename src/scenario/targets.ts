@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { observationNames } from '../contract/index.ts';
 import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts';
 import type { ClientTarget, CutShape, EventPattern, Target } from './types.ts';
-import { quoteValue } from './wording.ts';
+import { didYouMean, quoteValue } from './wording.ts';
 
 /**
  * `it` is the node of the event that triggered the fault. A singular role means a random node of that role. A gateway
@@ -229,5 +229,9 @@ export const eventSchema = oneOf<EventPattern>([...eventSchemas.values()], (valu
     return { problem: `expected an event, found ${quoteValue(value)}`, remedy };
   }
   for (const [key, schema] of eventSchemas) if (key in value) return schema;
-  return { problem: 'this pattern does not say which kind of event it waits for', remedy };
+  const hint = Object.keys(value)
+    .sort()
+    .map((key) => didYouMean(key, [...eventSchemas.keys()]))
+    .find((text) => text !== '');
+  return { problem: `this pattern does not say which kind of event it waits for${hint ?? ''}`, remedy };
 }).meta({ id: 'event' });

@@ -313,7 +313,7 @@ describe('a fault', () => {
     ],
     ['{ after: becameLeader, crash: it }', '4:14: expected an event, found "becameLeader"'],
     [
-      '{ after: { seen: becameLeader }, crash: it }',
+      '{ after: { happened: becameLeader }, crash: it }',
       '4:14: this pattern does not say which kind of event it waits for',
     ],
     [
@@ -329,6 +329,10 @@ describe('a fault', () => {
     [
       '{ after: { synced: it }, crash: leader }',
       '4:24: "it" means the node of this same event, so it matches every node',
+    ],
+    [
+      '{ after: { wrot: q1 }, crash: it }',
+      '4:14: this pattern does not say which kind of event it waits for; did you mean "wrote"?',
     ],
     ['{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { synced: c99 } }', '4:69: there is no client c99'],
     [
