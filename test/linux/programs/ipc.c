@@ -75,6 +75,10 @@ static void semaphores(void) {
   SHOW(semop(id, &(struct sembuf){0, 0}, 1));
   CHILD(usleep(2000); kill(child, SIGKILL));
   SHOW(semop(id, &(struct sembuf){0, -1}, 1));
+  struct semid_ds by_id, by_index;
+  semctl(id, 0, IPC_STAT, &by_id);
+  for (int index = 0; index < 4096 && semctl(index, 0, SEM_STAT, &by_index) != id; index++);
+  SHOW(by_index.sem_ctime == by_id.sem_ctime);
   SHOW(semctl(id, 0, IPC_RMID));
 }
 
@@ -84,6 +88,10 @@ static void messages(void) {
   SHOW(msgrcv(id, &message, 8, 0, IPC_NOWAIT));
   CHILD(usleep(2000); msgsnd(id, &message, 6, 0));
   SHOW(msgrcv(id, &message, 8, 5, 0));
+  struct msqid_ds by_id, by_index;
+  msgctl(id, IPC_STAT, &by_id);
+  for (int index = 0; index < 4096 && msgctl(index, MSG_STAT, &by_index) != id; index++);
+  SHOW(by_index.msg_ctime == by_id.msg_ctime);
   SHOW(msgctl(id, IPC_RMID, NULL));
 }
 
