@@ -9,10 +9,10 @@ import type { CompactCheckpoints } from '../failures/failure.ts';
 import type { RunResult } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import {
-  type AbortedRun,
   type BatchSubject,
   eventsToFailure,
   isSelfChecked,
+  type LostRun,
   type RecordedFailure,
   type RunRecord,
 } from './records.ts';
@@ -38,7 +38,7 @@ export interface SeedListener {
   /** Called also if the run has no result. */
   onRunEnd?(request: RunRequest): void;
   onRun?(ran: RunRecord): void;
-  onLostRun?(lost: AbortedRun): void;
+  onLostRun?(lost: LostRun): void;
   /** A failure was recorded, or replaced by a smaller one. */
   onFailure?(recorded: RecordedFailure): void;
 }
@@ -70,7 +70,7 @@ export class SeedLoop {
   readonly #options: SeedLoopOptions;
   #runs: RunRecord[] = [];
   /** Runs without a result, because their worker died. */
-  readonly #lost: AbortedRun[] = [];
+  readonly #lost: LostRun[] = [];
   /** The place of the first failure in the order of runs (by seed, then subject), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
   /** By subject, the index of the seed that has its setup error. */
@@ -95,7 +95,7 @@ export class SeedLoop {
     return this.#inOrder(this.#runs);
   }
 
-  get lost(): readonly AbortedRun[] {
+  get lost(): readonly LostRun[] {
     return this.#inOrder(this.#lost);
   }
 

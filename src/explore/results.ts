@@ -1,6 +1,6 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import type { AbortedRun, BatchSubject, RecordedFailure, RunRecord } from '../batch/records.ts';
+import type { BatchSubject, LostRun, RecordedFailure, RunRecord } from '../batch/records.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import type { PreparedScenario } from '../loader/prepare.ts';
 import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario/index.ts';
@@ -84,7 +84,7 @@ export interface ExplorationResults {
   /** In order of subject and seed index. */
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died. */
-  readonly lost: readonly AbortedRun[];
+  readonly lost: readonly LostRun[];
   /** The recorded failures, by subject, table cell, violated rule, events up to the violation, and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly canaries: readonly Canary[];

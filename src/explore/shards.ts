@@ -6,7 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { AbortedRun, RecordedFailure, RunRecord } from '../batch/records.ts';
+import type { LostRun, RecordedFailure, RunRecord } from '../batch/records.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
@@ -60,7 +60,7 @@ function joinResults(
 ): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
   const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
-  const bySubjectAndSeed = (one: RunRecord | AbortedRun, other: RunRecord | AbortedRun) =>
+  const bySubjectAndSeed = (one: RunRecord | LostRun, other: RunRecord | LostRun) =>
     one.subject - other.subject || one.seedIndex - other.seedIndex;
   const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
   return {

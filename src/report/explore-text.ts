@@ -103,7 +103,9 @@ function skippedSeedsLines({ runs, subjects: [subject, ...others], shard, ended 
   if (subject?.faultClasses === undefined || others.length > 0 || (shard?.of ?? 1) > 1 || ended !== 'done') return [];
   const seeds = runs.map(({ result }) => Number(result.seed)).sort((a, b) => a - b);
   const [first = 0, last = 0] = [seeds[0], seeds.at(-1)];
-  return last - first >= seeds.length ? [`seeds ${first} to ${last}, without some of red or excluded classes`] : [];
+  return last - first >= seeds.length
+    ? [`seeds ${first} to ${last}; seeds of excluded or red fault classes may be skipped`]
+    : [];
 }
 
 function summaryLines(exploration: ExplorationSummary, colors: Colors): string[] {

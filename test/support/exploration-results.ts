@@ -56,7 +56,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
 }
 
 /** The recorded failure of a run. With `acts` it was shrunk to these faults. */
-export function caughtAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
+export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
   const { result, subject, seedIndex } = ran;
   const { property = '', clause = '', description = '', event = 0, atUs = 0 } = result.violations[0] ?? {};
   const signature = `${property}/${clause}`;

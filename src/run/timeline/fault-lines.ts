@@ -46,7 +46,7 @@ export function faultLines(
   const lines: Line[] = [];
   const booted = new Set<NodeId>();
   const offline = new Set<NodeId>();
-  const nodesWithShownConnections = affectedNodesOf(failure);
+  const affectedNodes = affectedNodesOf(failure);
   const mustReconnect = new Set<NodeId>();
   for (const entry of entries) {
     const { what, node } = entry;
@@ -58,7 +58,7 @@ export function faultLines(
       add('fault');
       if (kind === 'disconnect') offline.add(node);
       if (kind !== 'disconnect' && !eventKinds[what].endsProcess) continue;
-      for (const each of nodesWithShownConnections)
+      for (const each of affectedNodes)
         if (booted.has(each) && (node === each || !isClient(node))) mustReconnect.add(each);
     } else if (what === 'boot' && !booted.has(node)) booted.add(node);
     else if (what === 'perform' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
@@ -132,7 +132,7 @@ export function foldCrashLoops(lines: readonly Line[]): readonly Line[] {
   return foldSeries(
     lines,
     ({ entry }) => entry.what === 'boot' || kindOf(entry) === 'exit',
-    (exits) => `${exits.length} more exits and restarts`,
+    (exits) => `${exits.length} more exits, each followed by a restart`,
   );
 }
 

@@ -54,7 +54,7 @@ export class RequestLines {
     ];
   }
 
-  /** What servers ask their database or broker, for an instance that has the connections that servers open. */
+  /** The requests of servers to a database or broker. The connections must be those that servers open. */
   explainServers(clientLines: readonly Line[]): readonly Line[] {
     return [...clientLines.flatMap(({ entry }) => this.#backendRequestLines(entry)), ...this.#serverPolls()];
   }

@@ -5,7 +5,7 @@ import { shrinkFailures } from '../../../src/explore/shrink-failures.ts';
 import { failedRunsOf, groupFailures } from '../../../src/explore/summary.ts';
 import { type Pool, seedWorkersOf } from '../../../src/explore/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/explore/workers/tasks.ts';
-import { caughtAt, failingAt, ranAt, subjectWith } from '../../support/exploration-results.ts';
+import { failingAt, ranAt, recordedAt, subjectWith } from '../../support/exploration-results.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {
@@ -56,7 +56,7 @@ function replyTo(task: Task): TaskResult {
   if (task.kind === 'shrink' || task.kind === 'expand') return { kind: 'recorded', failure: undefined };
   const place = Number(task.kind === 'record' ? task.found.seed : task.seed) - 1;
   const ran: RunRecord = place < 2 ? ranAt(place) : failingAt(place, 'ordered/gap', 100 - place);
-  if (task.kind === 'record') return { kind: 'recorded', failure: caughtAt(ran).failure };
+  if (task.kind === 'record') return { kind: 'recorded', failure: recordedAt(ran).failure };
   return { kind: 'ran', result: ran.result, selfCheck: undefined };
 }
 
@@ -122,7 +122,7 @@ describe('a seed loop', () => {
     vi.useFakeTimers({ toFake: ['Date', 'performance'], now: 0 });
     try {
       const pool = new HeldPool();
-      const failures = [2, 3, 4, 5].map((seedIndex) => caughtAt(failingAt(seedIndex, 'ordered/gap', 100)));
+      const failures = [2, 3, 4, 5].map((seedIndex) => recordedAt(failingAt(seedIndex, 'ordered/gap', 100)));
       const done = shrinkFailures(failures, loopOn(pool, false), pool, {
         shrinkRuns: 9,
         endMs: performance.now() + 40_000,
@@ -150,7 +150,7 @@ describe('a seed loop', () => {
     await pool.answer(0, () => ({ kind: 'ran', result: { ...ran.result, wallMs: 20_000 }, selfCheck: undefined }));
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await running;
-    void shrinkFailures([caughtAt(ran)], loop, pool, {
+    void shrinkFailures([recordedAt(ran)], loop, pool, {
       shrinkRuns: 9,
       endMs: performance.now() + 40_000,
       listener: {},

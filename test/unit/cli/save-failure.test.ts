@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { OutputFolder, saveFailure } from '../../../src/cli/output-folder.ts';
 import { failureText } from '../../../src/failures/file.ts';
-import { caughtAt, failingAt } from '../../support/exploration-results.ts';
+import { failingAt, recordedAt } from '../../support/exploration-results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const ran = failingAt(0, 'ordered/gap', 9);
-const { failure: fresh } = caughtAt(ran);
-const { failure: shrunk } = caughtAt(ran, ['crash-leader #1']);
+const { failure: fresh } = recordedAt(ran);
+const { failure: shrunk } = recordedAt(ran, ['crash-leader #1']);
 
 describe('a failure file of the same name', () => {
   const keptOf = (before: typeof fresh, now: typeof fresh) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { distinctCounterexamples, groupFailures } from '../../../src/explore/summary.ts';
-import { caughtAt, failingAt, ranAt, subjectWith } from '../../support/exploration-results.ts';
+import { failingAt, ranAt, recordedAt, subjectWith } from '../../support/exploration-results.ts';
 
 describe('groups of failures', () => {
   it('have one subject and signature, and start with the shortest run', () => {
@@ -36,17 +36,21 @@ describe('counterexamples', () => {
 
   it('are distinct if they need other kinds of faults, not other counts, nodes or times', () => {
     const recorded = [
-      caughtAt(one, ['crash-leader #1', 'power-loss-replica #1']),
-      caughtAt(other, ['power-loss-r1 #4', 'crash-s1 #2', 'crash-s1 #3']),
-      caughtAt(third, ['crash-leader #1']),
+      recordedAt(one, ['crash-leader #1', 'power-loss-replica #1']),
+      recordedAt(other, ['power-loss-r1 #4', 'crash-s1 #2', 'crash-s1 #3']),
+      recordedAt(third, ['crash-leader #1']),
     ];
     expect(distinctCounterexamples(recorded).map(({ seedIndex }) => seedIndex)).toEqual([0, 2]);
   });
 
   it('represent failures that were not shrunk; without any, one failure does', () => {
     expect(
-      distinctCounterexamples([caughtAt(one), caughtAt(other, ['crash-leader #1'])]).map(({ seedIndex }) => seedIndex),
+      distinctCounterexamples([recordedAt(one), recordedAt(other, ['crash-leader #1'])]).map(
+        ({ seedIndex }) => seedIndex,
+      ),
     ).toEqual([1]);
-    expect(distinctCounterexamples([caughtAt(one), caughtAt(other)]).map(({ seedIndex }) => seedIndex)).toEqual([0]);
+    expect(distinctCounterexamples([recordedAt(one), recordedAt(other)]).map(({ seedIndex }) => seedIndex)).toEqual([
+      0,
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ExplorationResults } from '../../../src/explore/results.ts';
 import { blobLines, blobName, mergeShards, readBlob } from '../../../src/explore/shards.ts';
-import { caughtAt, explorationWith, failingAt, ranAt } from '../../support/exploration-results.ts';
+import { explorationWith, failingAt, ranAt, recordedAt } from '../../support/exploration-results.ts';
 
 const ran = failingAt(0, 'persisted/lost', 9);
 
@@ -13,7 +13,7 @@ function part(index: number, given: Partial<ExplorationResults> = {}): { file: s
 }
 
 describe('a blob', () => {
-  const results = explorationWith({ runs: [ran, ranAt(1)], recorded: [caughtAt(ran, ['crash-leader #1'])] });
+  const results = explorationWith({ runs: [ran, ranAt(1)], recorded: [recordedAt(ran, ['crash-leader #1'])] });
 
   it('is read as it was written', () => {
     expect(readBlob(blobLines(results), 'f')).toEqual(results);
@@ -61,7 +61,7 @@ describe('parts', () => {
 
   it('keep the shortest failures of each signature, as one machine would', () => {
     const recorded = (places: readonly number[]) =>
-      places.map((at) => caughtAt(failingAt(at, 'persisted/lost', 99 - at)));
+      places.map((at) => recordedAt(failingAt(at, 'persisted/lost', 99 - at)));
     const { results } = mergeShards([
       part(1, { recorded: recorded([8, 4, 0]) }),
       part(2, { recorded: recorded([9, 7, 1]) }),

@@ -8,7 +8,7 @@ import { survivalOf } from '../../../src/explore/survival.ts';
 import type { RunResult } from '../../../src/index.ts';
 import { colorsAt, survivalText } from '../../../src/report/index.ts';
 import { type FaultClass, faultClasses } from '../../../src/scenario/index.ts';
-import { caughtAt, explorationWith, subjectWith } from '../../support/exploration-results.ts';
+import { explorationWith, recordedAt, subjectWith } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 const subject = subjectWith({ name: 'chat', file: 'chat.yaml', faultClasses });
@@ -124,7 +124,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
       return { subject: 0, seedIndex, result, selfCheck: undefined };
     });
     const ran = runs.find(({ result }) => result.seed === seed)!;
-    const { failure, ...rest } = caughtAt(ran, left);
+    const { failure, ...rest } = recordedAt(ran, left);
     const recorded = {
       ...rest,
       failure: { ...failure, violation: { ...failure.violation, kind: 'lost' as const } },

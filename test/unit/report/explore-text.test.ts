@@ -12,7 +12,7 @@ import {
   RunProgress,
   reportSchema,
 } from '../../../src/report/index.ts';
-import { caughtAt, explorationWith, failingAt, ranAt, subjectWith } from '../../support/exploration-results.ts';
+import { explorationWith, failingAt, ranAt, recordedAt, subjectWith } from '../../support/exploration-results.ts';
 import { resultWith } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
@@ -24,7 +24,7 @@ const reachable = ['leader-changed', 'torn'];
 const bad: Partial<ExplorationResults> = {
   subjects: [subjectWith({ reachable }), subjectWith({ name: 'steady', file: 's/steady.yaml', reachable })],
   runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
-  recorded: [caughtAt(failing, ['crash-leader #1'])],
+  recorded: [recordedAt(failing, ['crash-leader #1'])],
   lost: [{ subject: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
   canaries: [{ ...canary, isCaught: false, description: 'persisted should have been violated, and the run held' }],
 };
@@ -39,6 +39,13 @@ function text(exploration: typeof fine, unwritten: readonly string[] = []): stri
 }
 
 describe('an exploration as text', () => {
+  it('says that seeds were skipped, and that parallel runs add up to more than the real time', () => {
+    const subjects = [subjectWith({ faultClasses: ['crashes'] })];
+    const textOf = (...runs: ExplorationResults['runs']) => text(summarize(explorationWith({ subjects, runs })));
+    expect(textOf(ranAt(0), ranAt(4, { wallMs: 60_000 }))).toMatch(/seeds 1 to 5; .* skipped\n.*the runs add up to/);
+    expect(textOf(ranAt(0, { wallMs: 1 }), ranAt(1, { wallMs: 1 }))).not.toMatch(/skipped|add up/);
+  });
+
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {
     expect(text(strange)).toBe(
       `
@@ -71,7 +78,7 @@ leader-crash  rooms  fails with 1 seed (2)
 
   it('reports one failure that happens with different faults once', () => {
     const other = failingAt(2, 'exactly-once/twice', 95);
-    const recorded = [caughtAt(failing, ['crash-leader #1']), caughtAt(other, ['pause-leader #1'])];
+    const recorded = [recordedAt(failing, ['crash-leader #1']), recordedAt(other, ['pause-leader #1'])];
     const told = text(summarize(explorationWith({ runs: [failing, other], recorded })));
     expect(told.match(/fails with/g)).toHaveLength(1);
     expect(told).toContain('\nThis also happens with other faults or operations, as with seed 3:\n');

@@ -10,7 +10,7 @@ import type { ExplorationResults } from '../../../src/explore/results.ts';
 import { mergeShards } from '../../../src/explore/shards.ts';
 import { summarize } from '../../../src/explore/summary.ts';
 import { junitText } from '../../../src/report/index.ts';
-import { caughtAt, explorationWith, failingAt, ranAt, subjectWith } from '../../support/exploration-results.ts';
+import { explorationWith, failingAt, ranAt, recordedAt, subjectWith } from '../../support/exploration-results.ts';
 
 const require = createRequire(import.meta.url);
 const schema = readFileSync(require.resolve('mocha-junit-reporter/test/resources/jenkins-junit.xsd'), 'utf8');
@@ -24,7 +24,7 @@ async function mistakesIn(contents: string): Promise<readonly string[]> {
 const hostile = 'a < b & "c" \'d\' ]]> <![CDATA[ <!-- \u0000\u0007\u001b[31m\u0085\ud800\ufffe\uffff 🎵\r\n\ttwo';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
-const told = caughtAt(failing, [`crash-leader ${hostile}`, 'drop #1']);
+const told = recordedAt(failing, [`crash-leader ${hostile}`, 'drop #1']);
 const canary = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
 
 /** Scenarios that hold, fail, are lost and cannot be run, a canary that was missed, and text that means harm. */

@@ -141,7 +141,9 @@ describe('the timeline', () => {
     expect(linesOf(crashes, { kind: 'stuck' })[4]).toMatch(/^! 92 more faults \(crash 92\)/);
     const exits = crashes.map((crash) => ({ ...crash, name: 'exit' }));
     expect(linesOf(exits, { kind: 'stuck' })[4]).toMatch(/^! 92 more faults \(exit 92\)/);
-    expect(linesOf(exits, { kind: 'stuck' }, { showsAllFaults: true })[4]).toBe('! 92 more exits and restarts');
+    expect(linesOf(exits, { kind: 'stuck' }, { showsAllFaults: true })[4]).toBe(
+      '! 92 more exits, each followed by a restart',
+    );
   });
 });
 
