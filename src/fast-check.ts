@@ -224,9 +224,9 @@ const networks: fc.Arbitrary<ScenarioData> = fc.record(
 );
 
 function disks(within: FaultLimit): fc.Arbitrary<ScenarioData> {
-  const shares = fc.constantFrom('1%', '2%', '5%');
-  const withinBudget: RuleKeys = { latency: fc.constantFrom('ssd', 'hdd'), failSync: shares, failWrite: shares };
-  const beyondBudget: RuleKeys = { lie: shares, misdirect: shares };
+  const fractions = fc.constantFrom('1%', '2%', '5%');
+  const withinBudget: RuleKeys = { latency: fc.constantFrom('ssd', 'hdd'), failSync: fractions, failWrite: fractions };
+  const beyondBudget: RuleKeys = { lie: fractions, misdirect: fractions };
   const faulty = fc.record({ ...withinBudget, ...(within === 'anything' && beyondBudget) }, { requiredKeys: [] });
   return fc.oneof(
     { withCrossShrink: true },

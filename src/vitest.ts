@@ -7,7 +7,7 @@
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { type Exploration, type Run, replay, shrink, writeFailureFile } from './api/index.ts';
 import { rejectUnknownOptions } from './api/inputs.ts';
-import { currentTimeLimit, exploreShareOfTimeout, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
+import { currentTimeLimit, exploreFractionOfTimeout, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
 import { checkedText, counterexampleText, passText, runText } from './report/index.ts';
 import type { RunResult } from './run/index.ts';
 
@@ -93,14 +93,14 @@ provideTimeLimit((): TimeLimit | undefined => {
   // vitest does not know which concurrent test is the current one, and knows only the first start of a repeated test.
   if (test === undefined || startTime === undefined || test.concurrent || retryCount || repeatCount) return undefined;
   const { timeout: timeoutMs } = test;
-  return { timeoutMs, usedShare: () => (timeoutMs > 0 ? (now() - startTime) / timeoutMs : 0) };
+  return { timeoutMs, usedFraction: () => (timeoutMs > 0 ? (now() - startTime) / timeoutMs : 0) };
 });
 
 /** For messages, if the timeout of the test ended exploring or shrinking. */
 function timeoutNote(received: RunOrExploration): string {
   const limit = currentTimeLimit();
   const wasInterrupted = 'isInterrupted' in received && received.isInterrupted;
-  if (limit === undefined || limit.usedShare() < (wasInterrupted ? exploreShareOfTimeout : 1)) return '';
+  if (limit === undefined || limit.usedFraction() < (wasInterrupted ? exploreFractionOfTimeout : 1)) return '';
   const moreMs = Math.max(60_000, 2 * limit.timeoutMs);
   return `
 
@@ -166,7 +166,7 @@ function failureText(run: Run, { shrinkRuns, failures }: FailureTextOptions): st
   }
   // `digest`, the run's hash, is missing if a time limit ended the run. Shrinking would wait that long in every run.
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
-  const isStopped = () => (currentTimeLimit()?.usedShare() ?? 0) >= 1;
+  const isStopped = () => (currentTimeLimit()?.usedFraction() ?? 0) >= 1;
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;
   const loadedProtocol = run.prepared.chosen;
   const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run };

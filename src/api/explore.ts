@@ -1,11 +1,11 @@
 /**
- * `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. A *batch* is all runs of one
- * scenario. Worker threads and `SeedLoop` call a scenario a *subject*.
+ * `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. Each scenario is one test
+ * case, with a batch of runs.
  */
 
 import { batchOf } from '../batch/records.ts';
 import { SeedLoop } from '../batch/seed-loop.ts';
-import type { SubjectSource } from '../explore/workers/tasks.ts';
+import type { TestCaseSource } from '../explore/workers/tasks.ts';
 import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
 import { tool } from '../loader/version.ts';
 import { scheduleOfSeed } from '../random/index.ts';
@@ -20,7 +20,7 @@ import {
   type ScenarioSource,
 } from './inputs.ts';
 import { asRun, type Run } from './simulate.ts';
-import { currentTimeLimit, exploreShareOfTimeout } from './time-limit.ts';
+import { currentTimeLimit, exploreFractionOfTimeout } from './time-limit.ts';
 
 export interface ExploreOptions extends LoadOptions {
   /** A variant of the protocol with a known bug. */
@@ -85,8 +85,10 @@ export async function explore(
     prepareScenario(scenario, { protocol, set, mutant }),
   );
   const seedList = seedsOf(seeds);
-  // `subject` is the index of the scenario.
-  const requests = prepared.flatMap((_, subject) => seedList.map((seed, seedIndex) => ({ subject, seed, seedIndex })));
+  // `testCase` is the index of the scenario.
+  const requests = prepared.flatMap((_, testCase) =>
+    seedList.map((seed, seedIndex) => ({ testCase, seed, seedIndex })),
+  );
   // Imported here, so that programs which only simulate do not load it.
   const { openPool, seedWorkersOf } = await import('../explore/workers/pool.ts');
   const ignore = () => undefined;
@@ -97,16 +99,16 @@ export async function explore(
     onShrinkStatus: ignore,
     onOutput: ignore,
   });
-  const subjects = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
-  const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
+  const testCases = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
+  const loop = new SeedLoop(testCases, seedWorkersOf(pool), {
     tool,
-    // The share of runs that are repeated and compared. The smallest share repeats only the first seed.
+    // The fraction of runs that are repeated and compared. The smallest fraction repeats only the first seed.
     selfCheckPpm: seedList.length > 1 ? 1 : 0,
     stopOnFirst: false,
     buildsTimelines: true,
     // No failing run is saved to a file.
     failuresOf: () => [],
-    isInterrupted: () => signal?.aborted === true || (timeLimit?.usedShare() ?? 0) >= exploreShareOfTimeout,
+    isInterrupted: () => signal?.aborted === true || (timeLimit?.usedFraction() ?? 0) >= exploreFractionOfTimeout,
     listener: {},
   });
   try {
@@ -124,7 +126,7 @@ function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, se
   const { runs, lost } = loop;
   const isInterrupted = runs.length + lost.length < prepared.length * seeds;
   const explored = prepared.flatMap((one, index) => {
-    const records = runs.filter(({ subject }) => subject === index);
+    const records = runs.filter(({ testCase }) => testCase === index);
     if (records.length === 0) return [];
     const withRuns = records.map((ran) => ({
       ...ran,
@@ -138,7 +140,7 @@ function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, se
     isInterrupted,
     batches: explored.map(({ batch }) => batch),
     failing: explored.flatMap(({ failing }) => failing),
-    lost: lost.map(({ subject, seed, why }) => ({ scenario: prepared[subject]?.scenario.name ?? '', seed, why })),
+    lost: lost.map(({ testCase, seed, why }) => ({ scenario: prepared[testCase]?.scenario.name ?? '', seed, why })),
   };
 }
 
@@ -171,7 +173,7 @@ function seedsOf(seeds: number | readonly (string | number)[]): readonly string[
 type ScenarioWithInput = PreparedScenario & { readonly input: ScenarioInput };
 
 /** @throws InputError if a protocol cannot be sent to a worker thread. */
-function sourcesFor(scenarios: readonly ScenarioWithInput[], workers: number): readonly SubjectSource[] {
+function sourcesFor(scenarios: readonly ScenarioWithInput[], workers: number): readonly TestCaseSource[] {
   if (!Number.isSafeInteger(workers) || workers < 0) {
     throw InputError.of('workers', `expected a number of threads, or 0, found ${workers}`);
   }

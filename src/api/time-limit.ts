@@ -5,12 +5,12 @@
  */
 export interface TimeLimit {
   readonly timeoutMs: number;
-  /** The share of the time that is used: 1 at the timeout. */
-  usedShare(): number;
+  /** The fraction of the time that is used: 1 at the timeout. */
+  usedFraction(): number;
 }
 
-/** The share of the timeout after which `explore()` stops. The remaining time is for shrinking a failure. */
-export const exploreShareOfTimeout = 0.8;
+/** The fraction of the timeout after which `explore()` stops. The remaining time is for shrinking a failure. */
+export const exploreFractionOfTimeout = 0.8;
 
 let provider: () => TimeLimit | undefined = () => undefined;
 

@@ -13,16 +13,16 @@ import {
 import type { Expectation } from '../scenario/index.ts';
 
 /** A scenario that runs with many seeds, or a regression (the failure file of a fixed bug) with its single run. */
-export interface BatchSubject {
+export interface BatchTestCase {
   readonly isRegression: boolean;
   readonly expect: Expectation;
   /** The scenario's own seed. */
   readonly seed: string;
 }
 
-/** `subject` is an index into the subjects. `seedIndex` orders the runs of a subject. */
+/** `testCase` is an index into the test cases. `seedIndex` orders the runs of a test case. */
 export interface RunRecord {
-  readonly subject: number;
+  readonly testCase: number;
   readonly seedIndex: number;
   readonly result: RunResult;
   /** Set if the run was repeated to check that it is deterministic. */
@@ -31,7 +31,7 @@ export interface RunRecord {
 
 /** A run without a result, because its worker died. */
 export interface LostRun {
-  readonly subject: number;
+  readonly testCase: number;
   readonly seedIndex: number;
   readonly seed: string;
   /** Such as `out of memory, with 512 MB of heap`. */
@@ -40,12 +40,12 @@ export interface LostRun {
 
 /** A failure with the random choices that replay it. */
 export interface RecordedFailure {
-  readonly subject: number;
+  readonly testCase: number;
   readonly seedIndex: number;
   readonly seed: string;
-  /** The name of the violated rule: a guarantee and one of its clauses, as in `persisted/accepted-lost`. */
+  /** The guarantee and the check that failed, as in `persisted/accepted-lost`. */
   readonly signature: string;
-  /** Equal for failures with the same subject, signature and cell in the table that `explore` prints. */
+  /** Equal for failures with the same test case, signature and cell in the table that `explore` prints. */
   readonly groupKey: string;
   /** Number of events up to the first violation. */
   readonly events: number;
@@ -55,25 +55,25 @@ export interface RecordedFailure {
 }
 
 /**
- * Evaluates all runs of one subject (a batch) against its expectation. `records` has at least one. `unit`
+ * Evaluates all runs of one test case (a batch) against its expectation. `records` has at least one. `unit`
  * says whether the runs differ by seed, or by the disk sync at which the power fails. `unfinished`: some runs are
  * missing.
  */
 export function batchOf(
-  subject: Pick<BatchSubject, 'expect' | 'seed'>,
+  testCase: Pick<BatchTestCase, 'expect' | 'seed'>,
   records: readonly RunRecord[],
   options: { readonly unfinished: boolean; readonly unit?: Batch['unit'] },
 ): Batch {
   const results = records.map(({ result }) => result);
-  return evaluateBatch(subject, results, {
+  return evaluateBatch(testCase, results, {
     ...options,
     selfChecks: records.flatMap(({ selfCheck }) => selfCheck ?? []),
   });
 }
 
 /** The name of the violated rule. Undefined if the run did not fail, or its scenario expects the failure. */
-export function unexpectedSignature({ result }: RunRecord, subject: BatchSubject | undefined): string | undefined {
-  if (subject === undefined || subject.isRegression || !isFailure(subject.expect, result)) return undefined;
+export function unexpectedSignature({ result }: RunRecord, testCase: BatchTestCase | undefined): string | undefined {
+  if (testCase === undefined || testCase.isRegression || !isFailure(testCase.expect, result)) return undefined;
   return signatureOf(result);
 }
 
@@ -82,9 +82,9 @@ export function eventsToFailure({ result }: RunRecord): number {
   return result.violations[0]?.event ?? result.events;
 }
 
-/** Whether a run is repeated: always the first one, then the given share, spread evenly. */
-export function isSelfChecked(seedIndex: number, sharePpm: number): boolean {
-  if (sharePpm === 0) return false;
-  const upTo = (count: number) => Math.floor((count * sharePpm) / 1_000_000);
+/** Whether a run is repeated: always the first one, then the given fraction, spread evenly. */
+export function isSelfChecked(seedIndex: number, fractionPpm: number): boolean {
+  if (fractionPpm === 0) return false;
+  const upTo = (count: number) => Math.floor((count * fractionPpm) / 1_000_000);
   return seedIndex === 0 || upTo(seedIndex) > upTo(seedIndex - 1);
 }

@@ -1,15 +1,14 @@
 /**
  * The loop over seeds that `run` and `explore` share. It hands runs to workers, repeats some to check that they are
- * deterministic (a self-check), records the first of similar failures for replay, and stops at an interrupt or a bug.
- * Its results do not depend on the workers' speed. A *subject* is one scenario, or one regression (the failure file of
- * a fixed bug).
+ * deterministic, records the first of similar failures for replay, and stops at an interrupt or a bug. Its results do
+ * not depend on the workers' speed. Its test cases are scenarios, and regressions (failure files of fixed bugs).
  */
 
 import type { CompactCheckpoints } from '../failures/failure.ts';
 import type { RunResult } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import {
-  type BatchSubject,
+  type BatchTestCase,
   eventsToFailure,
   isSelfChecked,
   type LostRun,
@@ -28,7 +27,7 @@ export interface SeedWorkers {
 /** An unexpected failure. The caller gives similar failures the same `groupKey`, and they count as one. */
 export interface FailedRun {
   readonly ran: RunRecord;
-  /** The name of the violated rule: `property/clause`. */
+  /** The name of the violated rule: `property/check`. */
   readonly signature: string;
   readonly groupKey: string;
 }
@@ -46,7 +45,7 @@ export interface SeedListener {
 export interface SeedLoopOptions {
   /** Name and version, for failure files. */
   readonly tool: string;
-  /** The share of runs to repeat and compare, in parts per million. Any share above 0 includes the first seed. */
+  /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first seed. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
   /** Whether every failure gets its timeline (the events that caused it). Regressions and recorded ones always do. */
@@ -58,24 +57,24 @@ export interface SeedLoopOptions {
   readonly listener: SeedListener;
 }
 
-type RunId = Pick<RunRecord, 'subject' | 'seedIndex'>;
+type RunId = Pick<RunRecord, 'testCase' | 'seedIndex'>;
 
 export class SeedLoop {
-  /** By subject. A subject with an error gets no more runs. */
+  /** By test case. A test case with an error gets no more runs. */
   readonly setupErrors = new Map<number, ScenarioError>();
   /** A bug in tutti. It ends the loop. */
   bug: { readonly message: string; readonly stack: string } | undefined;
-  readonly #subjects: readonly BatchSubject[];
+  readonly #testCases: readonly BatchTestCase[];
   readonly #workers: SeedWorkers;
   readonly #options: SeedLoopOptions;
   #runs: RunRecord[] = [];
   /** Runs without a result, because their worker died. */
   readonly #lost: LostRun[] = [];
-  /** The place of the first failure in the order of runs (by seed, then subject), if `stopOnFirst` is set. */
+  /** The place of the first failure in the order of runs (by seed, then test case), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
-  /** By subject, the index of the seed that has its setup error. */
+  /** By test case, the index of the seed that has its setup error. */
   readonly #setupErrorSeeds = new Map<number, number>();
-  /** The first result of each subject. */
+  /** The first result of each test case. */
   readonly #firstResults = new Map<number, RunResult>();
   /** Recorded failures by `failureKey`. */
   readonly #recorded = new Map<string, RecordedFailure>();
@@ -84,13 +83,13 @@ export class SeedLoop {
   /** Failures that wait for recording, each with the hashes taken during its run. */
   readonly #toRecord: (readonly [FailedRun, CompactCheckpoints | undefined])[] = [];
 
-  constructor(subjects: readonly BatchSubject[], workers: SeedWorkers, options: SeedLoopOptions) {
-    this.#subjects = subjects;
+  constructor(testCases: readonly BatchTestCase[], workers: SeedWorkers, options: SeedLoopOptions) {
+    this.#testCases = testCases;
     this.#workers = workers;
     this.#options = options;
   }
 
-  /** In order of subject and seed. Leaves out runs after the first failure if that ended the loop. */
+  /** In order of test case and seed. Leaves out runs after the first failure if that ended the loop. */
   get runs(): readonly RunRecord[] {
     return this.#inOrder(this.#runs);
   }
@@ -147,15 +146,15 @@ export class SeedLoop {
     while (!this.isStoppedByFailure) {
       const step = requests.next();
       if (step.done === true) break;
-      if (!this.setupErrors.has(step.value.subject)) return step.value;
+      if (!this.setupErrors.has(step.value.testCase)) return step.value;
     }
     return undefined;
   }
 
   async #run(worker: number, request: RunRequest): Promise<void> {
-    const { subject, seedIndex, seed } = request;
+    const { testCase, seedIndex, seed } = request;
     const { selfCheckPpm, buildsTimelines, listener } = this.#options;
-    const isRegression = this.#subjects[subject]?.isRegression === true;
+    const isRegression = this.#testCases[testCase]?.isRegression === true;
     const hasSelfCheck = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
     const task = { kind: 'run', ...request, hasSelfCheck, buildsTimeline: buildsTimelines || isRegression } as const;
     listener.onRunStart?.(request);
@@ -164,14 +163,14 @@ export class SeedLoop {
     if (reply.kind === 'setup-error') this.#addSetupError(request, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
     else if (reply.kind === 'lost') {
-      const lost = { subject, seedIndex, seed, why: reply.why };
+      const lost = { testCase, seedIndex, seed, why: reply.why };
       this.#lost.push(lost);
       listener.onLostRun?.(lost);
       this.#stopAt(lost);
     } else if (reply.kind === 'ran') {
-      const result = shareEqualLists(reply.result, this.#firstResults.get(subject));
-      if (!this.#firstResults.has(subject)) this.#firstResults.set(subject, result);
-      const ran = { subject, seedIndex, result, selfCheck: reply.selfCheck };
+      const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
+      if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
+      const ran = { testCase, seedIndex, result, selfCheck: reply.selfCheck };
       this.#runs.push(ran);
       listener.onRun?.(ran);
       if ((isRegression && !result.asExpected) || ran.selfCheck?.divergence !== undefined) this.#stopAt(ran);
@@ -188,46 +187,46 @@ export class SeedLoop {
     { ran, signature, groupKey }: FailedRun,
     checkpoints: CompactCheckpoints | undefined,
   ): Promise<void> {
-    const { subject, seedIndex } = ran;
+    const { testCase, seedIndex } = ran;
     const { seed, digest, violations } = ran.result;
     const { tool } = this.#options;
     const found = { seed, digest, violations };
     const reply = await this.#workers.run(
-      { kind: 'record', subject, seedIndex, found, signature, tool, checkpoints },
+      { kind: 'record', testCase, seedIndex, found, signature, tool, checkpoints },
       worker,
     );
     if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'recorded') return;
     const { failure, report, selfCheck } = reply;
     const events = eventsToFailure(ran);
-    if (failure !== undefined) this.store({ subject, seedIndex, seed, signature, groupKey, events, failure, report });
+    if (failure !== undefined) this.store({ testCase, seedIndex, seed, signature, groupKey, events, failure, report });
     if (selfCheck === undefined) return;
     this.#runs = this.#runs.map((each) => {
       // An existing self-check is more precise: it compared with the original run, and found the range of events
       // (`window`) where they differ.
       const isKnown = each.selfCheck?.divergence?.window !== undefined;
-      return each.subject === subject && each.seedIndex === seedIndex && !isKnown ? { ...each, selfCheck } : each;
+      return each.testCase === testCase && each.seedIndex === seedIndex && !isKnown ? { ...each, selfCheck } : each;
     });
   }
 
   /** Keeps the error of the earliest seed, whichever worker is faster. */
-  #addSetupError({ subject, seedIndex }: RunId, error: ScenarioError): void {
-    if (seedIndex > (this.#setupErrorSeeds.get(subject) ?? seedIndex)) return;
-    this.#setupErrorSeeds.set(subject, seedIndex);
-    this.setupErrors.set(subject, error);
+  #addSetupError({ testCase, seedIndex }: RunId, error: ScenarioError): void {
+    if (seedIndex > (this.#setupErrorSeeds.get(testCase) ?? seedIndex)) return;
+    this.#setupErrorSeeds.set(testCase, seedIndex);
+    this.setupErrors.set(testCase, error);
   }
 
   #stopAt(run: RunId): void {
     if (this.#options.stopOnFirst) this.#firstFailure = Math.min(this.#firstFailure, this.#orderOf(run));
   }
 
-  #orderOf({ subject, seedIndex }: RunId): number {
-    return seedIndex * this.#subjects.length + subject;
+  #orderOf({ testCase, seedIndex }: RunId): number {
+    return seedIndex * this.#testCases.length + testCase;
   }
 
   #inOrder<Item extends RunId>(items: readonly Item[]): Item[] {
     const counted = items.filter((item) => this.#orderOf(item) <= this.#firstFailure);
-    return counted.sort((one, other) => one.subject - other.subject || one.seedIndex - other.seedIndex);
+    return counted.sort((one, other) => one.testCase - other.testCase || one.seedIndex - other.seedIndex);
   }
 }
 
@@ -256,6 +255,6 @@ function shareEqualLists(result: RunResult, first: RunResult | undefined): RunRe
   };
 }
 
-function failureKey({ subject, seedIndex }: RunId, signature: string): string {
-  return `${subject} ${signature} ${seedIndex}`;
+function failureKey({ testCase, seedIndex }: RunId, signature: string): string {
+  return `${testCase} ${signature} ${seedIndex}`;
 }

@@ -33,9 +33,9 @@ import type { CheckedResult, NonDeterminism } from '../run/self-check.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 
 export interface RunRequest {
-  /** An index into the subjects of the loop: its scenarios and regressions (failure files of fixed bugs). */
-  readonly subject: number;
-  /** The number of this seed among those of the subject. */
+  /** An index into the test cases of the loop: its scenarios and regressions (failure files of fixed bugs). */
+  readonly testCase: number;
+  /** The number of this seed among those of the test case. */
   readonly seedIndex: number;
   /** Ignored for a regression, which has its own recorded random choices (schedule). */
   readonly seed: string;
@@ -52,11 +52,11 @@ interface RunTask extends RunRequest {
 }
 
 /** Runs a failing seed again up to its violation, for the failure file. */
-export interface RecordTask extends Pick<RunRequest, 'subject' | 'seedIndex'> {
+export interface RecordTask extends Pick<RunRequest, 'testCase' | 'seedIndex'> {
   readonly kind: 'record';
   /** The result of the original run. */
   readonly found: CheckedResult;
-  /** The violated guarantee and the part of it that failed, such as `contract/endless`. */
+  /** The violated guarantee and the part of it that failed, such as `contract/limit-exceeded`. */
   readonly signature: string;
   /** The name and version of tutti. */
   readonly tool: string;
@@ -94,7 +94,7 @@ export type SeedReply =
   | ErrorReply;
 
 /** A loaded scenario or regression. */
-export type LoadedSubject = Regression | { readonly prepared: PreparedScenario };
+export type LoadedTestCase = Regression | { readonly prepared: PreparedScenario };
 
 /** With `keepGoing`, a run continues after a violation. */
 export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'> {
@@ -106,9 +106,9 @@ export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'>
 }
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
-export function runSeedTask(task: SeedTask, subject: LoadedSubject, hooks: TaskHooks): SeedReply {
-  if (task.kind === 'record') return record(task, subject.prepared, hooks);
-  return unlessGivenUp(() => run(task, subject, hooks)) ?? { kind: 'given-up' };
+export function runSeedTask(task: SeedTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
+  if (task.kind === 'record') return record(task, testCase.prepared, hooks);
+  return unlessGivenUp(() => run(task, testCase, hooks)) ?? { kind: 'given-up' };
 }
 
 /** Turns exceptions into replies. `locate` finds the file and line of a SetupError. */
@@ -125,19 +125,19 @@ export function catchErrors<Reply>(
   }
 }
 
-export function setupErrorOf(subject: LoadedSubject, error: SetupError): ScenarioError {
-  const inFailureFile = 'failureFile' in subject ? setupErrorIn(subject.failureFile, error) : undefined;
-  return inFailureFile ?? asScenarioError(error, subject.prepared);
+export function setupErrorOf(testCase: LoadedTestCase, error: SetupError): ScenarioError {
+  const inFailureFile = 'failureFile' in testCase ? setupErrorIn(testCase.failureFile, error) : undefined;
+  return inFailureFile ?? asScenarioError(error, testCase.prepared);
 }
 
 function run(
   { seed, untilMs = Infinity, hasSelfCheck, buildsTimeline }: RunTask,
-  subject: LoadedSubject,
+  testCase: LoadedTestCase,
   hooks: TaskHooks,
 ): SeedReply {
-  const { prepared } = subject;
+  const { prepared } = testCase;
   const { tracer, keepGoing, onResult } = hooks;
-  const regression = 'failureFile' in subject ? subject : undefined;
+  const regression = 'failureFile' in testCase ? testCase : undefined;
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
   const withRegressionName = (result: RunResult) => (regression ? asRegressionResult(result, regression.name) : result);
   const onProgress = (progress: Progress) => {
@@ -168,7 +168,7 @@ function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keep
   const recorded = recordFailure(prepared, scheduleOfSeed(found.seed), found, tool, onProgress);
   if (recorded?.failure.violation.signature === signature) return { kind: 'recorded', ...recorded };
   // A handler that never returns is ended by a limit in real time, so the repeated run may end at another event.
-  if (signature === 'contract/endless') return { kind: 'recorded', failure: undefined };
+  if (signature === 'contract/limit-exceeded') return { kind: 'recorded', failure: undefined };
   const check = selfCheck({ ...runOptionsOf(prepared, scheduleOfSeed(found.seed)), keepGoing }, found);
   // The recording differed from the original run, so the code is not deterministic even if this third run is equal.
   // `unrepeatable`: even identical executions differ.

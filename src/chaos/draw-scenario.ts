@@ -46,7 +46,7 @@ function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly Faul
 const faultKeys: readonly (readonly [FaultClass, section: string, keys: readonly string[]])[] = [
   // A straggler is a copy of a packet that arrives much later.
   ['network', 'network', ['loss', 'duplicate', 'reorder', 'straggle', 'straggler', 'corrupt', 'bandwidth']],
-  // With `heal.mode: core`, only a quorum of replicas recovers when the faults end.
+  // With `heal.mode: quorum`, only a quorum of replicas recovers when the faults end.
   ['crashes', 'heal', ['mode']],
   ['disk-errors', 'disk', ['failRead', 'failWrite', 'failSync']],
   ['clocks', 'clocks', ['skew', 'drift']],

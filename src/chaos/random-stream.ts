@@ -3,7 +3,7 @@
  * they are. The code avoids `Math.log`, because JavaScript engines differ in the last digit of its result.
  */
 import { deriveKey, hashText, mix32, uniformBelow } from '../random/hash.ts';
-import { formatDuration, formatShare } from '../scenario/index.ts';
+import { formatDuration, formatFraction } from '../scenario/index.ts';
 
 /** A part of a scenario file, as data. */
 export type ScenarioFragment = Readonly<Record<string, unknown>>;
@@ -54,7 +54,7 @@ export class RandomStream {
 
   /** Such as `2.5%`. */
   percentFromPpm(minPpm: number, maxPpm: number): string {
-    return formatShare(this.logUniform(minPpm, maxPpm));
+    return formatFraction(this.logUniform(minPpm, maxPpm));
   }
 
   /** Such as `20ms..60ms`. The range begins between the bounds. */

@@ -1,9 +1,10 @@
 /**
  * Checks all properties during one run. Each event goes first to the history, then to every property that listens for
- * it, in their order. Violations are kept with the number and time of their event. A *clause* is one rule of a
- * property. A *finding* is what the report shows: a root cause, without its follow-up violations. A *position* is the
- * sequence number of a message in its room. A *contract violation* is protocol code that throws, hangs or is not
- * deterministic.
+ * it, in their order. Violations are kept with the number and time of their event. The report shows only the findings:
+ * the root causes, without their follow-up violations.
+ *
+ * A position is the sequence number of a message in its room. Protocol code violates the contract if it throws, hangs
+ * or is not deterministic.
  */
 import type {
   ContractViolation,
@@ -29,7 +30,7 @@ import {
   isAboutMissingMessage,
   isMissingKind,
   isSameMoment,
-  kindOfClause,
+  kindOfCheck,
   type RunFindings,
   rootViolation,
 } from './findings.ts';
@@ -38,40 +39,40 @@ import type { RunHistory } from './messages/run-history.ts';
 import { MissingMessage } from './missing-message.ts';
 import { CommonProperty } from './properties/context.ts';
 
-/** How many violations of one clause are kept. */
-const maxPerClause = 16;
+/** How many violations of one check are kept. */
+const maxPerCheck = 16;
 
 /** The violations of a run, in order. A run that goes on after its first violation may have very many. */
 class ViolationLog {
   readonly #violations: Violation[] = [];
   /** A key names the room, the position or message, and the node of a violation. */
-  readonly #keysByClause = new Map<string, Set<string>>();
-  /** By clause, all messages that violate it. */
+  readonly #keysByCheck = new Map<string, Set<string>>();
+  /** By check, all messages that violate it. */
   readonly #messages = new Map<string, Set<MessageId>>();
 
   get violations(): readonly Violation[] {
     return this.#violations;
   }
 
-  /** Drops repetitions, and violations of a clause that already has the maximum. */
+  /** Drops repetitions, and violations of a check that already has the maximum. */
   add(violation: Violation): void {
-    const name = `${violation.property}/${violation.clause}`;
+    const name = `${violation.property}/${violation.check}`;
     if (violation.messageId !== undefined) getOrCreate(this.#messages, name, () => new Set()).add(violation.messageId);
-    const keys = getOrCreate(this.#keysByClause, name, () => new Set());
+    const keys = getOrCreate(this.#keysByCheck, name, () => new Set());
     const key = repetitionKey(violation);
-    if (keys.size === maxPerClause || keys.has(key)) return;
+    if (keys.size === maxPerCheck || keys.has(key)) return;
     keys.add(key);
     this.#violations.push(violation);
   }
 
   /**
-   * Adds the other messages that violate the same clause. Probes (test messages at the end of a run) count only if the
+   * Adds the other messages that violate the same check. Probes (test messages at the end of a run) count only if the
    * violation is about one.
    */
   withAffected(violation: Violation): Violation {
-    const { property, clause, messageId, affected } = violation;
+    const { property, check, messageId, affected } = violation;
     if (messageId === undefined || affected !== undefined) return violation;
-    const all = new Set([messageId, ...(this.#messages.get(`${property}/${clause}`) ?? [])]);
+    const all = new Set([messageId, ...(this.#messages.get(`${property}/${check}`) ?? [])]);
     return { ...violation, affected: [...all].filter((message) => isProbe(messageId) || !isProbe(message)) };
   }
 }
@@ -130,13 +131,13 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
       const context: PropertyContext = {
         ...history.context,
         history,
-        reportViolation: (clause, finding) => {
-          if (!Object.hasOwn(factory.clauses, clause)) {
-            throw new Error(`property ${factory.name} reports the clause "${clause}", which it does not declare`);
+        reportViolation: (check, finding) => {
+          if (!Object.hasOwn(factory.checks, check)) {
+            throw new Error(`property ${factory.name} reports the check "${check}", which it does not declare`);
           }
-          if (factory.livenessClauses?.includes(clause) && options.isBeyondBudget?.(finding) === true) return;
-          const name = { property: factory.name, clause };
-          const kind = kindOfClause(name);
+          if (factory.livenessChecks?.includes(check) && options.isBeyondBudget?.(finding) === true) return;
+          const name = { property: factory.name, check };
+          const kind = kindOfCheck(name);
           this.#addViolation({
             ...name,
             ...(kind !== undefined && { kind }),
@@ -209,7 +210,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     this.#fastPathAppliedListeners = this.#appliedListeners.filter(getsFastPathEvents);
   }
 
-  /** In order. Only the first few of each clause. */
+  /** In order. Only the first few of each check. */
   get violations(): readonly Violation[] {
     return this.#violationLog.violations;
   }

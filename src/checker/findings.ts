@@ -3,17 +3,17 @@
  * *positions* (sequence numbers in a room) that a client gets shows only that a message is missing. The rest of the run
  * shows whether it is lost or late.
  *
- * A *property* checks one guarantee, and a *clause* is one of its rules, written `property/clause`.
+ * A violation is named `property/check`: the guarantee, and which of its checks failed.
  */
 import type { FindingKind, Violation } from '../contract/index.ts';
-import { messageClauses } from './messages/anomalies.ts';
+import { messageChecks } from './messages/anomalies.ts';
 import type { MessageVerdict } from './messages/events.ts';
 
 /**
- * The kind of finding for each clause about positions that clients deliver or read. The message checker, which follows
+ * The kind of finding for each check about positions that clients deliver or read. The message checker, which follows
  * each message by its id, may replace the kind later.
  */
-const positionClauses: Readonly<Record<string, FindingKind>> = {
+const positionChecks: Readonly<Record<string, FindingKind>> = {
   'ordered/gap': 'not-delivered',
   // Two clients got different messages at one position.
   'ordered/differs': 'out-of-order',
@@ -26,8 +26,8 @@ const positionClauses: Readonly<Record<string, FindingKind>> = {
   'liveness/probe-undelivered': 'lost',
 };
 
-/** Clauses about logs and disks of replicas. */
-const replicaClauses: Readonly<Record<string, FindingKind>> = {
+/** Checks about logs and disks of replicas. */
+const replicaChecks: Readonly<Record<string, FindingKind>> = {
   'ordered/applied-gap': 'out-of-order',
   // A client got a message that no replica has applied.
   'ordered/unplaced': 'unexpected',
@@ -43,27 +43,25 @@ const replicaClauses: Readonly<Record<string, FindingKind>> = {
   'persisted/stored-differs': 'altered',
 };
 
-type ClauseName = Pick<Violation, 'property' | 'clause'>;
+type CheckName = Pick<Violation, 'property' | 'check'>;
 
-function kindOfDeliveryClause({ property, clause }: ClauseName): FindingKind | undefined {
-  const [owner, kind] = Object.hasOwn(messageClauses, clause)
-    ? messageClauses[clause as keyof typeof messageClauses]
-    : [];
-  return owner === property ? kind : positionClauses[`${property}/${clause}`];
+function kindOfDeliveryCheck({ property, check }: CheckName): FindingKind | undefined {
+  const [owner, kind] = Object.hasOwn(messageChecks, check) ? messageChecks[check as keyof typeof messageChecks] : [];
+  return owner === property ? kind : positionChecks[`${property}/${check}`];
 }
 
-/** The kind of finding of a built-in clause, if it has one. */
-export function kindOfClause(name: ClauseName): FindingKind | undefined {
-  const { property, clause } = name;
-  const kind = kindOfDeliveryClause(name) ?? replicaClauses[`${property}/${clause}`];
+/** The kind of finding of a built-in check, if it has one. */
+export function kindOfCheck(name: CheckName): FindingKind | undefined {
+  const { property, check } = name;
+  const kind = kindOfDeliveryCheck(name) ?? replicaChecks[`${property}/${check}`];
   if (kind !== undefined || (property !== 'liveness' && property !== 'bounded-latency')) return kind;
   // `connected-late`: a client takes too long to connect.
-  return clause === 'late' || clause === 'connected-late' ? 'late' : 'stuck';
+  return check === 'late' || check === 'connected-late' ? 'late' : 'stuck';
 }
 
 /** Whether the violation shows that a message is missing, so that the rest of the run must tell what happened to it. */
-export function isAboutMissingMessage(name: ClauseName): boolean {
-  return isMissingKind(kindOfDeliveryClause(name)) || (name.property === 'ordered' && name.clause === 'differs');
+export function isAboutMissingMessage(name: CheckName): boolean {
+  return isMissingKind(kindOfDeliveryCheck(name)) || (name.property === 'ordered' && name.check === 'differs');
 }
 
 export function isMissingKind(kind: FindingKind | undefined): boolean {
@@ -93,14 +91,14 @@ export function isSameMoment(a: Violation, b: Violation): boolean {
   return a.event === b.event && a.atUs === b.atUs;
 }
 
-/** The first violation about messages. If its event breaks several clauses, the most specific one. */
+/** The first violation about messages. If its event breaks several checks, the most specific one. */
 export function rootViolation(violations: readonly Violation[]): Violation | undefined {
   const first = violations.find(isDependent);
   if (first?.property !== 'ordered') return first;
   // A message that is overwritten, repeated, altered or invented is also at a wrong position.
   const together = violations.filter((each) => isDependent(each) && isSameMoment(each, first));
   return (
-    together.find(({ clause }) => clause === 'overwritten') ??
+    together.find(({ check }) => check === 'overwritten') ??
     together.find(({ kind }) => kind === 'duplicated' || kind === 'altered' || kind === 'unexpected') ??
     first
   );

@@ -4,7 +4,7 @@
  * findings of the message checker, which follows every message by its id, take precedence. Rooms that are too large for
  * the message checker get their finding from the deliveries of the one client.
  *
- * A *clause* is one rule of a guarantee: `gap` means that the client skipped a position, and `differs` that two clients
+ * The check `gap` fails if the client skipped a position, and `differs` if two clients
  * got different messages at one position. A finding's `related` message overtook or replaced the missing one.
  */
 import { messageIdOf } from '../bytes/index.ts';
@@ -42,7 +42,7 @@ export class MissingMessage {
     const position = options.history.positionOf(messageId);
     this.#wasUndelivered =
       room !== undefined && position !== undefined && options.history.room(room).members.lacks(client, position);
-    if (this.#wasUndelivered && detected.clause === 'gap') options.onSkipped(client, messageId);
+    if (this.#wasUndelivered && detected.check === 'gap') options.onSkipped(client, messageId);
   }
 
   get isDecided(): boolean {
@@ -52,14 +52,14 @@ export class MissingMessage {
   /** The history must have the delivery already. */
   delivered(node: NodeId, room: RoomId, message: Message): void {
     const { history, event, findingsById } = this.#options;
-    const { nodes, clause, related, messageId: missing } = this.#detected;
+    const { nodes, check, related, messageId: missing } = this.#detected;
     if (node !== nodes[0] || room !== this.#detected.room || this.isDecided) return;
     const messageId = messageIdOf(message.bytes);
     // `analysis` compares this delivery with the client's cursor. `behind`: the client had skipped its position.
     if (missing === undefined ? history.analysis?.placement !== 'behind' : messageId !== missing) return;
     this.#hasArrived = true;
     // If two clients differ at a position, the other client may be the one that skipped a message.
-    if (clause !== 'gap') return;
+    if (check !== 'gap') return;
     this.#decided = this.#findAmong(findingsById(), 'out-of-order') ?? {
       ...this.#detected,
       kind: 'out-of-order',
@@ -77,8 +77,8 @@ export class MissingMessage {
    */
   violated(violation: Violation): void {
     if (violation.property === 'contract') this.#decided ??= this.#detected;
-    else if (violation.clause === 'overwritten') this.#decided ??= this.#findAmong([violation], 'lost');
-    else if (violation.clause === 'accepted-lost') this.#loss ??= this.#findAmong([violation], 'lost');
+    else if (violation.check === 'overwritten') this.#decided ??= this.#findAmong([violation], 'lost');
+    else if (violation.check === 'accepted-lost') this.#loss ??= this.#findAmong([violation], 'lost');
   }
 
   /** `byId` are the findings of the message checker. Only a finished run shows that a message never comes. */
@@ -98,7 +98,7 @@ export class MissingMessage {
     return {
       ...this.#detected,
       property: 'all-or-nothing',
-      clause: 'undelivered',
+      check: 'undelivered',
       kind: 'not-delivered',
       description: this.#wasUndelivered
         ? `${this.#clientName} never got ${messageId}, and went on with ${related}`
@@ -108,8 +108,8 @@ export class MissingMessage {
 
   /** If the cursors do not know which message is missing, any message of the room matches. */
   #findAmong(findings: readonly Violation[], kind: FindingKind): Violation | undefined {
-    const { room, messageId, related, clause } = this.#detected;
-    const suspects = clause === 'differs' ? [messageId, related] : [messageId];
+    const { room, messageId, related, check } = this.#detected;
+    const suspects = check === 'differs' ? [messageId, related] : [messageId];
     const matches = (finding: Violation) =>
       messageId === undefined
         ? finding.room === room

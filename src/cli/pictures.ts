@@ -8,7 +8,7 @@ import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { perfettoChunks, shivizChunks } from '../visualize/exports.ts';
 import { type Overview, type PicturedRun, pageOf } from '../visualize/page.ts';
-import { recordTimeline, type TimelineLimits } from '../visualize/record.ts';
+import { type DiagramLimits, recordTimeline } from '../visualize/record.ts';
 import { svgOf } from '../visualize/svg.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
@@ -26,10 +26,10 @@ type PictureRequest = OptionValues<typeof pictureOptions>;
 type Format = keyof typeof pictureOptions;
 
 /** The most trace entries (two or three per event) and nodes to draw. A page of this size has about 1 MB. */
-const pageLimits: TimelineLimits = { entries: 50_000, nodes: 40 };
+const pageLimits: DiagramLimits = { entries: 50_000, nodes: 40 };
 
 const formats: Readonly<
-  Record<Exclude<Format, 'history'>, readonly [TimelineLimits, (run: PicturedRun) => Iterable<string>]>
+  Record<Exclude<Format, 'history'>, readonly [DiagramLimits, (run: PicturedRun) => Iterable<string>]>
 > = {
   html: [pageLimits, (run) => [pageOf([run])]],
   svg: [pageLimits, ({ timeline }) => [svgOf(timeline).text]],
@@ -84,7 +84,7 @@ function realPathOf(path: string): string {
 
 /** @throws FileError */
 export function writePictures(run: RunToDraw, request: PictureRequest, terminal: Terminal): void {
-  const recorded = new Map<TimelineLimits, PicturedRun>();
+  const recorded = new Map<DiagramLimits, PicturedRun>();
   for (const [format, file] of pictureFiles(request)) {
     if (format === 'history') {
       writeHistory(run.options, file, terminal);
@@ -99,7 +99,7 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
   }
 }
 
-function record({ options, involved, signature, ...rest }: RunToDraw, limits: TimelineLimits): PicturedRun {
+function record({ options, involved, signature, ...rest }: RunToDraw, limits: DiagramLimits): PicturedRun {
   const { timeline, result } = recordTimeline(options, limits, involved);
   if (signatureOf(result) === signature) return { ...rest, timeline, result };
   const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;

@@ -1,11 +1,10 @@
 /**
  * Writes the reports of an exploration: text or JSON to stdout, annotations for GitHub, and other reports as files in
- * the folder of the failure files. Also finds out which shard (part of the seeds) this machine runs. A *subject* is one
- * scenario or regression (the failure file of a fixed bug), and a *batch* is all its runs. A *canary* is a deliberate
- * bug (mutant) that the checks must catch. `survival` has the tables of findings by class of faults.
+ * the folder of the failure files. Also finds out which shard of the seeds this machine runs. `survival` has the tables
+ * that show which classes of faults the system survives.
  */
 import { InputError } from '../api/inputs.ts';
-import { isMissed } from '../explore/canary.ts';
+import { isMissed } from '../explore/mutation-check.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../explore/results.ts';
 import { blobLines, blobName } from '../explore/shards.ts';
 import type { ExplorationSummary } from '../explore/summary.ts';
@@ -143,7 +142,7 @@ function explorationPage(
     ...errors.map(({ file, message }) => `${file}: ${message}`),
     // `lost` runs are those whose worker thread died.
     ...results.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
-    ...results.canaries
+    ...results.mutationChecks
       .filter(isMissed)
       .map(({ mutant, description }) => `The known bug ${mutant} was not found: ${description}`),
   ];
@@ -188,21 +187,36 @@ function appendSummary(path: string, text: string, terminal: Terminal): void {
 }
 
 /** A scenario without any run has not passed. */
-function isOutOfTime({ seeds, ended, subjects, runs, lost, errors, bug, canaries }: ExplorationResults): boolean {
-  if (seeds !== undefined || ended !== 'done' || errors.length > 0 || bug !== undefined || canaries.some(isMissed))
+function isOutOfTime({
+  seeds,
+  ended,
+  testCases,
+  runs,
+  lost,
+  errors,
+  bug,
+  mutationChecks,
+}: ExplorationResults): boolean {
+  if (
+    seeds !== undefined ||
+    ended !== 'done' ||
+    errors.length > 0 ||
+    bug !== undefined ||
+    mutationChecks.some(isMissed)
+  )
     return false;
-  const finished = new Set([...runs, ...lost].map(({ subject }) => subject));
-  return subjects.some(({ isRegression }, index) => !isRegression && !finished.has(index));
+  const finished = new Set([...runs, ...lost].map(({ testCase }) => testCase));
+  return testCases.some(({ isRegression }, index) => !isRegression && !finished.has(index));
 }
 
 function explorationExitCode({ results, batches, coverage }: ExplorationSummary, problems: number): ExitCode {
-  const { errors, bug, ended, lost, canaries, wantsCoverage } = results;
+  const { errors, bug, ended, lost, mutationChecks, wantsCoverage } = results;
   // `never` lists the coverage points that no run reached.
   const hasCoverageGaps = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
   return mostSevere([
     batchExitCode({ batches: batches.map(({ batch }) => batch), errors, bug }, ended === 'interrupted'),
     problems > 0 ? ExitCode.usage : ExitCode.asExpected,
-    lost.length > 0 || canaries.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
+    lost.length > 0 || mutationChecks.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
     // Vacuous: too little happened to prove anything.
     (wantsCoverage && hasCoverageGaps) || isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
   ]);

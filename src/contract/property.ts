@@ -60,8 +60,8 @@ export interface PropertyContext {
   readonly deadlines: Deadlines;
   readonly history: History;
   nowUs(): number;
-  /** Records a violation at the current event. `clause` names the violated part of the guarantee. */
-  reportViolation(clause: string, finding: Finding): void;
+  /** Records a violation at the current event. `check` is a key of the property's `checks`. */
+  reportViolation(check: string, finding: Finding): void;
 }
 
 /** The reports of processes, such as `delivered`: the methods of `Observer`, with the reporting node first. */
@@ -122,7 +122,7 @@ export interface ContractViolation {
    * The rule that was broken.
    *
    * - `asserted`, `threw`: an assertion failed, or the code threw
-   * - `endless`: a handler did not return
+   * - `limit-exceeded`: a handler did not return in time, or a program used too much memory, output or the like
    * - `flood`: packets and timers keep causing more of them
    * - `not-quiescent`: an idle system keeps writing, or sends more than heartbeats
    * - `asynchronous`: a handler created a promise
@@ -131,10 +131,10 @@ export interface ContractViolation {
    * - `impure`: a packet is not plain data, or a packet or message was mutated
    * - `misread`: a codec or the parser of a node's log (`DiskReader`) gave a wrong result, or none
    */
-  readonly clause:
+  readonly check:
     | 'asserted'
     | 'threw'
-    | 'endless'
+    | 'limit-exceeded'
     | 'flood'
     | 'not-quiescent'
     | 'asynchronous'
@@ -166,10 +166,10 @@ export interface Property extends Partial<Observations>, Partial<EnvironmentEven
 export interface PropertyFactory {
   readonly name: string;
   readonly summary: string;
-  /** The parts of the guarantee: a description of each, by name. Names must not change. */
-  readonly clauses: Readonly<Record<string, string>>;
-  /** The clauses that demand progress. Not reported after more damage than the protocol claims to survive. */
-  readonly livenessClauses?: readonly string[];
+  /** The checks that make up the guarantee: a description of each, by name. Names must not change. */
+  readonly checks: Readonly<Record<string, string>>;
+  /** The checks that demand progress. Not reported after more damage than the protocol claims to survive. */
+  readonly livenessChecks?: readonly string[];
   create(context: PropertyContext): Property;
   /** The parts that cannot be checked, because the protocol does not report enough; one sentence each. */
   notChecked?(context: PropertyContext): readonly string[];
@@ -199,7 +199,7 @@ export interface Finding {
 
 export interface Violation extends Finding {
   readonly property: string;
-  readonly clause: string;
+  readonly check: string;
   /** The number of the event, from 1. */
   readonly event: number;
   readonly atUs: number;

@@ -134,7 +134,7 @@ export interface Mutant<Packet extends AnyPacket> {
   /** Properties of which at least one must be violated. */
   readonly breaks: readonly string[];
   /** A scenario and a seed that catch it. Exploration runs them first, to show that it can find a bug. */
-  readonly canary?: { readonly scenario: string; readonly seed: string };
+  readonly failsIn?: { readonly scenario: string; readonly seed: string };
   /** `protocol` is the correct one. */
   apply(protocol: Protocol<Packet>): Protocol<Packet>;
 }

@@ -1,11 +1,11 @@
 /**
- * Runs scenarios with many seeds on all workers. Regressions (failure files of fixed bugs) run first, then canaries
- * (known bugs that the checks must catch), then all scenarios with the first seed, all with the second, and so on. At
- * the end, failures are *recorded* (run again to save their random choices) and shrunk. With a fixed number of seeds,
+ * Runs scenarios with many seeds on all workers. Regressions (failure files of fixed bugs) run first, then one mutant
+ * of each protocol, which the checker must catch. Then all scenarios run with the first seed, all with the second, and
+ * so on. At the end, failures are run again to record their random choices, and shrunk. With a fixed number of seeds,
  * the results do not depend on the number of workers.
  *
- * A *subject* is one scenario or regression. A *group* is the failures of a subject that violate the same rule; the
- * *signature* is the name of that rule. For programs under `chaos`, each class of faults has its own groups.
+ * Failures are grouped by test case (scenario or regression) and by signature (the name of the failed check). For
+ * programs under `chaos`, each class of faults has its own groups.
  */
 
 import type { RecordedFailure } from '../batch/records.ts';
@@ -14,22 +14,22 @@ import type { RunRequest } from '../batch/tasks.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { fingerprintOf } from '../loader/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
-import { evaluateCanary, isMissed, type PlannedCanary, planCanaries } from './canary.ts';
+import { evaluateMutationCheck, isMissed, type PlannedMutationCheck, planMutationChecks } from './mutation-check.ts';
 import {
-  type Canary,
   type ExplorationResults,
   isInShard,
+  type MutationCheck,
   type Shard,
-  type Subject,
-  subjectOf,
+  type TestCase,
+  testCaseOf,
   unsharded,
 } from './results.ts';
 import { batchEndAfter, SeedOrder } from './seed-order.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
-import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredSubjects } from './summary.ts';
+import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredTestCases } from './summary.ts';
 import { alsoFailsWithoutFaults, cellOf } from './survival.ts';
 import { openPool, type Pool, type PoolOptions, seedWorkersOf } from './workers/pool.ts';
-import type { SubjectSource } from './workers/tasks.ts';
+import type { TestCaseSource } from './workers/tasks.ts';
 
 export interface ExplorePlan {
   readonly regressions: readonly Regression[];
@@ -56,7 +56,7 @@ export interface ExplorationOptions extends PoolOptions {
   readonly shrinkRuns: number;
   /** Ends the exploration early and keeps its results. */
   readonly signal: AbortSignal | undefined;
-  readonly listener: SeedListener & ShrinkListener & { onStart?(subjects: readonly Subject[]): void };
+  readonly listener: SeedListener & ShrinkListener & { onStart?(testCases: readonly TestCase[]): void };
 }
 
 /** The most rounds for `untilCovered`. */
@@ -82,19 +82,19 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
   const startedMs = performance.now();
   const { shard = unsharded, signal, tool, forMs = Number.POSITIVE_INFINITY } = options;
   const endMs = startedMs + forMs;
-  const subjects = subjectsOf(plan);
-  options.listener.onStart?.(subjects);
+  const testCases = testCasesOf(plan);
+  options.listener.onStart?.(testCases);
   const isFirstShard = shard.index === 1;
   const scenarios = plan.scenarios.map(({ input, prepared }) => {
     return { source: { kind: 'scenario', input, protocolSpecifier: prepared.protocolSpecifier } as const, prepared };
   });
-  const canaries = isFirstShard ? planCanaries(scenarios) : [];
-  const sources: SubjectSource[] = [
+  const mutationChecks = isFirstShard ? planMutationChecks(scenarios) : [];
+  const sources: TestCaseSource[] = [
     ...plan.regressions.map(
       ({ failureFile }) => ({ kind: 'regression', file: failureFile.file, text: failureFile.text }) as const,
     ),
     ...scenarios.map(({ source }) => source),
-    ...canaries.flatMap(({ source }) => (source === undefined ? [] : [source])),
+    ...mutationChecks.flatMap(({ source }) => (source === undefined ? [] : [source])),
   ];
   const pool = openPool(sources, options);
   let grace: NodeJS.Timeout | undefined;
@@ -103,21 +103,21 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     grace = setTimeout(() => pool.giveUp(), graceMs);
   };
   signal?.addEventListener('abort', stop);
-  const loop = new SeedLoop(subjects, seedWorkersOf(pool), {
+  const loop = new SeedLoop(testCases, seedWorkersOf(pool), {
     ...options,
     buildsTimelines: false,
-    failuresOf: (ran) => failedRunsOf(ran, subjects[ran.subject]),
+    failuresOf: (ran) => failedRunsOf(ran, testCases[ran.testCase]),
     isInterrupted: () => signal?.aborted === true || options.isInterrupted?.() === true,
   });
-  let canaryResults: readonly Canary[] = [];
+  let mutationCheckResults: readonly MutationCheck[] = [];
   try {
-    const regressions = plan.regressions.map((_, subject) => ({ subject, seedIndex: 0, seed: '' }));
+    const regressions = plan.regressions.map((_, testCase) => ({ testCase, seedIndex: 0, seed: '' }));
     if (isFirstShard) await loop.run(regressions.values());
-    canaryResults = await runCanaries(canaries, subjects.length, pool, signal);
-    if (!canaryResults.some(isMissed)) await runSeeds(loop, subjects, { ...options, endMs });
-    await recordFailures(loop, pool, subjects, { ...options, endMs });
+    mutationCheckResults = await runMutationChecks(mutationChecks, testCases.length, pool, signal);
+    if (!mutationCheckResults.some(isMissed)) await runSeeds(loop, testCases, { ...options, endMs });
+    await recordFailures(loop, pool, testCases, { ...options, endMs });
     // Shrinking can change a failure's class of faults, and so its group. Each group still needs a recorded failure.
-    await loop.record(failedRunsIn(regrouped(subjects, loop), 0, 1));
+    await loop.record(failedRunsIn(regrouped(testCases, loop), 0, 1));
   } finally {
     signal?.removeEventListener('abort', stop);
     clearTimeout(grace);
@@ -126,12 +126,12 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
   // `lost`: runs whose worker died. `bug`: an error in tutti itself.
   const { runs, lost, bug, setupErrors } = loop;
   const seedsOfShard = Math.ceil(((options.seeds ?? 0) - shard.index + 1) / shard.of);
-  const made = [...runs, ...lost].filter(({ subject }) => subject >= plan.regressions.length).length;
+  const made = [...runs, ...lost].filter(({ testCase }) => testCase >= plan.regressions.length).length;
   const isCutShort = options.forMs !== undefined && made < seedsOfShard * scenarios.length;
   return {
     tool,
     plan: explorationFingerprint(plan, options),
-    subjects,
+    testCases,
     seeds: isCutShort ? undefined : options.seeds,
     shard: options.shard,
     wantsCoverage: options.untilCovered,
@@ -139,14 +139,14 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     lost,
     recorded: [
       ...new Set(
-        [...groupFailures({ subjects, runs }), ...regrouped(subjects, loop)].flatMap((group) =>
+        [...groupFailures({ testCases, runs }), ...regrouped(testCases, loop)].flatMap((group) =>
           recordedFailuresOf(group, loop),
         ),
       ),
     ],
-    canaries: canaryResults,
+    mutationChecks: mutationCheckResults,
     errors: [
-      ...canaries.flatMap(({ error }) => error ?? []),
+      ...mutationChecks.flatMap(({ error }) => error ?? []),
       ...[...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
     ],
     aborted: [...setupErrors.keys()].sort((one, other) => one - other),
@@ -176,39 +176,45 @@ function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options
   return fingerprintOf([['', optionsText], ...texts.map((text, at) => [`${at}`, JSON.stringify(text)] as const)]);
 }
 
-function subjectsOf({ regressions, scenarios }: ExplorePlan): readonly Subject[] {
+function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase[] {
   return [
     ...regressions.map(({ failureFile, prepared, name }) => {
-      return { ...subjectOf(prepared, []), file: failureFile.file, name, isRegression: true, ...regressionExpectation };
+      return {
+        ...testCaseOf(prepared, []),
+        file: failureFile.file,
+        name,
+        isRegression: true,
+        ...regressionExpectation,
+      };
     }),
-    ...scenarios.map(({ prepared, input }) => subjectOf(prepared, input.set ?? [])),
+    ...scenarios.map(({ prepared, input }) => testCaseOf(prepared, input.set ?? [])),
   ];
 }
 
-/** `firstSource`: the index of the first canary in the sources of the pool. */
-async function runCanaries(
-  planned: readonly PlannedCanary[],
+/** `firstSource`: the index of the first mutation check in the sources of the pool. */
+async function runMutationChecks(
+  planned: readonly PlannedMutationCheck[],
   firstSource: number,
   pool: Pool,
   signal: AbortSignal | undefined,
-): Promise<readonly Canary[]> {
-  const results: Canary[] = [];
+): Promise<readonly MutationCheck[]> {
+  const results: MutationCheck[] = [];
   let next = firstSource;
-  for (const plannedCanary of planned) {
-    const { canary, source } = plannedCanary;
-    if (source === undefined || canary.seed === null || signal?.aborted) {
-      results.push(canary);
+  for (const plannedMutationCheck of planned) {
+    const { mutationCheck, source } = plannedMutationCheck;
+    if (source === undefined || mutationCheck.seed === null || signal?.aborted) {
+      results.push(mutationCheck);
       continue;
     }
     const reply = await pool.run(
-      { kind: 'run', subject: next++, seedIndex: 0, seed: canary.seed, hasSelfCheck: false },
+      { kind: 'run', testCase: next++, seedIndex: 0, seed: mutationCheck.seed, hasSelfCheck: false },
       0,
     );
-    if (reply.kind === 'ran') results.push(evaluateCanary(plannedCanary, reply.result));
-    else if (reply.kind === 'lost') results.push({ ...canary, description: reply.why });
-    else if (reply.kind === 'setup-error') results.push({ ...canary, description: reply.error.message });
-    else if (reply.kind === 'bug') results.push({ ...canary, description: reply.message });
-    else results.push(canary);
+    if (reply.kind === 'ran') results.push(evaluateMutationCheck(plannedMutationCheck, reply.result));
+    else if (reply.kind === 'lost') results.push({ ...mutationCheck, description: reply.why });
+    else if (reply.kind === 'setup-error') results.push({ ...mutationCheck, description: reply.error.message });
+    else if (reply.kind === 'bug') results.push({ ...mutationCheck, description: reply.message });
+    else results.push(mutationCheck);
   }
   return results;
 }
@@ -216,25 +222,25 @@ async function runCanaries(
 /** `endMs` is a time of `performance.now()`. */
 type TimedOptions = ExplorationOptions & { readonly endMs: number };
 
-async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: TimedOptions): Promise<void> {
+async function runSeeds(loop: SeedLoop, testCases: readonly TestCase[], options: TimedOptions): Promise<void> {
   const { seeds = Number.POSITIVE_INFINITY, firstSeed = 1, shard = unsharded, forMs, endMs, shrinkRuns } = options;
-  const orders = subjects.map((subject) => new SeedOrder(subject, firstSeed, shard));
+  const orders = testCases.map((testCase) => new SeedOrder(testCase, firstSeed, shard));
   // Reserves time for shrinking the failures found so far.
   const leftMs = () =>
     endMs - performance.now() - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures * shrinkMs) : 0);
-  function* requests(from: number, to: number, subjectIndexes: ReadonlySet<number>): Generator<RunRequest> {
+  function* requests(from: number, to: number, testCaseIndexes: ReadonlySet<number>): Generator<RunRequest> {
     for (let seedIndex = from; seedIndex < to; seedIndex++) {
       if (!isInShard(seedIndex, shard)) continue;
-      for (const subject of subjectIndexes) {
+      for (const testCase of testCaseIndexes) {
         const allowedMs = seedIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;
-        yield { subject, seedIndex, seed: orders[subject]!.next(), untilMs: Date.now() + allowedMs };
+        yield { testCase, seedIndex, seed: orders[testCase]!.next(), untilMs: Date.now() + allowedMs };
       }
     }
   }
-  const scenarios = new Set([...subjects.entries()].flatMap(([at, { isRegression }]) => (isRegression ? [] : [at])));
+  const scenarios = new Set([...testCases.entries()].flatMap(([at, { isRegression }]) => (isRegression ? [] : [at])));
   // For programs under `chaos`, the results of each batch of runs influence which seeds come next.
-  const isAdaptive = [...scenarios].some((index) => subjects[index]?.faultClasses);
+  const isAdaptive = [...scenarios].some((index) => testCases[index]?.faultClasses);
   for (let from = 0; from < seeds && (from === 0 || leftMs() > 0); ) {
     const to = isAdaptive ? Math.min(seeds, batchEndAfter(from, shard.of)) : seeds;
     await loop.run(requests(from, to, scenarios));
@@ -243,13 +249,13 @@ async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: T
     const { runs } = loop;
     if (isAdaptive)
       for (const index of scenarios)
-        orders[index]!.learn(runs.flatMap(({ subject, result }) => (subject === index ? result : [])));
+        orders[index]!.learn(runs.flatMap(({ testCase, result }) => (testCase === index ? result : [])));
     from = to;
   }
   for (let round = 1; options.untilCovered && round < maxRounds && !loop.isInterrupted; round++) {
-    const subjectIndexes = uncoveredSubjects({ subjects, runs: loop.runs });
-    if (subjectIndexes.size === 0) return;
-    await loop.run(requests(round * seeds, (round + 1) * seeds, subjectIndexes));
+    const testCaseIndexes = uncoveredTestCases({ testCases, runs: loop.runs });
+    if (testCaseIndexes.size === 0) return;
+    await loop.run(requests(round * seeds, (round + 1) * seeds, testCaseIndexes));
   }
 }
 
@@ -259,25 +265,25 @@ async function runSeeds(loop: SeedLoop, subjects: readonly Subject[], options: T
 async function recordFailures(
   loop: SeedLoop,
   pool: Pool,
-  subjects: readonly Subject[],
+  testCases: readonly TestCase[],
   options: TimedOptions,
 ): Promise<void> {
-  const groups = groupFailures({ subjects, runs: loop.runs });
+  const groups = groupFailures({ testCases, runs: loop.runs });
   await loop.record(failedRunsIn(groups, 0, 1));
   if (options.shrinkRuns === 0) return;
   // A group's cell in the table of results: its class of faults and its kind of finding.
-  const cellOfGroup = ({ subject, runs }: FailureGroup) => cellOf(runs[0]!.result, subjects[subject]);
+  const cellOfGroup = ({ testCase, runs }: FailureGroup) => cellOf(runs[0]!.result, testCases[testCase]);
   const shrunk = groups.filter((group, index) => {
     const cell = cellOfGroup(group);
     if (cell === undefined) return index < maxShrunkGroups;
-    return !alsoFailsWithoutFaults(cell, groups.filter(({ subject }) => subject === group.subject).map(cellOfGroup));
+    return !alsoFailsWithoutFaults(cell, groups.filter(({ testCase }) => testCase === group.testCase).map(cellOfGroup));
   });
   const shortest = shrunk.flatMap((group) => recordedFailuresOf(group, loop).slice(0, 1));
   await shrinkFailures(shortest, loop, pool, options);
   if (loop.isInterrupted || performance.now() >= options.endMs) return;
   // Each run with a handler that never returns waits for the time limit, so one failure of this kind is enough.
   const others = failedRunsIn(
-    shrunk.filter(({ signature }) => signature !== 'contract/endless'),
+    shrunk.filter(({ signature }) => signature !== 'contract/limit-exceeded'),
     1,
     maxPerGroup,
   );
@@ -297,10 +303,10 @@ function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number)
 }
 
 /** The groups of failures, by the faults that are left after shrinking. */
-function regrouped(subjects: readonly Subject[], loop: SeedLoop): readonly FailureGroup[] {
+function regrouped(testCases: readonly TestCase[], loop: SeedLoop): readonly FailureGroup[] {
   const { runs } = loop;
-  const recorded = groupFailures({ subjects, runs }).flatMap((group) => recordedFailuresOf(group, loop));
-  return groupFailures({ subjects, runs, recorded });
+  const recorded = groupFailures({ testCases, runs }).flatMap((group) => recordedFailuresOf(group, loop));
+  return groupFailures({ testCases, runs, recorded });
 }
 
 /** The recorded failures among the runs of a group with the fewest events. */

@@ -1,12 +1,12 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import type { BatchSubject, LostRun, RecordedFailure, RunRecord } from '../batch/records.ts';
+import type { BatchTestCase, LostRun, RecordedFailure, RunRecord } from '../batch/records.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import type { PreparedScenario } from '../loader/prepare.ts';
 import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario/index.ts';
 
 /** A scenario, or a regression (the failure file of a fixed bug), that is explored. */
-export interface Subject extends BatchSubject {
+export interface TestCase extends BatchTestCase {
   readonly file: string;
   /** The name of the scenario, or of the regression's file. */
   readonly name: string;
@@ -17,7 +17,7 @@ export interface Subject extends BatchSubject {
   readonly protocolSpecifier: string | null;
   /** The values of `--set`. */
   readonly sets: readonly string[];
-  /** A hash of the scenario's data and the protocol's file. Distinguishes subjects of the same name. */
+  /** A hash of the scenario's data and the protocol's file. Distinguishes test cases of the same name. */
   readonly inputHash: string;
   /** The coverage points (named rare events) that the scenario expects some seed to reach. */
   readonly sometimes: readonly string[];
@@ -31,7 +31,7 @@ export interface Subject extends BatchSubject {
 }
 
 /** `sets` are the values of `--set`. */
-export function subjectOf(prepared: PreparedScenario, sets: readonly string[]): Subject {
+export function testCaseOf(prepared: PreparedScenario, sets: readonly string[]): TestCase {
   const { file, data, scenario, protocol, mutant, protocolSpecifier } = prepared;
   return {
     file,
@@ -52,9 +52,9 @@ export function subjectOf(prepared: PreparedScenario, sets: readonly string[]): 
 }
 
 /** The result of running a mutant that the checks must catch, or why a protocol has none. */
-export interface Canary {
+export interface MutationCheck {
   readonly protocol: string;
-  /** Null if the protocol has no canary. */
+  /** Null if the protocol has no mutation check. */
   readonly mutant: string | null;
   readonly scenario: string | null;
   readonly seed: string | null;
@@ -74,22 +74,22 @@ export interface ExplorationResults {
   readonly tool: string;
   /** A hash of scenarios, code and options, equal for all shards of an exploration. */
   readonly plan: string;
-  readonly subjects: readonly Subject[];
+  readonly testCases: readonly TestCase[];
   /** Seeds per scenario. Undefined if a time limit decided their number. */
   readonly seeds: number | undefined;
   /** Undefined if all seeds were run. */
   readonly shard: Shard | undefined;
   /** `--until-covered`: seeds are added until every expected coverage point is reached. */
   readonly wantsCoverage: boolean;
-  /** In order of subject and seed index. */
+  /** In order of test case and seed index. */
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died. */
   readonly lost: readonly LostRun[];
-  /** The recorded failures, by subject, table cell, violated rule, events up to the violation, and seed index. */
+  /** The recorded failures, by test case, table cell, violated rule, events up to the violation, and seed index. */
   readonly recorded: readonly RecordedFailure[];
-  readonly canaries: readonly Canary[];
+  readonly mutationChecks: readonly MutationCheck[];
   readonly errors: readonly ScenarioError[];
-  /** The indexes of the subjects whose runs one of the `errors` has ended. */
+  /** The indexes of the test cases whose runs one of the `errors` has ended. */
   readonly aborted: readonly number[];
   /** A bug in tutti that ended the exploration. */
   readonly bug: { readonly message: string; readonly stack: string } | undefined;

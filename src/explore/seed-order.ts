@@ -1,13 +1,12 @@
 /**
- * Chooses the seeds that an exploration runs. A seed alone determines its run, so a choice never changes a result.
- * If a scenario has `programs` and `chaos`, some seeds are skipped, so that time goes to the classes of faults without
- * a failure so far. A *row* is a line in the table of results: one class, `no faults` or `mixed`. A *subject* is the
- * scenario that is explored.
+ * Chooses the seeds that an exploration runs. A seed alone determines its run, so a choice never changes a result. If a
+ * scenario has `programs` and `chaos`, some seeds are skipped, so that time goes to the classes of faults without a
+ * failure so far. The table of results has a row for each class, for `no faults` and for `mixed`.
  */
 import { classesOfSeed, seedsPerRound, singleClassSeeds } from '../chaos/index.ts';
 import type { RunResult } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import { isInShard, type Shard, type Subject } from './results.ts';
+import { isInShard, type Shard, type TestCase } from './results.ts';
 import { failedRuns, isEligibleSeed, rowOf, rowOfClasses } from './survival.ts';
 
 /** A row that has failed, or whose faults never happen, runs only one in this many of its seeds. */
@@ -25,7 +24,7 @@ export function batchEndAfter(runsSoFar: number, shardCount = 1): number {
 }
 
 export class SeedOrder {
-  readonly #subject: Subject;
+  readonly #testCase: TestCase;
   readonly #firstSeed: number;
   readonly #shard: Shard;
   #index = -1;
@@ -33,15 +32,15 @@ export class SeedOrder {
   #faultlessRows: ReadonlySet<string> = new Set();
   readonly #skipCounts = new Map<string, number>();
 
-  constructor(subject: Subject, firstSeed: number, shard: Shard) {
-    this.#subject = subject;
+  constructor(testCase: TestCase, firstSeed: number, shard: Shard) {
+    this.#testCase = testCase;
     this.#firstSeed = firstSeed;
     this.#shard = shard;
   }
 
   next(): string {
-    // Null if the subject has no table of results.
-    const allowed = this.#subject.faultClasses;
+    // Null if the test case has no table of results.
+    const allowed = this.#testCase.faultClasses;
     for (;;) {
       const seed = String(this.#firstSeed + ++this.#index);
       // Seeds cycle through the classes in rounds. A shard (one machine) takes whole rounds, to get all classes.
@@ -51,13 +50,13 @@ export class SeedOrder {
     }
   }
 
-  /** `results`: all runs of the subject so far. */
+  /** `results`: all runs of the test case so far. */
   learn(results: readonly RunResult[]): void {
     const seedRows = results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes));
-    const actualRows = new Set(results.map((result) => rowOf(result, this.#subject)));
+    const actualRows = new Set(results.map((result) => rowOf(result, this.#testCase)));
     const isFaultless = (row: string) =>
       !actualRows.has(row) && seedRows.filter((each) => each === row).length >= minRunsForFaultless;
-    this.#failedRows = new Set(failedRuns(results).map((result) => rowOf(result, this.#subject)));
+    this.#failedRows = new Set(failedRuns(results).map((result) => rowOf(result, this.#testCase)));
     this.#faultlessRows = new Set([...new Set(seedRows)].filter(isFaultless));
   }
 

@@ -1,8 +1,7 @@
 /**
- * Merges the results of several machines, each of which has run one shard (part) of the seeds. Each machine writes a
- * blob: one line with everything but the runs, one line for each run, because all runs together may exceed the maximum
- * string length, and a checksum. Only the same version of tutti reads it. A *subject* is one scenario or saved failure.
- * A *canary* is a deliberate bug that the checks must catch.
+ * Merges the results of several machines, each of which has run one shard of the seeds. Each machine writes a blob: one
+ * line with everything but the runs, one line for each run, because all runs together may exceed the maximum string
+ * length, and a checksum. Only the same version of tutti reads it.
  */
 
 import { createHash } from 'node:crypto';
@@ -10,7 +9,7 @@ import type { LostRun, RecordedFailure, RunRecord } from '../batch/records.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { Canary, ExplorationResults, Shard } from './results.ts';
+import type { ExplorationResults, MutationCheck, Shard } from './results.ts';
 import { maxPerGroup } from './summary.ts';
 
 export interface ShardFile {
@@ -55,26 +54,26 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
 
 function joinResults(
   all: readonly ExplorationResults[],
-  { subjects, tool, plan, seeds, wantsCoverage }: ExplorationResults,
+  { testCases, tool, plan, seeds, wantsCoverage }: ExplorationResults,
   isPartial: boolean,
 ): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
   const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
-  const bySubjectAndSeed = (one: RunRecord | LostRun, other: RunRecord | LostRun) =>
-    one.subject - other.subject || one.seedIndex - other.seedIndex;
+  const byTestCaseAndSeed = (one: RunRecord | LostRun, other: RunRecord | LostRun) =>
+    one.testCase - other.testCase || one.seedIndex - other.seedIndex;
   const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
   return {
     tool,
     plan,
-    subjects,
+    testCases,
     seeds,
     shard: undefined,
     wantsCoverage,
-    runs: all.flatMap(({ runs }) => runs).sort(bySubjectAndSeed),
+    runs: all.flatMap(({ runs }) => runs).sort(byTestCaseAndSeed),
     // Runs whose worker died.
-    lost: all.flatMap(({ lost }) => lost).sort(bySubjectAndSeed),
+    lost: all.flatMap(({ lost }) => lost).sort(byTestCaseAndSeed),
     recorded: shortestFailures(all.flatMap(({ recorded }) => recorded)),
-    canaries: all.flatMap(({ canaries }): readonly Canary[] => canaries),
+    mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
     errors: [...errors.values()],
     aborted: [...new Set(all.flatMap(({ aborted }) => aborted))],
     // A bug in tutti itself.
@@ -88,14 +87,14 @@ function joinResults(
 }
 
 /**
- * Of the failures with the same subject and violated rule (`groupKey`), keeps those with the fewest events: as many as
- * one machine would record. All failures of programs (which have a `folder`) stay: their key also includes the classes
- * of faults, and shrinking may have removed some.
+ * Of the failures with the same test case and violated rule (`groupKey`), keeps those with the fewest events: as many
+ * as one machine would record. All failures of programs (which have a `folder`) stay: their key also includes the
+ * classes of faults, and shrinking may have removed some.
  */
 function shortestFailures(recorded: readonly RecordedFailure[]): readonly RecordedFailure[] {
   const sorted = [...recorded].sort(
     (one, other) =>
-      one.subject - other.subject ||
+      one.testCase - other.testCase ||
       (one.groupKey < other.groupKey ? -1 : one.groupKey > other.groupKey ? 1 : 0) ||
       one.events - other.events ||
       one.seedIndex - other.seedIndex,

@@ -37,16 +37,16 @@ export async function shrinkFailures(
   const programFailureCount = failures.filter(({ failure }) => failure.folder !== undefined).length;
   const programRuns = Math.min(shrinkRuns, max, Math.max(min, Math.floor(total / programFailureCount)));
   const shrink = async (recorded: RecordedFailure, worker: number) => {
-    // `subject` is the index of the failure's scenario.
-    const { subject, failure } = recorded;
+    // `testCase` is the index of the failure's scenario.
+    const { testCase, failure } = recorded;
     const runs = failure.folder === undefined ? shrinkRuns : programRuns;
-    const found = loop.runs.find((ran) => ran.subject === subject && ran.seedIndex === recorded.seedIndex);
+    const found = loop.runs.find((ran) => ran.testCase === testCase && ran.seedIndex === recorded.seedIndex);
     const leftMs = endMs - performance.now() - runsAfterDeadline * (found?.result.wallMs ?? 0);
     if (leftMs <= 0) return;
     listener.onShrinkStart?.(queue.length);
     const share = Math.min(1, pool.size / (queue.length + 1));
     const untilMs = Date.now() + leftMs * share;
-    const reply = await pool.run({ kind: 'shrink', subject, failure, runs, untilMs }, worker);
+    const reply = await pool.run({ kind: 'shrink', testCase, failure, runs, untilMs }, worker);
     // A `bug` is an error in tutti itself.
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'recorded' && reply.failure !== undefined)

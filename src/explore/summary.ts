@@ -1,11 +1,10 @@
 /**
- * Summarizes the raw results of an exploration: results by scenario, distinct failures, and coverage.
+ * Summarizes the raw results of an exploration: the batch of runs of each test case (a scenario or a regression),
+ * distinct failures, and the coverage points that were reached (`sometimes`, as in Antithesis).
  *
- * A *subject* is one scenario or regression (the failure file of a fixed bug), and a *batch* is all its runs. A
- * failure's *signature* is the name of the violated rule. A failure is *recorded* once a second run of its seed has
- * reproduced it and recorded its random choices. For programs under `chaos`, the *survival table* has a row for each
- * class of faults and a column for each *kind of finding*, such as lost or duplicated. A *coverage point* (`sometimes`)
- * is a named rare event that some run should reach.
+ * Failures are told apart by signature: the name of the failed check. A failure is recorded once a second run of its
+ * seed has reproduced it and saved its random choices. For programs under `chaos`, the survival table has a row for
+ * each class of faults and a column for each kind of finding, such as lost or duplicated.
  */
 
 import type { RecordedFailure, RunRecord } from '../batch/records.ts';
@@ -16,7 +15,7 @@ import { failureFileName } from '../failures/failure.ts';
 import { countedFaultNames } from '../faults/index.ts';
 import { type Batch, type FailureReport, signatureOf } from '../run/index.ts';
 import { elementsOf } from '../shrink/elements.ts';
-import type { ExplorationResults, Subject } from './results.ts';
+import type { ExplorationResults, TestCase } from './results.ts';
 import {
   alsoFailsWithoutFaults,
   type Cell,
@@ -30,9 +29,9 @@ import {
 
 /** An unexpected failure. */
 export interface FoundFailure {
-  readonly subject: Subject;
+  readonly testCase: TestCase;
   readonly signature: string;
-  /** Its cell in the survival table (class of faults, kind of finding). Undefined if the subject has no table. */
+  /** Its cell in the survival table (class of faults, kind of finding). Undefined if the test case has no table. */
   readonly cell: Cell | undefined;
   /** An earlier failure has the same signature, and needs the same kinds of faults, or none. */
   readonly isSameAsEarlier: boolean;
@@ -49,8 +48,10 @@ export interface FoundFailure {
 
 export interface ExplorationSummary {
   readonly results: ExplorationResults;
-  /** One for each subject with runs. A subject that a scenario error aborted is left out, unless its runs failed. */
-  readonly batches: readonly { readonly subject: Subject; readonly batch: Batch }[];
+  /**
+   * One for each test case with runs. A test case that a scenario error aborted is left out, unless its runs failed.
+   */
+  readonly batches: readonly { readonly testCase: TestCase; readonly batch: Batch }[];
   readonly failures: readonly FoundFailure[];
   readonly coverage: Coverage;
   /** One for each batch of programs under `chaos`, unless it was aborted. */
@@ -59,25 +60,25 @@ export interface ExplorationSummary {
 
 /** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
 export function summarize(results: ExplorationResults): ExplorationSummary {
-  const { subjects, runs, ended, shard, aborted } = results;
+  const { testCases, runs, ended, shard, aborted } = results;
   const unfinished = ended !== 'done' || shard !== undefined;
-  const batches = subjects.flatMap((subject, index) => {
-    const own = runs.filter((ran) => ran.subject === index);
+  const batches = testCases.flatMap((testCase, index) => {
+    const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
     const isAborted = aborted.includes(index);
-    const batch = batchOf(subject, own, { unfinished: (unfinished || isAborted) && !subject.isRegression });
-    return isAborted && batch.asExpected ? [] : [{ subject, batch }];
+    const batch = batchOf(testCase, own, { unfinished: (unfinished || isAborted) && !testCase.isRegression });
+    return isAborted && batch.asExpected ? [] : [{ testCase, batch }];
   });
   const failures = markRepeats(failuresOf(results));
-  const survival = batches.flatMap(({ subject, batch }) => {
-    if (aborted.includes(subjects.indexOf(subject))) return [];
-    const own = failures.filter((failure) => failure.subject === subject);
+  const survival = batches.flatMap(({ testCase, batch }) => {
+    if (aborted.includes(testCases.indexOf(testCase))) return [];
+    const own = failures.filter((failure) => failure.testCase === testCase);
     const fileOf = ({ row, column }: Cell) =>
       own.find(({ cell, file }) => cell?.row === row && cell.column === column && file)?.file?.name;
-    const recorded = results.recorded.filter((one) => subjects[one.subject] === subject);
-    return subject.faultClasses === null || subject.isRegression
+    const recorded = results.recorded.filter((one) => testCases[one.testCase] === testCase);
+    return testCase.faultClasses === null || testCase.isRegression
       ? []
-      : survivalOf(subject, batch.runs, fileOf, recorded);
+      : survivalOf(testCase, batch.runs, fileOf, recorded);
   });
   return { results, batches, failures, coverage: coverageOf(results), survival };
 }
@@ -85,7 +86,7 @@ export function summarize(results: ExplorationResults): ExplorationSummary {
 /** The name of the failure file. */
 export function recordedFileName(
   { failure, seed }: RecordedFailure,
-  { protocol, inputHash }: Pick<Subject, 'protocol' | 'inputHash'>,
+  { protocol, inputHash }: Pick<TestCase, 'protocol' | 'inputHash'>,
 ): string {
   return failureFileName(failure, protocol, { inputHash, seed });
 }
@@ -94,12 +95,12 @@ type UnmarkedFailure = Omit<FoundFailure, 'isSameAsEarlier'>;
 
 /** A failure repeats in several rows of a table if it needs no fault, or only a fault that those rows share. */
 function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailure[] {
-  const keys = failures.map(({ subject, signature, cell, file }) => {
+  const keys = failures.map(({ testCase, signature, cell, file }) => {
     const isComparable = cell !== undefined && file?.recorded.failure.counterexample !== undefined;
-    return isComparable ? `${subject.file} ${signature} ${neededKindsOf(file.recorded, 'fault')}` : undefined;
+    return isComparable ? `${testCase.file} ${signature} ${neededKindsOf(file.recorded, 'fault')}` : undefined;
   });
   return failures.map((failure, index) => {
-    const cells = failures.filter(({ subject }) => subject === failure.subject).map(({ cell }) => cell);
+    const cells = failures.filter(({ testCase }) => testCase === failure.testCase).map(({ cell }) => cell);
     const isShrunk = keys[index] !== undefined;
     return {
       ...failure,
@@ -109,32 +110,32 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
 }
 
 function failuresOf(results: ExplorationResults): readonly UnmarkedFailure[] {
-  return groupFailures(results).flatMap(({ subject: index, signature, runs }) => {
-    const subject = results.subjects[index];
+  return groupFailures(results).flatMap(({ testCase: index, signature, runs }) => {
+    const testCase = results.testCases[index];
     const [shortest] = runs;
-    if (subject === undefined || shortest === undefined) return [];
+    if (testCase === undefined || shortest === undefined) return [];
     const bySeed = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
     const seeds = bySeed.map(({ result }) => result.seed);
-    const ofSignature = results.recorded.filter((one) => one.subject === index && one.signature === signature);
+    const ofSignature = results.recorded.filter((one) => one.testCase === index && one.signature === signature);
     const recorded = runs.flatMap(({ seedIndex }) => ofSignature.filter((one) => one.seedIndex === seedIndex));
-    const cell = cellOf(shortest.result, subject);
+    const cell = cellOf(shortest.result, testCase);
     const found = distinctCounterexamples(recorded).map(
       (one): UnmarkedFailure => ({
-        subject,
+        testCase,
         signature,
         cell,
         description: one.failure.violation.description,
         report: one.report ?? (runs.find(({ result }) => result.seed === one.seed) ?? shortest).result,
         seed: one.seed,
         seeds,
-        file: { name: recordedFileName(one, subject), recorded: one },
+        file: { name: recordedFileName(one, testCase), recorded: one },
       }),
     );
     const { seed, violations, reason } = shortest.result;
     const description = violations[0]?.description ?? reason ?? signature;
     return found.length > 0
       ? found
-      : [{ subject, signature, cell, description, report: shortest.result, seed, seeds, file: undefined }];
+      : [{ testCase, signature, cell, description, report: shortest.result, seed, seeds, file: undefined }];
   });
 }
 
@@ -142,50 +143,50 @@ function failuresOf(results: ExplorationResults): readonly UnmarkedFailure[] {
 export const maxPerGroup = 3;
 
 /**
- * Equal for the failures of a subject with the same signature, in the same cell of its table. Keys sort by row.
+ * Equal for the failures of a test case with the same signature, in the same cell of its table. Keys sort by row.
  */
-export function groupKeyOf({ subject: index, result }: RunRecord, subject: Subject | undefined): string {
-  const cell = cellOf(result, subject);
-  const prefix = cell === undefined ? '' : `${rowsOf(subject!).indexOf(cell.row)} ${cell.column} `;
+export function groupKeyOf({ testCase: index, result }: RunRecord, testCase: TestCase | undefined): string {
+  const cell = cellOf(result, testCase);
+  const prefix = cell === undefined ? '' : `${rowsOf(testCase!).indexOf(cell.row)} ${cell.column} `;
   return `${index} ${prefix}${signatureOf(result)}`;
 }
 
 /** All failing runs with the same key. */
 export interface FailureGroup {
   readonly key: string;
-  readonly subject: number;
+  readonly testCase: number;
   readonly signature: string;
   /** The run with the fewest events comes first. */
   readonly runs: readonly RunRecord[];
 }
 
 /**
- * In order of subject and key. Leaves out regressions, which have failure files already. With `recorded`, shrunk
+ * In order of test case and key. Leaves out regressions, which have failure files already. With `recorded`, shrunk
  * failures are grouped by the faults that remain after shrinking.
  */
 export function groupFailures({
-  subjects,
+  testCases,
   runs,
   recorded = [],
-}: Pick<ExplorationResults, 'subjects' | 'runs'> &
+}: Pick<ExplorationResults, 'testCases' | 'runs'> &
   Partial<Pick<ExplorationResults, 'recorded'>>): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup & { readonly runs: RunRecord[] }>();
-  for (const { ran: found, signature } of runs.flatMap((each) => failedRunsOf(each, subjects[each.subject]))) {
-    const own = recorded.filter(({ subject }) => subject === found.subject);
+  for (const { ran: found, signature } of runs.flatMap((each) => failedRunsOf(each, testCases[each.testCase]))) {
+    const own = recorded.filter(({ testCase }) => testCase === found.testCase);
     const ran = { ...found, result: withFaultsLeft(found.result, own) };
-    const key = groupKeyOf(ran, subjects[ran.subject]);
-    getOrCreate(groups, key, () => ({ key, subject: ran.subject, signature, runs: [] })).runs.push(ran);
+    const key = groupKeyOf(ran, testCases[ran.testCase]);
+    getOrCreate(groups, key, () => ({ key, testCase: ran.testCase, signature, runs: [] })).runs.push(ran);
   }
   for (const { runs } of groups.values()) runs.sort(byFewestEvents);
-  return [...groups.values()].sort((one, other) => one.subject - other.subject || (one.key < other.key ? -1 : 1));
+  return [...groups.values()].sort((one, other) => one.testCase - other.testCase || (one.key < other.key ? -1 : 1));
 }
 
-/** The unexpected failures of a run: one for each kind of finding, if the subject has a survival table. */
-export function failedRunsOf(record: RunRecord, subject: Subject | undefined): readonly FailedRun[] {
-  return resultsByFinding(record.result, subject).flatMap((result) => {
+/** The unexpected failures of a run: one for each kind of finding, if the test case has a survival table. */
+export function failedRunsOf(record: RunRecord, testCase: TestCase | undefined): readonly FailedRun[] {
+  return resultsByFinding(record.result, testCase).flatMap((result) => {
     const ran = result === record.result ? record : { ...record, result };
-    const signature = unexpectedSignature(ran, subject);
-    return signature === undefined ? [] : { ran, signature, groupKey: groupKeyOf(ran, subject) };
+    const signature = unexpectedSignature(ran, testCase);
+    return signature === undefined ? [] : { ran, signature, groupKey: groupKeyOf(ran, testCase) };
   });
 }
 
@@ -234,7 +235,7 @@ export interface ProtocolCoverage {
 
 /** Coverage points that a scenario expects and no seed reached. */
 export interface ScenarioCoverage {
-  readonly subject: number;
+  readonly testCase: number;
   readonly never: readonly string[];
 }
 
@@ -245,18 +246,18 @@ interface Coverage {
 }
 
 /** Leaves out regressions. */
-export function coverageOf({ subjects, runs }: Pick<ExplorationResults, 'subjects' | 'runs'>): Coverage {
-  const countsBySubject = subjects.map(() => new Map<string, number>());
-  for (const { subject, result } of runs) {
-    const counts = countsBySubject[subject];
-    if (counts === undefined || subjects[subject]?.isRegression === true) continue;
+export function coverageOf({ testCases, runs }: Pick<ExplorationResults, 'testCases' | 'runs'>): Coverage {
+  const countsByTestCase = testCases.map(() => new Map<string, number>());
+  for (const { testCase, result } of runs) {
+    const counts = countsByTestCase[testCase];
+    if (counts === undefined || testCases[testCase]?.isRegression === true) continue;
     for (const name of result.sometimes.keys()) counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   const protocols = new Map<string, ProtocolCoverage>();
   const scenarios: ScenarioCoverage[] = [];
-  for (const [index, { protocol, mutant, reachable, sometimes, isRegression }] of subjects.entries()) {
+  for (const [index, { protocol, mutant, reachable, sometimes, isRegression }] of testCases.entries()) {
     if (isRegression) continue;
-    const counts = countsBySubject[index] ?? new Map<string, number>();
+    const counts = countsByTestCase[index] ?? new Map<string, number>();
     const countsSoFar = protocols.get(`${protocol} ${mutant}`)?.reached ?? new Map<string, number>();
     const reached = new Map<string, number>();
     for (const name of reachable) {
@@ -266,20 +267,20 @@ export function coverageOf({ subjects, runs }: Pick<ExplorationResults, 'subject
     const never = reachable.filter((name) => !reached.has(name));
     protocols.set(`${protocol} ${mutant}`, { protocol, mutant, reached, never });
     const missing = sometimes.filter((name) => !counts.has(name));
-    if (missing.length > 0) scenarios.push({ subject: index, never: missing });
+    if (missing.length > 0) scenarios.push({ testCase: index, never: missing });
   }
   return { protocols: [...protocols.values()], scenarios };
 }
 
-/** Subjects that may still reach something new. */
-export function uncoveredSubjects(results: Pick<ExplorationResults, 'subjects' | 'runs'>): ReadonlySet<number> {
+/** Test cases that may still reach something new. */
+export function uncoveredTestCases(results: Pick<ExplorationResults, 'testCases' | 'runs'>): ReadonlySet<number> {
   const { protocols, scenarios } = coverageOf(results);
   const incompleteProtocols = new Set(
     protocols.filter(({ never }) => never.length > 0).map(({ protocol, mutant }) => `${protocol} ${mutant}`),
   );
-  const incompleteSubjects = new Set(scenarios.map(({ subject }) => subject));
-  const uncovered = [...results.subjects.entries()].filter(([index, { protocol, mutant, isRegression }]) => {
-    return !isRegression && (incompleteSubjects.has(index) || incompleteProtocols.has(`${protocol} ${mutant}`));
+  const incompleteTestCases = new Set(scenarios.map(({ testCase }) => testCase));
+  const uncovered = [...results.testCases.entries()].filter(([index, { protocol, mutant, isRegression }]) => {
+    return !isRegression && (incompleteTestCases.has(index) || incompleteProtocols.has(`${protocol} ${mutant}`));
   });
   return new Set(uncovered.map(([index]) => index));
 }

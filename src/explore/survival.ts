@@ -8,10 +8,10 @@ import { allowedClassesOfSeed, classesOfSeed, classOfFault } from '../chaos/inde
 import { findingKinds, type Guarantees } from '../contract/index.ts';
 import { type RunResult, withViolationKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import type { Subject } from './results.ts';
+import type { TestCase } from './results.ts';
 
-/** A subject is an explored scenario. `faultClasses` are those that its seeds may pick; null if it has no table. */
-type TableSubject = Pick<Subject, 'faultClasses'>;
+/** A test case is an explored scenario. `faultClasses` are those that its seeds may pick; null if it has no table. */
+type TableTestCase = Pick<TestCase, 'faultClasses'>;
 
 const noFaults = 'no faults';
 const mixed = 'mixed';
@@ -21,13 +21,13 @@ export function rowOfClasses(classes: readonly FaultClass[]): string {
 }
 
 /** The classes of the run's seed, without those whose faults never happened. */
-function exercisedClasses({ seed, faults }: RunResult, { faultClasses }: TableSubject): readonly FaultClass[] {
+function exercisedClasses({ seed, faults }: RunResult, { faultClasses }: TableTestCase): readonly FaultClass[] {
   const happened = new Set(Array.from(faults.keys(), classOfFault));
   return allowedClassesOfSeed(seed, faultClasses ?? []).classes.filter((name) => happened.has(name));
 }
 
-export function rowOf(result: RunResult, subject: TableSubject): string {
-  return rowOfClasses(exercisedClasses(result, subject));
+export function rowOf(result: RunResult, testCase: TableTestCase): string {
+  return rowOfClasses(exercisedClasses(result, testCase));
 }
 
 /** The kind of the first finding. `crashed` stands for every error of a program itself. */
@@ -40,14 +40,14 @@ export interface Cell {
   readonly column: string;
 }
 
-/** Undefined if the subject has no table. */
-export function cellOf(failed: RunResult, subject: TableSubject | undefined): Cell | undefined {
-  return subject?.faultClasses ? { row: rowOf(failed, subject), column: columnOf(failed) } : undefined;
+/** Undefined if the test case has no table. */
+export function cellOf(failed: RunResult, testCase: TableTestCase | undefined): Cell | undefined {
+  return testCase?.faultClasses ? { row: rowOf(failed, testCase), column: columnOf(failed) } : undefined;
 }
 
 /** One copy of the result for each kind of finding in it, with that kind first. Without a table, the run as it is. */
-export function resultsByFinding(result: RunResult, subject: TableSubject | undefined): readonly RunResult[] {
-  if (!subject?.faultClasses || result.violations.length < 2) return [result];
+export function resultsByFinding(result: RunResult, testCase: TableTestCase | undefined): readonly RunResult[] {
+  if (!testCase?.faultClasses || result.violations.length < 2) return [result];
   const kinds = new Set(result.violations.map(({ kind }) => kind));
   // A crash of a program has no kind, and may be the cause of all that follows.
   if (kinds.has(undefined)) return [result];
@@ -56,7 +56,7 @@ export function resultsByFinding(result: RunResult, subject: TableSubject | unde
 
 /**
  * A failed run with only the faults that shrinking has left, so that it counts in their row. `recorded` are the
- * failures of its subject.
+ * failures of its test case.
  */
 export function withFaultsLeft(failed: RunResult, recorded: readonly RecordedFailure[]): RunResult {
   const shrunk = recorded.find(
@@ -93,7 +93,7 @@ export function failedRuns(results: readonly RunResult[]): readonly RunResult[] 
 }
 
 /** From mild to harsh. */
-export function rowsOf({ faultClasses }: TableSubject): readonly string[] {
+export function rowsOf({ faultClasses }: TableTestCase): readonly string[] {
   const classes = faultClasses ?? [];
   return [noFaults, ...classes, ...(classes.length > 1 ? [mixed] : [])];
 }
@@ -117,7 +117,7 @@ export interface PassingSettings {
 }
 
 export interface Survival {
-  readonly subject: Subject;
+  readonly testCase: TestCase;
   readonly columns: readonly string[];
   /** Only rows with runs that are not vacuous. */
   readonly rows: readonly SurvivalRow[];
@@ -143,42 +143,42 @@ const usualColumns = ['lost', 'duplicated', 'out-of-order', 'stuck'];
 
 /** `results` has at least one run. `recorded` are the failures among them. */
 export function survivalOf(
-  subject: Subject,
+  testCase: TestCase,
   results: readonly RunResult[],
   fileOf: (cell: Cell) => string | undefined,
   recorded: readonly RecordedFailure[] = [],
 ): Survival {
-  const asFound = failedRuns(results).flatMap((result) => resultsByFinding(result, subject));
+  const asFound = failedRuns(results).flatMap((result) => resultsByFinding(result, testCase));
   const failures = asFound.map((failed) => withFaultsLeft(failed, recorded));
-  const cells = failures.map((failed) => cellOf(failed, subject)!);
+  const cells = failures.map((failed) => cellOf(failed, testCase)!);
   const reclassified = asFound
-    .map((failed, at) => ({ seed: failed.seed, from: rowOf(failed, subject), to: cells[at]!.row }))
+    .map((failed, at) => ({ seed: failed.seed, from: rowOf(failed, testCase), to: cells[at]!.row }))
     .filter(({ from, to }) => from !== to);
   const counted = [...results.filter(({ verdict }) => verdict === 'held'), ...failures];
   const isUsed = (kind: string) => usualColumns.includes(kind) || cells.some(({ column }) => column === kind);
   const columns = [...findingKinds, 'crashed'].filter(isUsed);
-  const runRows = results.map((result) => rowOf(result, subject));
-  const vacuous = rowsOf(subject).flatMap((row) => {
+  const runRows = results.map((result) => rowOf(result, testCase));
+  const vacuous = rowsOf(testCase).flatMap((row) => {
     const seeds = results.flatMap(({ seed, verdict }, at) =>
       verdict === 'vacuous' && runRows[at] === row ? seed : [],
     );
     return seeds.length === 0 ? [] : { faults: row, seeds };
   });
-  const rows = rowsOf(subject).flatMap((row) => {
+  const rows = rowsOf(testCase).flatMap((row) => {
     const findings = columns.flatMap((column) => {
       const runs = cells.filter((cell) => cell.row === row && cell.column === column).length;
       return runs === 0 ? [] : { kind: column, runs, file: fileOf({ row, column }) ?? null };
     });
-    const runs = new Set(counted.filter((result) => rowOf(result, subject) === row).map(({ seed }) => seed)).size;
+    const runs = new Set(counted.filter((result) => rowOf(result, testCase) === row).map(({ seed }) => seed)).size;
     return runs === 0 ? [] : { faults: row, runs, findings };
   });
   const picked = new Set(results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
-  const missing = (subject.faultClasses ?? []).filter(
+  const missing = (testCase.faultClasses ?? []).filter(
     (name) => !runRows.includes(name) && !reclassified.some(({ to }) => to === name),
   );
-  const passing = passingSettings(subject, results, failures, rows);
+  const passing = passingSettings(testCase, results, failures, rows);
   return {
-    subject,
+    testCase,
     columns,
     rows,
     untried: missing.filter((name) => !picked.has(name)),
@@ -187,7 +187,7 @@ export function survivalOf(
     harmlessPowerLosses: harmlessPowerLosses(results),
     vacuous,
     passing,
-    failsInMix: greenClasses(subject, rows).filter((name) => passing?.chaos.includes(name) === false),
+    failsInMix: greenClasses(testCase, rows).filter((name) => passing?.chaos.includes(name) === false),
     weaker: weakerGuarantees(results[0]!.guarantees, rows),
   };
 }
@@ -197,7 +197,7 @@ function harmlessPowerLosses(results: readonly RunResult[]): number {
   return ['lost-sector', 'torn-sector', 'lost-name'].some((name) => total(name) > 0) ? 0 : total('power-loss');
 }
 
-function greenClasses({ faultClasses }: Subject, rows: readonly SurvivalRow[]): readonly FaultClass[] {
+function greenClasses({ faultClasses }: TestCase, rows: readonly SurvivalRow[]): readonly FaultClass[] {
   return (faultClasses ?? []).filter((name) =>
     rows.some(({ faults, findings }) => faults === name && findings.length === 0),
   );
@@ -205,16 +205,16 @@ function greenClasses({ faultClasses }: Subject, rows: readonly SurvivalRow[]): 
 
 /** Leaves out each class that has no row, or whose faults happened in one of the `failures`: any may be the cause. */
 function passingSettings(
-  subject: Subject,
+  testCase: TestCase,
   results: readonly RunResult[],
   failures: readonly RunResult[],
   rows: readonly SurvivalRow[],
 ): PassingSettings | undefined {
   if (rows.some(({ faults, findings }) => faults === noFaults && findings.length > 0)) return undefined;
-  const suspects = new Set(failures.flatMap((failed) => exercisedClasses(failed, subject)));
-  const chaos = greenClasses(subject, rows).filter((name) => !suspects.has(name));
+  const suspects = new Set(failures.flatMap((failed) => exercisedClasses(failed, testCase)));
+  const chaos = greenClasses(testCase, rows).filter((name) => !suspects.has(name));
   const isEligible = (seed: string) => isEligibleSeed(seed, chaos);
-  if (chaos.length === 0 && subject.faultClasses?.length !== 0) return undefined;
+  if (chaos.length === 0 && testCase.faultClasses?.length !== 0) return undefined;
   const verdicts = new Map(results.map(({ seed, verdict }) => [seed, verdict]));
   const firstSeed = results.reduce((first, { seed }) => Math.min(first, Number(seed)), Infinity);
   const eligibleVerdicts: (string | undefined)[] = [];

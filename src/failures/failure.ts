@@ -27,7 +27,7 @@ export interface FailureViolation extends Omit<Finding, 'nodes'> {
   /** The check that failed, such as a guarantee. */
   readonly property: string;
   /**
-   * `property/clause`, where a clause is one condition of the property. Failures with the same signature count as the
+   * `property/check`. Failures with the same signature count as the
    * same failure.
    */
   readonly signature: string;
@@ -135,7 +135,7 @@ function failureOfRun(
   const { protocolSpecifier, mutant, fingerprint, data, folder, scenario } = prepared;
   const binaries = binaryBuilds(scenario.programs ?? [], folder);
   // A handler never returned. The time limit may end it at any point, so the run has no repeatable hash.
-  const isTimeout = violation.signature === 'contract/endless';
+  const isTimeout = violation.signature === 'contract/limit-exceeded';
   return {
     format: failureFormat,
     tool,
@@ -160,14 +160,14 @@ function nodeCountsOf({ nodes }: Simulator): NodeCounts {
   const counts: Partial<Record<Role, number>> = {};
   // A final reader is an extra client that tutti starts at the end of a run, to read what was persisted.
   for (const node of nodes)
-    if (node !== undefined && !node.spec.isFinalReader) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
+    if (node !== undefined && !node.spec.isOnlyForFinalRead) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
   return counts;
 }
 
 /** The input that a shrunk failure was found with. */
 export interface FileNameParts {
   readonly inputHash: string;
-  /** For failures of `explore --exhaustive`, which uses no seeds, the violated clause. */
+  /** For failures of `explore --exhaustive`, which uses no seeds, the violated check. */
   readonly seed: string;
 }
 

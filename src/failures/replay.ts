@@ -3,7 +3,7 @@
  * first finding (a violation of a guarantee) and compares the run with the recorded one. If they differ, the recorded
  * checkpoints tell where: they are samples of the digest, a running hash of all events. An *override* in the schedule
  * fixes the value of one decision; the others come from its `base`, a seed or the defaults. The *signature* of a
- * violation is the violated property and its rule (`clause`), without nodes or times.
+ * violation is the violated property and its failed check, without nodes or times.
  */
 
 import { binaryBuilds } from '../loader/fingerprint.ts';
@@ -134,7 +134,7 @@ function isSameViolation(found: Replay['violation'], { signature, description }:
 
 /** Several violations may happen in one event; moves the expected one to the front. */
 function withViolationFirst(result: RunResult, signature: string): RunResult {
-  const expected = result.violations.find((each) => `${each.property}/${each.clause}` === signature);
+  const expected = result.violations.find((each) => `${each.property}/${each.check}` === signature);
   if (expected === undefined || signatureOf(result) === signature) return result;
   return { ...result, violations: [expected, ...result.violations.filter((each) => each !== expected)] };
 }

@@ -59,8 +59,8 @@ const clientFaults = entriesOf('client', [
   {
     name: 'storm',
     summary: 'Many clients disconnect at the same moment, and connect again within a small window.',
-    setting: 'faults: [{ every: 1s..2s, storm: clients, share: 80%, for: 500ms, jitter: 0ms..20ms }]',
-    default: 'no rule; share: 100%, for: 100ms..1s, jitter: 0ms..50ms',
+    setting: 'faults: [{ every: 1s..2s, storm: clients, fraction: 80%, for: 500ms, jitter: 0ms..20ms }]',
+    default: 'no rule; fraction: 100%, for: 100ms..1s, jitter: 0ms..50ms',
     decisionId: 'fault storm-TARGET #n happens, … gap, … target, … joins NODE, … lasts, … connect NODE',
     scenario: 'reconnect-storm',
   },
@@ -529,16 +529,15 @@ const nodeFaults = entriesOf('node', [
     scenario: 'replace',
   },
   {
-    // The core is the quorum of replicas that `heal: { mode: core }` heals. The other replicas are retired.
     name: 'retire',
     summary: 'A node is never restarted or healed. No guarantee applies to it any more.',
     setting:
-      'heal: { mode: core }, for all replicas but a quorum; faults: [{ at: 1s, crash: replica, restart: never }]',
+      'heal: { mode: quorum }, for all replicas but a quorum; faults: [{ at: 1s, crash: replica, restart: never }]',
     default: 'mode: all, which heals every node',
     // Each decision picks one replica that is not healed. The IDs end with `without`, `without 2` and so on.
-    decisionId: 'heal core of SHARD without, … without n',
+    decisionId: 'heal quorum of SHARD without, … without n',
     budget: 'lost-node',
-    scenario: 'core',
+    scenario: 'heal-quorum',
   },
 ]);
 

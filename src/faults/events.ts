@@ -147,11 +147,11 @@ export class EventNames {
         return `${at} ${what === 'send' ? 'sends' : what} ${kindOf(detail)} to ${this.#nameOf(other)}`;
       case 'observe':
         return `${at} observes ${name}`;
-      case 'fire':
+      case 'timer':
         return `${at} timer ${name}`;
       case 'disk':
         return `${at} disk ${name}`;
-      case 'perform':
+      case 'operation':
         return `${at} performs ${kindOf(detail)}`;
       default:
         return `${at} ${what}`;

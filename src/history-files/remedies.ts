@@ -6,8 +6,7 @@ import type { Recording } from './recording.ts';
 /** Undefined if the log is unlikely to be the reason. */
 export function findRemedy(recording: Recording, finding: MessageFinding): string | undefined {
   // `at` is the event that shows the finding, and `related` a second message that overtook or replaced the first.
-  // `clause` is the violated part of the guarantee.
-  const { kind, clause, messageId, related, at, nodes, room } = finding;
+  const { kind, check, messageId, related, at, nodes, room } = finding;
   const [node = -1] = nodes;
   const name = recording.nodes.texts[node];
   const hasEarlier = (wanted: EventKind, message?: number) => {
@@ -29,7 +28,7 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
   // Showing one's own messages before they are confirmed can break the total order, but not the order per sender.
   if (
     kind === 'out-of-order' &&
-    clause !== 'sender-order' &&
+    check !== 'sender-order' &&
     hasEarlier('broadcast', recording.messages.numberOf(related ?? messageId))
   ) {
     return `if ${name} shows its own messages at once, log \`delivered\` when the server confirms them`;

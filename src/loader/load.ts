@@ -51,7 +51,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
 
   const reload = () => validateProtocol(defaultExport(evaluate(), fileName), fileName);
   const { ended, value, thrown, contractViolations } = runUserCode(reload, timeLimitMs);
-  if (ended === 'endless') {
+  if (ended === 'timed-out') {
     throw new ProtocolFileError(
       fileName,
       `loading this file takes longer than ${timeLimitMs} ms`,

@@ -33,10 +33,10 @@ const commands = z.array(line.or(command)).refine((all) => {
   return specs.every(({ name, followedBy = name }) => specs.some((other) => other.name === followedBy));
 });
 
-/** A variant with a deliberate bug. It `breaks` these properties, and `canary` is a run known to catch it. */
+/** A variant with a deliberate bug. It `breaks` these properties, and `failsIn` is a run known to catch it. */
 const mutant = z.object({
   breaks: lines,
-  canary: z.object({ scenario: line, seed: line }).optional(),
+  failsIn: z.object({ scenario: line, seed: line }).optional(),
   apply: callable,
 });
 
@@ -77,12 +77,12 @@ const protocolSchema = z.object({
   neverQuiescent: optional(z.boolean(), 'true or false'),
   // Coverage points: rare events that runs should reach.
   sometimes: optional(lines, 'a list of names'),
-  // Its own checks. Each clause is one rule.
+  // Its own checks.
   properties: optional(
-    z.array(z.object({ name: line, clauses: z.object(), create: callable })),
-    'a list of { name, summary, clauses, create }',
+    z.array(z.object({ name: line, checks: z.object(), create: callable })),
+    'a list of { name, summary, checks, create }',
   ),
-  mutants: optional(z.record(name, mutant), 'mutants by name, each { summary, breaks, canary?, apply }'),
+  mutants: optional(z.record(name, mutant), 'mutants by name, each { summary, breaks, failsIn?, apply }'),
 } satisfies Record<keyof Protocol, z.ZodType>);
 
 function optional(schema: z.ZodType, requirement: string): z.ZodType {

@@ -26,7 +26,7 @@ interface Copy {
   readonly name: string;
   readonly program: Program;
   /** An extra client that starts only at the end of a run, to read what was persisted. */
-  readonly isFinalReader: boolean;
+  readonly isOnlyForFinalRead: boolean;
   /** The files that the `setup` command has left. */
   readonly saved?: DiskImage['saved'];
 }
@@ -59,14 +59,16 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
 
 /** The servers, the first `clientCount` clients, and one final reader per client program. */
 function copiesOf(programs: readonly Program[], clientCount: number): readonly Copy[] {
-  const all = programs.flatMap((program) => program.nodes.map((name) => ({ name, program, isFinalReader: false })));
+  const all = programs.flatMap((program) =>
+    program.nodes.map((name) => ({ name, program, isOnlyForFinalRead: false })),
+  );
   const servers = all.filter(({ program }) => program.role === 'server');
   const clients = all.filter(({ program }) => program.role === 'client');
   const active = clients.slice(0, clientCount);
   const finalReaders = [...new Set(active.map(({ program }) => program))].map((program, index) => ({
     name: `c${clients.length + index + 1}`,
     program,
-    isFinalReader: true,
+    isOnlyForFinalRead: true,
   }));
   return [...servers, ...active, ...finalReaders].map((copy, index) => ({ ...copy, id: index + 1 }));
 }
@@ -123,7 +125,7 @@ function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
 }
 
 function nodeOf(
-  { id, name, program, isFinalReader, saved }: Copy,
+  { id, name, program, isOnlyForFinalRead, saved }: Copy,
   copies: readonly Copy[],
   hosts: Hosts,
 ): ProgramNodeSpec<Packet> {
@@ -136,20 +138,20 @@ function nodeOf(
     hosts,
     diagnostics,
     // Serves `tutti/user`, the API through which a client program takes requests and reports messages.
-    user: new UserAdapter(diagnostics, isFinalReader),
+    user: new UserAdapter(diagnostics, isOnlyForFinalRead),
     restartUs,
-    mayExit: isFinalReader,
+    mayExit: isOnlyForFinalRead,
     createGuest: guestOf(program),
   };
   const idsOf = (other: string) => copies.filter((copy) => copy.program.name === other).map((copy) => copy.id);
   return {
     name,
     role,
-    isFinalReader,
+    isOnlyForFinalRead,
     // Exempt from `chaos` and from random disk faults.
     isReliable: program.isReliable,
     program: diagnostics,
-    after: isFinalReader ? [] : after.map(idsOf),
+    after: isOnlyForFinalRead ? [] : after.map(idsOf),
     powerOn: (host) => new ProgramMachine(host, options),
   };
 }

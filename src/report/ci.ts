@@ -1,8 +1,7 @@
 /**
- * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. A *protocol* is
- * the system under test. A *mutant* is a protocol with a deliberate bug, and a *canary* is a mutant that the checks
- * must catch. A *batch* is the runs of one scenario (the *subject*). It is *vacuous* if too little happened to prove
- * anything.
+ * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
+ * one test case, with a batch of runs. So is each mutant that the checker must catch. A batch is vacuous if too little
+ * happened to prove anything.
  */
 import type { ExplorationSummary } from '../explore/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -35,12 +34,12 @@ export function annotations(
 export function jobSummary(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
   const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
-  const rows = batches.map(({ subject, batch }) => {
+  const rows = batches.map(({ testCase, batch }) => {
     const mark = batch.asExpected ? '✅' : '❌';
     const cells = [
       mark,
-      subject.name,
-      protocolLabel(subject),
+      testCase.name,
+      protocolLabel(testCase),
       batch.verdict,
       pluralize(batch.runs.length, 'seed'),
       checkedText(batch.runs),
@@ -100,7 +99,7 @@ function escapeFence(text: string): string {
   return text.replace(/`{3,}/g, "'''");
 }
 
-interface TestCase {
+interface JUnitCase {
   readonly name: string;
   readonly classname: string;
   readonly wallMs: number;
@@ -115,24 +114,25 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
   const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
   const of = (scenario: string, protocol: string) =>
-    problems.filter((one) => one.scenario === scenario && one.protocol === protocol && one.title !== 'canary');
-  const cases: TestCase[] = batches.map(({ subject, batch }) => ({
-    name: subject.name,
-    classname: protocolLabel(subject),
+    problems.filter((one) => one.scenario === scenario && one.protocol === protocol && one.title !== 'mutation check');
+  const cases: JUnitCase[] = batches.map(({ testCase, batch }) => ({
+    name: testCase.name,
+    classname: protocolLabel(testCase),
     wallMs: batch.runs.reduce((total, { wallMs }) => total + wallMs, 0),
-    problems: of(subject.name, protocolLabel(subject)),
+    problems: of(testCase.name, protocolLabel(testCase)),
   }));
-  const ran = new Set(batches.map(({ subject }) => subject));
-  for (const subject of results.subjects) {
-    const all = ran.has(subject) ? [] : of(subject.name, protocolLabel(subject));
-    if (all.length > 0) cases.push({ name: subject.name, classname: protocolLabel(subject), wallMs: 0, problems: all });
+  const ran = new Set(batches.map(({ testCase }) => testCase));
+  for (const testCase of results.testCases) {
+    const all = ran.has(testCase) ? [] : of(testCase.name, protocolLabel(testCase));
+    if (all.length > 0)
+      cases.push({ name: testCase.name, classname: protocolLabel(testCase), wallMs: 0, problems: all });
   }
-  for (const { protocol, mutant, scenario } of results.canaries) {
-    // The protocol has no canary.
+  for (const { protocol, mutant, scenario } of results.mutationChecks) {
+    // The protocol has no mutation check.
     if (mutant === null) continue;
     const classname = `${protocol}+${mutant}`;
-    const own = problems.filter((one) => one.title === 'canary' && one.protocol === classname);
-    cases.push({ name: `canary in ${scenario}`, classname, wallMs: 0, problems: own });
+    const own = problems.filter((one) => one.title === 'mutation check' && one.protocol === classname);
+    cases.push({ name: `mutation check in ${scenario}`, classname, wallMs: 0, problems: own });
   }
   for (const { file, message } of errors) {
     const problem = { file, scenario: file, protocol: 'tutti', title: 'no result', description: message, details: [] };
@@ -141,7 +141,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
   return documentOf(cases, results.timing.wallMs);
 }
 
-function documentOf(cases: readonly TestCase[], wallMs: number): string {
+function documentOf(cases: readonly JUnitCase[], wallMs: number): string {
   const errors = cases.filter(({ problems }) => problems.some(hasNoResult)).length;
   const failures = cases.filter(({ problems }) => problems.length > 0 && !problems.some(hasNoResult)).length;
   const counts = `tests="${cases.length}" failures="${failures}" errors="${errors}"`;
@@ -156,7 +156,7 @@ function documentOf(cases: readonly TestCase[], wallMs: number): string {
   ].join('\n');
 }
 
-function caseLines({ name, classname, wallMs, problems }: TestCase): string[] {
+function caseLines({ name, classname, wallMs, problems }: JUnitCase): string[] {
   const head = `    <testcase name="${escapeXml(name)}" classname="${escapeXml(classname)}" time="${seconds(wallMs)}"`;
   const first = problems.find(hasNoResult) ?? problems[0];
   if (first === undefined) return [`${head}/>`];
@@ -189,14 +189,14 @@ function escapeXml(text: string): string {
 
 /** One thing that is not as expected. */
 interface Problem {
-  /** The scenario, or the regression (the failure file of a fixed bug); undefined for a canary. */
+  /** The scenario, or the regression (the failure file of a fixed bug); undefined for a mutation check. */
   readonly file: string | undefined;
   readonly scenario: string;
   /** The name of the protocol, and `+` and its mutant if there is one. */
   readonly protocol: string;
   /**
    * The title of a failure, or the kind of problem: `vacuous`, `self-check` (a repeated run differs), `no result`,
-   * `canary`.
+   * `mutation check`.
    */
   readonly title: string;
   readonly description: string;
@@ -210,14 +210,14 @@ function replayLine(file: string): string {
   return commandLine({ command: 'replay', file });
 }
 
-/** In the order of the scenarios; canaries last. */
+/** In the order of the scenarios; mutation checks last. */
 function problemsOf(exploration: ExplorationSummary, out: string): readonly Problem[] {
   const { batches, failures, results } = exploration;
   const problems: Problem[] = [];
-  for (const { subject, batch } of batches) {
-    const { file, name } = subject;
-    const of = { file, scenario: name, protocol: protocolLabel(subject) };
-    const own = failures.filter((failure) => failure.subject === subject && !failure.isSameAsEarlier);
+  for (const { testCase, batch } of batches) {
+    const { file, name } = testCase;
+    const of = { file, scenario: name, protocol: protocolLabel(testCase) };
+    const own = failures.filter((failure) => failure.testCase === testCase && !failure.isSameAsEarlier);
     for (const { report, description, seeds, file: failureFile } of own) {
       const replayLines = failureFile === undefined ? [] : [replayLine(pathInFolder(out, failureFile.name))];
       const [_headline, ...timeline] = violationLines(report, noColors);
@@ -235,22 +235,22 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
     const rest = batch.problems.filter(({ kind }) => kind === 'diverged' || own.length === 0);
     for (const { kind, description } of rest) {
       const title = { verdict: batch.verdict, vacuous: 'vacuous', diverged: 'self-check' }[kind];
-      const replayLines = subject.isRegression ? [replayLine(file)] : [];
+      const replayLines = testCase.isRegression ? [replayLine(file)] : [];
       problems.push({ ...of, title, description, details: replayLines });
     }
   }
   // A run is lost if its worker died.
-  for (const { subject: index, seed, why } of results.lost) {
-    const subject = results.subjects[index];
-    if (subject === undefined) continue;
-    const of = { file: subject.file, scenario: subject.name, protocol: protocolLabel(subject) };
+  for (const { testCase: index, seed, why } of results.lost) {
+    const testCase = results.testCases[index];
+    if (testCase === undefined) continue;
+    const of = { file: testCase.file, scenario: testCase.name, protocol: protocolLabel(testCase) };
     problems.push({ ...of, title: 'no result', description: `seed ${seed} has no result: ${why}`, details: [] });
   }
-  for (const { protocol, mutant, scenario, seed, isCaught, description } of results.canaries) {
+  for (const { protocol, mutant, scenario, seed, isCaught, description } of results.mutationChecks) {
     if (mutant === null || isCaught) continue;
     const of = { file: undefined, scenario: scenario ?? '', protocol: `${protocol}+${mutant}` };
-    const text = `the canary was not caught in ${scenario} with seed ${seed}: ${description}`;
-    problems.push({ ...of, title: 'canary', description: text, details: [] });
+    const text = `the mutant was not caught in ${scenario} with seed ${seed}: ${description}`;
+    problems.push({ ...of, title: 'mutation check', description: text, details: [] });
   }
   return problems;
 }

@@ -61,7 +61,7 @@ export function exhaustiveJson(
 ): Report {
   const { result, scenario, protocol, mutant, deviations, found } = search;
   const { runs, states, hasMoreStates, isComplete, isInterrupted } = result;
-  const subject = { scenario, protocol, mutant };
+  const testCase = { scenario, protocol, mutant };
   const report = reportOf({
     ...outcome,
     interrupted: isInterrupted,
@@ -73,7 +73,7 @@ export function exhaustiveJson(
     failures: found.map(({ replay: { failure }, file }) => {
       const { signature, description } = failure.violation;
       return {
-        ...subject,
+        ...testCase,
         signature,
         description,
         // The run has no seed: every random choice has its default value, except the deviations.
@@ -83,7 +83,7 @@ export function exhaustiveJson(
         counterexample: counterexampleJson(failure.counterexample),
       };
     }),
-    search: { ...subject, deviations, runs: [...runs], states, hasMoreStates, isComplete },
+    search: { ...testCase, deviations, runs: [...runs], states, hasMoreStates, isComplete },
     measured: searchTiming(search),
   };
 }

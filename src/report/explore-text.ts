@@ -1,13 +1,11 @@
 /**
- * The result of an exploration as text: scenarios, failures, and what was covered. A *subject* is a scenario or a saved
- * failure (regression) that was explored. A *coverage point* (`sometimes`) marks rare code that some run should reach.
- * A *canary* is a protocol with a deliberate bug (a mutant) that the checks must catch. A *batch* is all runs of a
- * subject, and a *self-check* repeats a run to test determinism. A *shard* is the part of the seeds that one machine
- * runs.
+ * The result of an exploration as text: the batch of runs of each scenario or regression, the failures, and the
+ * coverage points that were reached (`sometimes`, as in Antithesis). Two lines test tutti itself: the self-check
+ * repeats runs to test determinism, and the mutation check shows that a deliberate bug is caught.
  */
 
 import type { RecordedFailure } from '../batch/records.ts';
-import type { ExplorationResults, Subject } from '../explore/results.ts';
+import type { ExplorationResults, TestCase } from '../explore/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
@@ -32,10 +30,10 @@ const maxNames = 24;
 export function explorationText(exploration: ExplorationSummary, options: ExplorationTextOptions): string {
   const { batches, failures } = exploration;
   const widths = batchWidths(batches.map(({ batch }) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
-  const lines = batches.map(({ batch, subject }) => {
-    const rerun = ({ seed }: RunResult) => rerunOf(subject, seed);
-    // `headline` prints only the verdict. `line` adds the violations, if the subject expects another verdict.
-    const detail = subject.isRegression ? 'line' : 'headline';
+  const lines = batches.map(({ batch, testCase }) => {
+    const rerun = ({ seed }: RunResult) => rerunOf(testCase, seed);
+    // `headline` prints only the verdict. `line` adds the violations, if the test case expects another verdict.
+    const detail = testCase.isRegression ? 'line' : 'headline';
     return batchText(batch, { colors: options.colors, widths, detail, rerun });
   });
   const shown = failures.filter(({ isSameAsEarlier }) => !isSameAsEarlier);
@@ -52,11 +50,11 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
  */
 export function foundText(
   { seed, failure, report }: RecordedFailure,
-  subject: Subject,
+  testCase: TestCase,
   showsTimeline: boolean,
 ): string {
-  const found = `found a failure in ${subject.name} with seed ${seed}`;
-  const rerun = commandLine(rerunOf(subject, seed));
+  const found = `found a failure in ${testCase.name} with seed ${seed}`;
+  const rerun = commandLine(rerunOf(testCase, seed));
   if (!showsTimeline || report === undefined)
     return `${found}: ${failure.violation.description}\n  to see its timeline now: ${rerun}`;
   const lines = violationLines(report, colorsAt(0));
@@ -64,7 +62,7 @@ export function foundText(
 }
 
 /** The call that repeats a run. `sets` are the values of `--set`, which override keys of the scenario. */
-function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: Subject, seed: string): CommandCall {
+function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: TestCase, seed: string): CommandCall {
   if (isRegression) return { command: 'replay', file };
   const options = { seed, protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
   return { command: 'run', file, options };
@@ -76,19 +74,19 @@ function failureLines(
   isVariant: boolean,
   { colors, out, unwritten }: ExplorationTextOptions,
 ): string[] {
-  const { subject, report, seed, seeds, file } = failure;
+  const { testCase, report, seed, seeds, file } = failure;
   // Only failures of programs have a `cell` in the table of results. Its row is the class of faults.
-  const label = failure.cell?.row ?? protocolLabel(subject);
+  const label = failure.cell?.row ?? protocolLabel(testCase);
   const shown = seeds.slice(0, 5).join(', ');
   const all = `${pluralize(seeds.length, 'seed')} (${shown}${seeds.length > 5 ? ', …' : ''})`;
   const filePath = file === undefined || unwritten.has(file.name) ? undefined : pathInFolder(out, file.name);
-  const call = filePath === undefined ? rerunOf(subject, seed) : ({ command: 'replay', file: filePath } as const);
+  const call = filePath === undefined ? rerunOf(testCase, seed) : ({ command: 'replay', file: filePath } as const);
   // Failures of programs shrink slowly, so an exploration often leaves that unfinished.
   const canShrink = failure.cell && filePath !== undefined && file?.recorded.failure.counterexample?.isMinimal !== true;
   return [
     isVariant
       ? `This also happens with other faults or operations, as with seed ${seed}:`
-      : `${colors.strong(subject.name)}  ${label}  fails with ${all}`,
+      : `${colors.strong(testCase.name)}  ${label}  fails with ${all}`,
     '',
     ...violationLines(report, colors),
     '',
@@ -99,8 +97,8 @@ function failureLines(
 }
 
 /** For programs under `chaos`, a seed's number decides its classes of faults, so a search skips some numbers. */
-function skippedSeedsLines({ runs, subjects: [subject, ...others], shard, ended }: ExplorationResults): string[] {
-  if (subject?.faultClasses === undefined || others.length > 0 || (shard?.of ?? 1) > 1 || ended !== 'done') return [];
+function skippedSeedsLines({ runs, testCases: [testCase, ...others], shard, ended }: ExplorationResults): string[] {
+  if (testCase?.faultClasses === undefined || others.length > 0 || (shard?.of ?? 1) > 1 || ended !== 'done') return [];
   const seeds = runs.map(({ result }) => Number(result.seed)).sort((a, b) => a - b);
   const [first = 0, last = 0] = [seeds[0], seeds.at(-1)];
   return last - first >= seeds.length
@@ -110,7 +108,7 @@ function skippedSeedsLines({ runs, subjects: [subject, ...others], shard, ended 
 
 function summaryLines(exploration: ExplorationSummary, colors: Colors): string[] {
   const { results, coverage, batches } = exploration;
-  const { runs, subjects, lost: runsWithoutResult, shard, seeds, wantsCoverage, ended } = results;
+  const { runs, testCases, lost: runsWithoutResult, shard, seeds, wantsCoverage, ended } = results;
   const { wallMs, workers, runsPerS, eventsPerS } = explorationTiming(exploration);
   const virtualUs = runs.reduce((total, { result }) => total + result.virtualUs, 0);
   const events = runs.reduce((total, { result }) => total + result.events, 0);
@@ -132,7 +130,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
   const never = protocols.flatMap((one) =>
     one.never.length === 0 ? [] : [`${one.protocol}: ${someNames(one.never)}`],
   );
-  const missingNames = scenarios.map((one) => `${subjects[one.subject]?.name} expects ${someNames(one.never)}`);
+  const missingNames = scenarios.map((one) => `${testCases[one.testCase]?.name} expects ${someNames(one.never)}`);
   return [
     ...section('explored', explored, colors.strong),
     ...section('speed', [speed.join(', ')], colors.strong),
@@ -148,10 +146,10 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
       colors.warn,
     ),
     ...section('self-check', selfCheckSummary(batches), colors.strong),
-    ...section('canary', canaryLines(exploration), colors.strong),
+    ...section('mutant', mutationCheckLines(exploration), colors.strong),
     ...section(
       'no result',
-      runsWithoutResult.map(({ subject, seed, why }) => `${subjects[subject]?.name} seed ${seed}: ${why}`),
+      runsWithoutResult.map(({ testCase, seed, why }) => `${testCases[testCase]?.name} seed ${seed}: ${why}`),
       colors.bad,
     ),
   ];
@@ -175,11 +173,11 @@ function selfCheckSummary(batches: ExplorationSummary['batches']): string[] {
   return [`${pluralize(checks.length, 'run was', 'runs were')} repeated, ${outcome}`];
 }
 
-function canaryLines({ results: { canaries, shard, runs, subjects } }: ExplorationSummary): string[] {
+function mutationCheckLines({ results: { mutationChecks, shard, runs, testCases } }: ExplorationSummary): string[] {
   if (shard !== undefined && shard.index !== 1) return ['runs with shard 1'];
-  const isMissed = canaries.some(({ mutant, isCaught }) => mutant !== null && !isCaught);
-  const isUnexplored = isMissed && runs.every(({ subject }) => subjects[subject]?.isRegression === true);
-  const lines = canaries.flatMap(({ protocol, mutant, scenario, seed, isCaught, description }) => {
+  const isMissed = mutationChecks.some(({ mutant, isCaught }) => mutant !== null && !isCaught);
+  const isUnexplored = isMissed && runs.every(({ testCase }) => testCases[testCase]?.isRegression === true);
+  const lines = mutationChecks.flatMap(({ protocol, mutant, scenario, seed, isCaught, description }) => {
     if (mutant === null) return [];
     return `${protocol}+${mutant} ${isCaught ? 'was' : 'was NOT'} caught in ${scenario} with seed ${seed}: ${description}`;
   });

@@ -10,25 +10,25 @@ export interface ReportedFinding {
   /** The violated guarantee, such as `exactly-once`. */
   readonly property: string;
   /** The violated part of the guarantee. */
-  readonly clause: string;
+  readonly check: string;
   readonly description: string;
   /** For the kind `not-delivered`: the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;
 }
 
-/** Titles by `property/clause`, where the kind of finding would be too vague. */
-const titlesOfClauses = new Map([
+/** Titles by `property/check`, where the kind of finding would be too vague. */
+const titlesOfChecks = new Map([
   ['all-or-nothing/applied-before-durable', 'applied before it was durable'],
   ['all-or-nothing/delivered-before-durable', 'delivered before it was durable'],
   ['persisted/accepted-before-durable', 'confirmed before it was durable'],
   ['contract/threw', 'crashed'],
 ]);
 
-/** `lost`, `not delivered to c2`. A finding without a kind has the name of its clause: `property/clause`. */
-export function findingTitle({ kind, property, clause, missedBy }: ReportedFinding): string {
-  const signature = `${property}/${clause}`;
+/** `lost`, `not delivered to c2`. A finding without a kind has the name of its check: `property/check`. */
+export function findingTitle({ kind, property, check, missedBy }: ReportedFinding): string {
+  const signature = `${property}/${check}`;
   if (kind === 'not-delivered' && missedBy !== undefined) return `not delivered to ${missedBy}`;
-  return titlesOfClauses.get(signature) ?? (kind === undefined ? signature : kindInWords(kind));
+  return titlesOfChecks.get(signature) ?? (kind === undefined ? signature : kindInWords(kind));
 }
 
 /** `✗ duplicated  c1 got c2-4 twice   (exactly-once)` */
@@ -90,8 +90,8 @@ export function guaranteesText(guarantees: Guarantees): string {
 /** Whether these runs tested persistence. Empty if it is not claimed. */
 export function persistenceText(all: readonly RunResult['persistence'][]): string {
   const tested = all.filter((each) => each === 'tested').length;
-  const share = tested === all.length ? '' : ` in ${formatCount(tested)} of ${formatCount(all.length)} runs`;
-  if (tested > 0) return `persistence was tested${share}`;
+  const inRuns = tested === all.length ? '' : ` in ${formatCount(tested)} of ${formatCount(all.length)} runs`;
+  if (tested > 0) return `persistence was tested${inRuns}`;
   if (all.includes('untestable')) return 'persistence could not be tested: nothing was read back after a restart';
   return all.includes('not-exercised')
     ? 'persistence was not exercised: no server restarted while it had to keep a message'

@@ -1,12 +1,11 @@
 /**
- * The schema of the report that `--json` prints. Commands print one such object even if they fail. Fields may be
- * added; renaming one or changing its meaning needs a new major version.
+ * The schema of the report that `--json` prints. Commands print one such object even if they fail. Fields may be added;
+ * renaming one or changing its meaning needs a new major version.
  *
- * A *property* is a checked guarantee, and a *clause* one of its rules. A *mutant* is a protocol with a deliberate bug.
- * `sometimes` names are coverage points. A run is `vacuous` if too little happened to prove anything. An *element* is
- * one fault, operation or random value that a failure needs. A *batch* is all runs of one scenario (the *subject*). A
- * *self-check* repeats a run to test determinism. A *finding* is a violation or a stuck run; its kind is `lost`,
- * `duplicated` and so on.
+ * A finding is a violation or a stuck run; its kind is `lost`, `duplicated` and so on. The elements of a counterexample
+ * are the faults, operations and random values that it needs. A batch is all runs of one scenario, and a self-check
+ * repeats a run to test determinism. A run is `vacuous` if too little happened to prove anything. `sometimes` names are
+ * coverage points.
  */
 import { z } from 'zod';
 import { findingKinds, guaranteeValues } from '../contract/index.ts';
@@ -19,7 +18,7 @@ const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mut
 
 const failureSchema = z.strictObject({
   ...scenarioFields,
-  signature: z.string().describe('property and clause'),
+  signature: z.string().describe('property and check'),
   description: z.string(),
   seed: z.string().describe('the seed of the failure file'),
   seeds: z.array(z.string()).describe('all seeds that fail with this signature'),
@@ -55,10 +54,10 @@ const coverageSchema = z.strictObject({
     .describe('scenarios whose `sometimes` was not reached by any seed'),
 });
 
-/** A canary is a mutant with a scenario and a seed that are known to expose its bug. */
-const canarySchema = z.strictObject({
+/** The run of a mutant with a scenario and a seed that are known to expose its bug. */
+const mutationCheckSchema = z.strictObject({
   protocol: z.string(),
-  mutant: z.string().nullable().describe('null if the protocol has no canary'),
+  mutant: z.string().nullable().describe('null if the protocol has no mutation check'),
   scenario: z.string().nullable(),
   seed: z.string().nullable(),
   isCaught: z.boolean(),
@@ -99,7 +98,7 @@ const explorationFields = {
     .describe('unexpected failures, one for each signature and set of needed faults; for run, the first of a scenario'),
   survival: z.array(survivalSchema).optional().describe('for programs under `chaos`: findings by class of faults'),
   coverage: coverageSchema.optional(),
-  canaries: z.array(canarySchema).optional().describe('known bugs that the checks must find'),
+  mutationChecks: z.array(mutationCheckSchema).optional().describe('known bugs that the checks must find'),
   lost: z
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
     .optional()
@@ -136,7 +135,7 @@ const explorationFields = {
 const violationSchema = z.strictObject({
   kind: z.enum(findingKinds).nullable().describe('what happened to the message'),
   property: z.string(),
-  clause: z.string(),
+  check: z.string(),
   description: z.string(),
   event: countSchema.describe('number of the violating event, from 1'),
   atUs: countSchema.describe('virtual time'),

@@ -1,6 +1,6 @@
 /**
- * Builds the report that `--json` prints. A *batch* is all runs of one scenario (the *subject*), and a *self-check*
- * repeats a run to test determinism. A *mutant* is a protocol with a deliberate bug.
+ * Builds the report that `--json` prints. A batch is all runs of one scenario, and a self-check repeats a run to test
+ * determinism.
  */
 import type { Violation } from '../contract/index.ts';
 import type { ExplorationSummary } from '../explore/summary.ts';
@@ -41,8 +41,8 @@ export function runLine(result: RunResult): string {
 }
 
 function runJson(result: RunResult): Report['runs'][number] {
-  // Internal fields: the clause that a stuck run could not check, unmet expectations, and whether a violation ended it.
-  const { violations, clientPrograms, undecidedClause: _, unmet: __, endedEarly: ___, ...run } = result;
+  // Internal fields: the check that a stuck run left undecided, unmet expectations, and whether a violation ended it.
+  const { violations, clientPrograms, undecidedCheck: _, unmet: __, endedEarly: ___, ...run } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,
@@ -69,11 +69,11 @@ function selfCheckJson({ seed, divergence }: SelfCheck): SelfCheckJson {
 }
 
 function violationJson(violation: Violation): ViolationJson {
-  const { property, clause, description, event, atUs, nodes, room, position, messageId } = violation;
+  const { property, check, description, event, atUs, nodes, room, position, messageId } = violation;
   return {
     kind: violation.kind ?? null,
     property,
-    clause,
+    check,
     description,
     event,
     atUs,
@@ -134,9 +134,9 @@ export interface ReportContext {
 
 export function explorationReport(exploration: ExplorationSummary, { exitCode, errors, out }: ReportContext): Report {
   const { results, batches, failures, coverage } = exploration;
-  const { tool, ended, subjects, lost, canaries, shard } = results;
-  const scenarioFieldsOf = (subject: number) => {
-    const { name = '', protocol = '', mutant = null } = subjects[subject] ?? {};
+  const { tool, ended, testCases, lost, mutationChecks, shard } = results;
+  const scenarioFieldsOf = (testCase: number) => {
+    const { name = '', protocol = '', mutant = null } = testCases[testCase] ?? {};
     return { scenario: name, protocol, mutant };
   };
   const report = reportOf({
@@ -148,10 +148,10 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
   });
   return {
     ...report,
-    failures: failures.map(({ subject, signature, description, seed, seeds, file }) => ({
-      scenario: subject.name,
-      protocol: subject.protocol,
-      mutant: subject.mutant,
+    failures: failures.map(({ testCase, signature, description, seed, seeds, file }) => ({
+      scenario: testCase.name,
+      protocol: testCase.protocol,
+      mutant: testCase.mutant,
       signature,
       description,
       seed,
@@ -159,8 +159,8 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       file: file === undefined ? null : pathInFolder(out, file.name),
       counterexample: counterexampleJson(file?.recorded.failure.counterexample),
     })),
-    survival: exploration.survival.map(({ subject, rows, untried, unexercised, vacuous, passing }) => ({
-      scenario: subject.name,
+    survival: exploration.survival.map(({ testCase, rows, untried, unexercised, vacuous, passing }) => ({
+      scenario: testCase.name,
       rows: rows.map((row) => ({
         ...row,
         findings: row.findings.map(({ file, ...cell }) => ({ ...cell, file: file && pathInFolder(out, file) })),
@@ -174,19 +174,19 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       protocols: coverage.protocols.map(({ reached, never, ...names }) => {
         return { ...names, reached: Object.fromEntries([...reached].sort()), notReached: [...never] };
       }),
-      scenarios: coverage.scenarios.map(({ subject, never }) => ({
-        ...scenarioFieldsOf(subject),
+      scenarios: coverage.scenarios.map(({ testCase, never }) => ({
+        ...scenarioFieldsOf(testCase),
         notReached: [...never],
       })),
     },
-    canaries: [...canaries],
-    lost: lost.map(({ subject, seed, why }) => ({ ...scenarioFieldsOf(subject), seed, why })),
+    mutationChecks: [...mutationChecks],
+    lost: lost.map(({ testCase, seed, why }) => ({ ...scenarioFieldsOf(testCase), seed, why })),
     shard: shard ?? null,
     measured: explorationTiming(exploration),
   };
 }
 
-/** Includes the time for canaries and shrinking. */
+/** Includes the time for mutation checks and shrinking. */
 export function explorationTiming({ results }: ExplorationSummary): NonNullable<Report['measured']> {
   const { timing, runs } = results;
   const events = runs.reduce((total, { result }) => total + result.events, 0);

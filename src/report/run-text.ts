@@ -163,8 +163,7 @@ function runsToShow({ runs, asExpected }: Batch): readonly RunResult[] {
   const bySignature = new Map<string, RunResult>();
   for (const run of unexpected) {
     const [violation] = run.violations;
-    // `property` is the violated guarantee, and `clause` the part of it.
-    const signature = violation === undefined ? run.verdict : `${violation.property}/${violation.clause}`;
+    const signature = violation === undefined ? run.verdict : `${violation.property}/${violation.check}`;
     if (!bySignature.has(signature)) bySignature.set(signature, run);
   }
   return [...bySignature.values()].slice(0, maxRunsShown);
@@ -175,8 +174,8 @@ function beyondBudgetLines({ protocol, runs }: Batch, colors: Colors): string[] 
   const names = new Set(runs.flatMap((run) => run.beyondBudget));
   if (names.size === 0) return [];
   const count = runs.filter((run) => run.beyondBudget.length > 0).length;
-  const share = runs.length === 1 ? '' : ` in ${formatCount(count)} of ${pluralize(runs.length, 'run')}`;
-  return [colors.warn(`   more faults than ${protocol} claims to survive${share}: ${[...names].sort().join(', ')}`)];
+  const inRuns = runs.length === 1 ? '' : ` in ${formatCount(count)} of ${pluralize(runs.length, 'run')}`;
+  return [colors.warn(`   more faults than ${protocol} claims to survive${inRuns}: ${[...names].sort().join(', ')}`)];
 }
 
 /** The violation of a batch that expects one. */

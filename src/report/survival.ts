@@ -1,5 +1,5 @@
 /**
- * The survival table (runs and findings for each class of faults) as a grid, as text and as Markdown. Its `subject` is
+ * The survival table (runs and findings for each class of faults) as a grid, as text and as Markdown. Its `testCase` is
  * the explored scenario. Each seed *draws* (picks) the faults of its run. A run is *vacuous* if it proves nothing,
  * for example because a planned fault never happened.
  */
@@ -11,8 +11,8 @@ import { type Colors, formatCount, pluralize } from './format.ts';
 /** A cell without findings. */
 export const greenCell = '·';
 
-export function survivalTitle({ subject }: Survival): string {
-  return `What the programs of ${subject.file} survive`;
+export function survivalTitle({ testCase }: Survival): string {
+  return `What the programs of ${testCase.file} survive`;
 }
 
 /** The header, then a row for each class. The last cell has the paths of the row's failure files, in column order. */
@@ -69,7 +69,7 @@ function reclassifiedNotes(reclassified: Survival['reclassified']): readonly str
 }
 
 /** The settings under which the programs pass: one sentence, and the lines for the scenario file. */
-export function passingAdvice({ subject, rows, passing }: Survival): { sentence: string; lines: readonly string[] } {
+export function passingAdvice({ testCase, rows, passing }: Survival): { sentence: string; lines: readonly string[] } {
   if (passing === undefined) {
     const failsAlways = rows.some(({ faults, findings }) => faults === 'no faults' && findings.length > 0);
     const sentence = failsAlways
@@ -79,14 +79,14 @@ export function passingAdvice({ subject, rows, passing }: Survival): { sentence:
   }
   const { chaos, guarantees, firstSeed, seeds } = passing;
   // Leave out the `--set` options that would override the suggested lines.
-  const set = subject.sets.filter((setting) => !/^(chaos|guarantees)\b/.test(setting));
+  const set = testCase.sets.filter((setting) => !/^(chaos|guarantees)\b/.test(setting));
   const hasFindings = rows.some(({ findings }) => findings.length > 0);
   if (!hasFindings && rows.reduce((total, { runs }) => total + runs, 0) < minConvincingRuns) {
-    const longer = commandLine({ command: 'explore', file: subject.file, options: { for: '5m', set: subject.sets } });
+    const longer = commandLine({ command: 'explore', file: testCase.file, options: { for: '5m', set: testCase.sets } });
     return { sentence: `No failure yet, but too few runs to trust. Search further: ${longer}`, lines: [] };
   }
   const options = { ...(firstSeed > 1 && { seed: String(firstSeed) }), seeds: String(seeds), set };
-  const command = commandLine({ command: 'explore', file: subject.file, options });
+  const command = commandLine({ command: 'explore', file: testCase.file, options });
   const advice = `run \`${command}\` in CI, with these lines in the scenario:`;
   return {
     sentence: hasFindings

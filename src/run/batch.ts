@@ -174,10 +174,10 @@ function unexpectedViolations(expect: Expectation, runs: readonly RunResult[], u
   });
 }
 
-/** The properties that a run violates, or with a rule that it got stuck before checking (`undecidedClause`). */
-export function violatedPropertiesOf({ violations, undecidedClause }: RunResult): readonly string[] {
+/** The properties that a run violates, or with a rule that it got stuck before checking (`undecidedCheck`). */
+export function violatedPropertiesOf({ violations, undecidedCheck }: RunResult): readonly string[] {
   const violated = violations.flatMap(({ property, consequences: alsoViolated = [] }) => [property, ...alsoViolated]);
-  return undecidedClause === null ? violated : [...violated, undecidedClause.property];
+  return undecidedCheck === null ? violated : [...violated, undecidedCheck.property];
 }
 
 /** The expectations that the batch did not meet. Runs that a violation ended early are left out. */
@@ -187,7 +187,7 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchUnit): string[] {
   for (const { seed, unmet } of runs) {
     for (const expectation of unmet) {
       const { kind, name, wanted, ofPpm } = expectation;
-      // `at-least`: a fault must happen `wanted` times, in a share of the runs (`ofPpm`, in parts per million).
+      // `at-least`: a fault must happen `wanted` times, in a fraction of the runs (`ofPpm`, in parts per million).
       const key = kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
       const group = seedsByExpectation.get(key) ?? { expectation, seeds: [] };
       group.seeds.push(seed);

@@ -1,7 +1,6 @@
 /**
  * Sets up the checker of a run with the protocol's properties and disk readers, and protects the run from errors in
- * them. A *property* checks one guarantee, whose named parts are its *clauses*. A *disk reader* is code of the protocol
- * that parses the synced files of a node.
+ * them. A disk reader is code of the protocol that parses the synced files of a node.
  */
 
 import {
@@ -155,12 +154,12 @@ function safePropertyFactory(
   factory: PropertyFactory,
   onContractViolation: (violation: ContractViolation) => void,
 ): PropertyFactory {
-  const { name, summary, clauses, livenessClauses = [], notChecked } = factory;
+  const { name, summary, checks, livenessChecks = [], notChecked } = factory;
   return {
     name,
     summary,
-    clauses,
-    livenessClauses,
+    checks,
+    livenessChecks,
     create: (context) => safeProperty(name, createProperty(factory, context), onContractViolation),
     ...(notChecked !== undefined && {
       notChecked: (context) => callOrThrow(name, () => notChecked.call(factory, context)),
@@ -205,7 +204,7 @@ function safeProperty(
           const where = callSite(thrown);
           const description = `the property ${name} throws ${describeThrown(thrown)} in ${String(method)}`;
           onContractViolation({
-            clause: 'threw',
+            check: 'threw',
             description,
             error: describeThrown(thrown),
             ...(where === undefined ? {} : { where }),

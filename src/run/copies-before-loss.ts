@@ -130,7 +130,7 @@ function decisiveEventOf(
 
 /** Whether the node of this entry has the message from now on. */
 function showsMessage({ what, name, detail }: TraceEntry, { messageId, room, position }: ViolatedMessage): boolean {
-  if (what === 'receive' || what === 'perform') return mentions(detail, messageId);
+  if (what === 'receive' || what === 'operation') return mentions(detail, messageId);
   if (what !== 'observe') return false;
   const [where, at] = detail as readonly unknown[];
   // `restored`: the replica has loaded the room up to this position from a snapshot.

@@ -11,7 +11,7 @@ import {
   observations,
   type RoomId,
 } from '../contract/index.ts';
-import { formatDuration, formatShare } from '../scenario/index.ts';
+import { formatDuration, formatFraction } from '../scenario/index.ts';
 import type { ClockChange, DiskEvent, TraceEntry } from '../simulator/index.ts';
 
 /** Names a node. Node 0 stands for no node, in events that concern no single one. */
@@ -34,11 +34,11 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node} receives ${describePacket(entry.detail)} from ${other} with bits flipped`;
     case 'lost':
       return describeLoss(entry, node, other);
-    case 'fire':
+    case 'timer':
       return `${node}: timer ${entry.name} fires`;
     case 'disk':
       return describeDiskOperation(entry, node);
-    case 'perform':
+    case 'operation':
       return `${node} is asked to ${describeOperation(entry.detail as Operation)}`;
     case 'boot':
       return `${node} boots`;
@@ -64,7 +64,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return describeClockChange(entry.detail as ClockChange, node);
     case 'cut':
       return `links are cut: ${describeLinks(entry.detail, nameOf)}`;
-    case 'mend':
+    case 'link-restored':
       return `a link fault ends: ${describeLinks(entry.detail, nameOf)}`;
     case 'disk-fault':
       return describeDiskFault(entry, node);
@@ -96,11 +96,11 @@ function describeDiskFault({ name, detail }: TraceEntry, node: string): string {
   switch (name as DiskEvent) {
     case 'stall':
       return `the disk of ${node} stalls`;
-    case 'go-on':
+    case 'stall-end':
       return `the disk of ${node} works again`;
     case 'full':
       return `the disk of ${node} is full`;
-    case 'room':
+    case 'full-end':
       return `the disk of ${node} has room again`;
     case 'rot':
       return `bits rot on ${node} in ${detail}`;
@@ -130,7 +130,7 @@ function describeClockChange(change: ClockChange, node: string): string {
       return `${node}'s ${change.clock} clock runs again`;
     case 'drift': {
       if (change.byPpm === 0) return `${node}'s clocks run at their normal rate`;
-      return `${node}'s clocks run ${formatShare(Math.abs(change.byPpm))} ${change.byPpm < 0 ? 'slow' : 'fast'}`;
+      return `${node}'s clocks run ${formatFraction(Math.abs(change.byPpm))} ${change.byPpm < 0 ? 'slow' : 'fast'}`;
     }
   }
 }

@@ -81,7 +81,7 @@ export class SafeDiskReader implements DiskReader {
     const where = callSite(thrown);
     const description = `throws ${describeThrown(thrown)} in its disk reader`;
     this.#onContractViolation({
-      clause: 'threw',
+      check: 'threw',
       description,
       error: describeThrown(thrown),
       ...(where === undefined ? {} : { where }),
@@ -129,11 +129,11 @@ export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
         return firstMismatch(incremental, rebuilt, messages);
       }, timeLimitMs);
       for (const violation of contractViolations) report(violation);
-      if (value !== undefined) report({ clause: 'misread', description: `has a disk reader that ${value}` });
+      if (value !== undefined) report({ check: 'misread', description: `has a disk reader that ${value}` });
     } catch (error) {
       if (!(error instanceof UserCodeError)) throw error;
       report({
-        clause: 'misread',
+        check: 'misread',
         description: `has a disk reader that fails at the end of the run: ${error.message}`,
       });
     }

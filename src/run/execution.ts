@@ -235,9 +235,9 @@ function executeOnce(
   for (const { description, ...violation } of layout.contractViolations) {
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
   }
-  // `isDecided`: a violation is already certain. `endless-event`: an event ran out of time outside any handler.
+  // `isDecided`: a violation is already certain. `event-timeout`: an event ran out of time outside any handler.
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
-  if (end !== 'violation' && end !== 'endless-event') finishChecks({ plan, checking, simulator, phases });
+  if (end !== 'violation' && end !== 'event-timeout') finishChecks({ plan, checking, simulator, phases });
   if (checker.messages !== undefined && phases.isFinished && finalReadToRepeat === undefined) {
     recordPersistence({ scenario, simulator, phases, messages: checker.messages }, (faultFree) => {
       const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: faultFree };

@@ -7,12 +7,12 @@ import type { Expectation } from '../scenario/index.ts';
 import type { RunResult } from './result.ts';
 
 type NamedFinding = Pick<Violation, 'kind' | 'property' | 'consequences'>;
-type RunFindings = Pick<RunResult, 'violations'> & Partial<Pick<RunResult, 'undecidedClause'>>;
+type RunFindings = Pick<RunResult, 'violations'> & Partial<Pick<RunResult, 'undecidedCheck'>>;
 
-/** If a run got stuck before a rule (`undecidedClause`) could be checked, that is a finding of the rule's property. */
-export function findingsOf({ violations, undecidedClause }: RunFindings): readonly NamedFinding[] {
-  if (violations.length > 0 || undecidedClause == null) return violations;
-  return [{ kind: 'stuck', property: undecidedClause.property }];
+/** If a run got stuck before a rule (`undecidedCheck`) could be checked, that is a finding of the rule's property. */
+export function findingsOf({ violations, undecidedCheck }: RunFindings): readonly NamedFinding[] {
+  if (violations.length > 0 || undecidedCheck == null) return violations;
+  return [{ kind: 'stuck', property: undecidedCheck.property }];
 }
 
 /** Each finding must be expected itself, so that one known bug hides no other. */

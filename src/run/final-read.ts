@@ -78,7 +78,7 @@ export class FinalRead implements Property {
     const { simulator } = this.#context;
     this.plan = { atUs: simulator.nowUs, readers };
     this.#isStuck = isStuck;
-    const finalReader = readers.find(({ node }) => simulator.node(node).spec.isFinalReader)?.node;
+    const finalReader = readers.find(({ node }) => simulator.node(node).spec.isOnlyForFinalRead)?.node;
     if (finalReader === undefined) {
       this.#read(readers);
       return;
@@ -177,7 +177,7 @@ export class FinalRead implements Property {
   #chooseFinalReader(): NodeId | undefined {
     const { nodes } = this.#context.simulator;
     const receiving = nodes.find((node) => node?.spec.program?.deliveredIds.size)?.spec.program?.name;
-    const finalReaders = nodes.filter((node) => node?.spec.isFinalReader);
+    const finalReaders = nodes.filter((node) => node?.spec.isOnlyForFinalRead);
     return (finalReaders.find((node) => node?.spec.program?.name === receiving) ?? finalReaders[0])?.id;
   }
 

@@ -84,7 +84,7 @@ export function layOut(
   for (const [index, node] of nodes.entries()) {
     if (ids.has(node.name)) throw new SetupError(`${protocol.name} lays out two nodes named "${node.name}"`);
     ids.set(node.name, index + 1);
-    if (node.role !== 'client' || node.isFinalReader) continue;
+    if (node.role !== 'client' || node.isOnlyForFinalRead) continue;
     clients.push(index + 1);
     if (node.name !== `c${clients.length}`) {
       throw new SetupError(
@@ -136,7 +136,7 @@ export function checkCommands({ operations }: Scenario, layout: Layout, { comman
 function requireNode(layout: Layout, name: string, path: readonly (string | number)[]): NodeId {
   const id = layout.nodeId(name);
   if (id !== undefined) return id;
-  const known = layout.nodes.filter(({ isFinalReader }) => !isFinalReader).map((node) => node.name);
+  const known = layout.nodes.filter(({ isOnlyForFinalRead }) => !isOnlyForFinalRead).map((node) => node.name);
   const listed = known.length > 12 ? `${known.slice(0, 12).join(', ')}, …` : known.join(', ');
   throw new SetupError(`there is no node "${name}"; nodes are ${listed}`, path);
 }
@@ -207,7 +207,7 @@ export function callUserCode<Value>(
   timeLimitMs: number,
 ): Pick<UserCodeResult<Value>, 'value' | 'contractViolations'> {
   const { ended, thrown, ...result } = runUserCode(code, timeLimitMs);
-  if (ended === 'endless') throw new UserCodeError(`it did not end within ${timeLimitMs} ms`);
+  if (ended === 'timed-out') throw new UserCodeError(`it did not end within ${timeLimitMs} ms`);
   if (ended === 'returned' || result.contractViolations.length > 0) return result;
   throw new UserCodeError(`it throws ${describeThrown(thrown)}`, callSite(thrown), thrown);
 }

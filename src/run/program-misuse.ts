@@ -11,7 +11,7 @@ import type { RunResult } from './result.ts';
 export function rejectProgramMisuse({ violations }: RunResult, { simulator, scenario }: Execution): void {
   // `contract`: the rules that code must follow to run in the simulator.
   const violation = violations.find(({ property }) => property === 'contract');
-  const node = violation?.clause === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
+  const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
   const program = node?.spec.program;
   if (violation === undefined || node === undefined || program === undefined) return;
   const followsViolation = violations.some(({ event }) => event < violation.event);

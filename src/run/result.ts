@@ -18,7 +18,8 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  * - `trigger`: the event that ends a `hold` fault (which delays packets) never happened.
  * - `sometimes`: a coverage point (a marked place in the protocol's code) was never reached.
  * - `refused`: too many messages were refused.
- * - `at-least`: a fault happened fewer than `wanted` times. `ofPpm` is the share of seeds that must reach that count,
+ * - `at-least`: a fault happened fewer than `wanted` times. `ofPpm` is the fraction of seeds that must reach that
+ *   count,
  *   in parts per million.
  *
  * All kinds except `at-least` count over all seeds of the scenario together.
@@ -161,8 +162,8 @@ export interface RunResult {
   readonly warnings: readonly string[];
   /** The program that each client runs. Empty unless the run has failed and has several client programs. */
   readonly clientPrograms: readonly { readonly client: string; readonly program: string }[];
-  /** The guarantee (`property`) and its part (`clause`) that a stuck run could not check. Counts as not met. */
-  readonly undecidedClause: { readonly property: string; readonly clause: string } | null;
+  /** The guarantee (`property`) and its check that a stuck run left undecided. Counts as not met. */
+  readonly undecidedCheck: { readonly property: string; readonly check: string } | null;
   /** Whether this run, taken alone, matches the scenario's `expect`. */
   readonly asExpected: boolean;
   /** In order of events; empty unless violated. */
@@ -260,18 +261,18 @@ function upperEdgeOf(bucket: number): number {
 }
 
 /**
- * The kind of a failure, without nodes or times: the first violated property and clause
- * (`persisted/accepted-lost`), the clause that a stuck run leaves undecided, or
+ * The kind of a failure, without nodes or times: the first violated property and check
+ * (`persisted/accepted-lost`), the check that a stuck run leaves undecided, or
  * `stuck/bound` if a limit ended the run. Undefined for a run that did not fail.
  */
 export function signatureOf({
   verdict,
   violations,
-  undecidedClause,
-}: Pick<RunResult, 'verdict' | 'violations' | 'undecidedClause'>): string | undefined {
-  const [violation = undecidedClause] = violations;
+  undecidedCheck,
+}: Pick<RunResult, 'verdict' | 'violations' | 'undecidedCheck'>): string | undefined {
+  const [violation = undecidedCheck] = violations;
   if (verdict === 'violated' || verdict === 'stuck') {
-    return violation === null ? 'stuck/bound' : `${violation.property}/${violation.clause}`;
+    return violation === null ? 'stuck/bound' : `${violation.property}/${violation.check}`;
   }
   return undefined;
 }

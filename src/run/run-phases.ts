@@ -50,8 +50,8 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
 
 /**
  * 1. Chaos: operations and faults. Begins when all nodes have started.
- * 2. Heal: all faults end, except on permanently failed (retired) nodes. With `heal.mode: core` only a quorum of each
- * shard (the core) is healed. When all pending messages have arrived, clients send test messages (probes). Every
+ * 2. Heal: all faults end, except on permanently failed (retired) nodes. With `heal.mode: quorum` only a quorum of each
+ * shard is healed. When all pending messages have arrived, clients send test messages (probes). Every
  * pending delivery and answer must then arrive. The phase times out after `heal.within` without progress.
  * 3. Final read: every room is read once, from its oldest message, by a member or else a new client (a final reader).
  * 4. Quiescence: if nothing is broken, disks must stop growing, and only heartbeats may be sent.
@@ -131,7 +131,8 @@ export class RunPhases {
   #bootNewNodes(): void {
     const { nodes, nodeControl } = this.#options.simulator;
     // Incarnation 0 has never booted.
-    for (const node of nodes) if (node?.incarnation === 0 && !node.spec.isFinalReader) nodeControl.restart(node.id);
+    for (const node of nodes)
+      if (node?.incarnation === 0 && !node.spec.isOnlyForFinalRead) nodeControl.restart(node.id);
   }
 
   #afterStartup(then: () => void): void {
@@ -167,7 +168,7 @@ export class RunPhases {
   #heal(): void {
     const { simulator, nemesis, checker, probing } = this.#options;
     nemesis.freeze();
-    if (this.#options.heal.mode === 'core') this.#excludeFromCore();
+    if (this.#options.heal.mode === 'quorum') this.#excludeFromQuorum();
     simulator.heal();
     for (const client of probing.clients) this.#requests.perform(client, { kind: 'connect' });
     checker.healed();
@@ -177,20 +178,20 @@ export class RunPhases {
   }
 
   /**
-   * Healthy replicas outside the core crash, so that no node can depend on them. The others stay
+   * Healthy replicas outside the quorum crash, so that no node can depend on them. The others stay
    * broken as they are.
    */
-  #excludeFromCore(): void {
+  #excludeFromQuorum(): void {
     const { simulator, status, budget } = this.#options;
-    const coreOptions = { simulator, status, budget };
-    for (const id of excludedFromCore(coreOptions)) {
-      if (isHealthy(id, coreOptions)) simulator.nodeControl.crash(id);
+    const options = { simulator, status, budget };
+    for (const id of excludedFromQuorum(options)) {
+      if (isHealthy(id, options)) simulator.nodeControl.crash(id);
       simulator.nodeControl.retire(id);
     }
   }
 
   /**
-   * A replica outside the core may stay leader while it cannot reach a part of the core. No protocol with a stable
+   * A replica outside the quorum may stay leader while it cannot reach a part of the quorum. No protocol with a stable
    * leader repairs that, so the replica is crashed. The voters may change after heal, so each poll checks again.
    */
   #crashPartlyCutOff(): void {
@@ -251,7 +252,7 @@ export class RunPhases {
   #poll(): void {
     const { simulator, heal } = this.#options;
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
-      if (heal.mode === 'core') this.#crashPartlyCutOff();
+      if (heal.mode === 'quorum') this.#crashPartlyCutOff();
       // A final reader may have booted, and receives the history of its rooms.
       if (this.#finalRead.pollCatchUp()) this.#markProgress(simulator.nowUs);
       if (!this.#isPending()) {
@@ -395,7 +396,7 @@ export class RunPhases {
     const isOverdue = this.#stalledUs() >= limitUs;
     if (activity !== undefined && isOverdue) {
       const description = `${activity.description}; nothing was requested or broken for ${formatDuration(limitUs)}`;
-      checker.contractBroken(activity.node, { clause: 'not-quiescent', description });
+      checker.contractBroken(activity.node, { check: 'not-quiescent', description });
       return true;
     }
     if (watch.areTimersStopped || !watch.isQuiet) return false;
@@ -409,50 +410,50 @@ export class RunPhases {
   }
 }
 
-export interface CoreOptions {
+export interface HealQuorumOptions {
   readonly simulator: Pick<Simulator, 'nodes' | 'decisions' | 'disks'>;
   readonly status: Pick<ClusterStatus, 'isHealthy' | 'isQuorum'>;
   readonly budget: Pick<FaultBudgetTracker, 'hasDamagedDisk'>;
 }
 
 /**
- * In core mode, heal leaves out all replicas of a shard except a quorum, so that the shard must work without them.
- * (TigerBeetle's simulator also calls that quorum the core, but lets healthy replicas outside it run on.) Nodes that
- * are not replicas are always in the core. So is a replica that the quorum needs: a leader that no election replaces,
+ * In quorum mode, heal leaves out all replicas of a shard except a quorum, so that the shard must work without them.
+ * (TigerBeetle's simulator does the same, but lets healthy replicas outside the quorum run on.) Nodes that
+ * are not replicas are always healed. So is a replica that the quorum needs: a leader that no election replaces,
  * or one with an intact disk if others are damaged.
  *
  * Returns the excluded replicas in order of node id, without those already retired; none if no quorum is left.
  *
- * The ids of the random choices are `heal core of SHARD without`, `… without 2` and so on, one for each excluded node.
- * If the core needs the drawn node, the next one by node id is taken. Default: the first unhealthy replica, else
- * the last healthy one.
+ * The ids of the random choices are `heal quorum of SHARD without`, `… without 2` and so on, one for each excluded
+ * node. If the quorum needs the drawn node, the next one by node id is taken. Default: the first unhealthy replica,
+ * else the last healthy one.
  */
-export function excludedFromCore(options: CoreOptions): readonly NodeId[] {
+export function excludedFromQuorum(options: HealQuorumOptions): readonly NodeId[] {
   const replicas = options.simulator.nodes.filter((node) => node?.spec.role === 'replica');
   const shards = new Set(replicas.map((node) => node?.spec.shard ?? 1));
   return [...shards].flatMap((shard) => excludedFromShard(shard, options)).sort((a, b) => a - b);
 }
 
-function isHealthy(id: NodeId, { simulator, status }: Pick<CoreOptions, 'simulator' | 'status'>): boolean {
+function isHealthy(id: NodeId, { simulator, status }: Pick<HealQuorumOptions, 'simulator' | 'status'>): boolean {
   return status.isHealthy(id) && !simulator.disks.isFull(id);
 }
 
-function excludedFromShard(shard: number, options: CoreOptions): readonly NodeId[] {
+function excludedFromShard(shard: number, options: HealQuorumOptions): readonly NodeId[] {
   const { simulator, status, budget } = options;
   const replicas = simulator.nodes.flatMap((node) =>
     node?.spec.role === 'replica' && (node.spec.shard ?? 1) === shard ? [node] : [],
   );
   const remaining = replicas.filter(({ retired }) => !retired).map(({ id }) => id);
-  let core = remaining.filter((id) => !budget.hasDamagedDisk(id));
-  if (!status.isQuorum(core, shard)) return [];
+  let quorum = remaining.filter((id) => !budget.hasDamagedDisk(id));
+  if (!status.isQuorum(quorum, shard)) return [];
   const unhealthy = remaining.filter((id) => !isHealthy(id, options));
   const healthy = remaining.filter((id) => !unhealthy.includes(id)).reverse();
   for (let nth = 1; ; nth++) {
-    const without = (id: NodeId) => core.filter((each) => each !== id);
-    const isDispensable = (id: NodeId) => core.includes(id) && status.isQuorum(without(id), shard);
+    const without = (id: NodeId) => quorum.filter((each) => each !== id);
+    const isDispensable = (id: NodeId) => quorum.includes(id) && status.isQuorum(without(id), shard);
     const defaultId = [...unhealthy, ...healthy].find(isDispensable);
-    if (defaultId === undefined) return remaining.filter((id) => !core.includes(id));
-    const decisionId = `heal core of ${shard} without${nth === 1 ? '' : ` ${nth}`}`;
+    if (defaultId === undefined) return remaining.filter((id) => !quorum.includes(id));
+    const decisionId = `heal quorum of ${shard} without${nth === 1 ? '' : ` ${nth}`}`;
     const drawnId = simulator.decisions.decideNode(
       decisionId,
       (randomWord) => replicas[uniformBelow(randomWord, replicas.length)]?.id ?? 0,
@@ -460,6 +461,6 @@ function excludedFromShard(shard: number, options: CoreOptions): readonly NodeId
     const from = replicas.findIndex(({ id }) => id === drawnId);
     const candidates = [...replicas.slice(from), ...replicas.slice(0, from)].map(({ id }) => id);
     const chosen = from < 0 ? defaultId : candidates.find(isDispensable);
-    core = core.filter((id) => id !== chosen);
+    quorum = quorum.filter((id) => id !== chosen);
   }
 }

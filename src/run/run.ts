@@ -87,9 +87,9 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   });
   const limit = limitReached(end, scenario, simulator);
   const stuck = phases.stuck?.reason;
-  // A property is a checked guarantee, and a clause is one of its rules. A stuck run leaves one clause undecided.
-  const undecidedClause = (limit === undefined ? phases.stuck?.undecidedClause : undefined) ?? null;
-  const decided = decideVerdict({ violations, limit, stuck, undecidedClause, unmet, expect: scenario.expect });
+  // A stuck run leaves one check undecided.
+  const undecidedCheck = (limit === undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
+  const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
   const deadline = statedDeadlineOf(execution);
   return {
     scenario: scenario.name,
@@ -105,7 +105,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
     warnings: warningsOf(simulator),
     clientPrograms: decided.verdict === 'violated' || decided.verdict === 'stuck' ? clientProgramsOf(simulator) : [],
-    undecidedClause: decided.verdict === 'stuck' ? undecidedClause : null,
+    undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
     violations: withViolationKindFirst(violations, options.leadingKind).map((each) =>
       each.kind === 'not-delivered'
         ? { ...each, missedBy: nameOfReceiver(scenario.guarantees, simulator.nodes[each.nodes[0] ?? 0]?.name) }
@@ -123,7 +123,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     sometimes: sometimesCounts,
     neverReached: (protocol.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
     unmet,
-    endedEarly: end === 'violation' || end === 'endless-event',
+    endedEarly: end === 'violation' || end === 'event-timeout',
     // Faults beyond what the protocol claims to survive.
     beyondBudget: budget.exceededBy,
     latencyUs: quantilesOf(latenciesUs),
@@ -161,7 +161,7 @@ function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
 
-/** The time limit for an event handler that is already known to be `endless`: it never returns. */
+/** The time limit for an event handler that is already known never to return. */
 const shortTimeLimitMs = 1_000;
 
 /** Setup keeps its time limit, because large clusters need it. */
@@ -196,11 +196,11 @@ export function causesOf(
     // A stranded message stalls until a later one is sent. The timeline follows it until the run stops waiting for it.
     ...result.stuck?.stranded,
   };
-  const finding = violation ?? (result.undecidedClause === null ? undefined : end);
+  const finding = violation ?? (result.undecidedCheck === null ? undefined : end);
   if (finding === undefined || finding.event > maxExplainedEvents) return { timeline: [], copiesBeforeLoss: null };
   const { entries, damage, execution } =
     traceOf?.(finding, options) ??
-    (violation?.clause === 'endless' ? traceUntilEndless(violation, options) : traceUntil(finding, options));
+    (violation?.check === 'limit-exceeded' ? traceUntilTimeout(violation, options) : traceUntil(finding, options));
   const { nodes } = execution.simulator;
   const stuckNodes = result.stuck?.nodes.map((name) => nodes.findIndex((node) => node?.name === name)) ?? [];
   const timeline = timelineOf({
@@ -219,11 +219,11 @@ export function causesOf(
 }
 
 /** The handler is known not to end, so a short limit is enough, unless that limit ends an earlier handler. */
-function traceUntilEndless(violation: Violation, options: RunOptions) {
+function traceUntilTimeout(violation: Violation, options: RunOptions) {
   const traced = traceUntil(violation, withShortHandlerLimit(options));
   if (traced.entries.at(-1)?.event !== violation.event) return traceUntil(violation, options);
   // The violation in this trace names the short limit, and the user knows only the configured one.
-  const detail = { clause: violation.clause, description: violation.description };
+  const detail = { check: violation.check, description: violation.description };
   const entries = traced.entries.map((entry) => (entry.what === 'violation' ? { ...entry, detail } : entry));
   return { ...traced, entries };
 }
@@ -269,7 +269,7 @@ function unexplainedNotes([first]: RunResult['violations']): readonly string[] {
 
 function limitReached(end: EndReason, { limits }: Scenario, simulator: Simulator): string | undefined {
   const { events, nowUs } = simulator;
-  if (end === 'endless-event') {
+  if (end === 'event-timeout') {
     return `event ${events} took more than ${limits.handlerMs} ms of processor time (limits.handler), but no handler was running: perhaps a property or a disk reader does not return`;
   }
   if (end === 'events') {

@@ -1,7 +1,7 @@
 /**
  * Checks that a run is a pure function of code, scenario and seed. The run is executed again, with a fresh instance of
  * the protocol's module in each simulated process, and must have the same digest. If not, bisection finds the first
- * event that differs. A run with an event handler that never returns (`endless`) is not checked: real time decides
+ * event that differs. A run with an event handler that never returns is not checked: real time decides
  * where it stops. The *digest* is a hash of all events, and a *checkpoint* is its value after one event.
  */
 import type { Violation } from '../contract/index.ts';
@@ -42,7 +42,7 @@ export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations'>;
 
 /** Executes the run of this result again. */
 export function selfCheck(options: RunOptions, { seed, digest, violations }: CheckedResult): SelfCheck {
-  if (violations.some(isEndless) || digestOf(options, true) === digest) return { seed, divergence: undefined };
+  if (violations.some(exceedsLimit) || digestOf(options, true) === digest) return { seed, divergence: undefined };
   const isShared = digestOf(options, false) === digest;
   return {
     seed,
@@ -76,8 +76,8 @@ function digestOf(options: RunOptions, isolateProcesses: boolean): string {
   return execute(options, { isolateProcesses }).simulator.digest.hex();
 }
 
-function isEndless({ property, clause }: Violation): boolean {
-  return property === 'contract' && clause === 'endless';
+function exceedsLimit({ property, check }: Violation): boolean {
+  return property === 'contract' && check === 'limit-exceeded';
 }
 
 function findFirstDifference(options: RunOptions, isShared: boolean): FirstDifference | undefined {

@@ -16,10 +16,10 @@ export interface Symptom {
   readonly reason: string;
 }
 
-/** Why the run cannot go on, and the rule (clause) of a property that it therefore neither passes nor violates. */
+/** Why the run cannot go on, and the check of a property that it therefore neither passes nor violates. */
 export interface StuckReason {
   readonly reason: string;
-  readonly undecidedClause: { readonly property: string; readonly clause: string };
+  readonly undecidedCheck: { readonly property: string; readonly check: string };
   readonly details: Stuck;
 }
 
@@ -64,12 +64,12 @@ export class StuckDiagnosis {
    * A message is *stranded* if only a later one gets it moving. This message, or its confirmation, has not arrived for
    * `waitedUs`, in which no fault happened and no new message was sent. The scenario's `heal.within` sets that time.
    */
-  explainStranded({ messageId, clause, nodes }: MessageFinding, guarantees: Guarantees, waitedUs: number): StuckReason {
+  explainStranded({ messageId, check, nodes }: MessageFinding, guarantees: Guarantees, waitedUs: number): StuckReason {
     const { events: event, nowUs: atUs } = this.#simulator;
     const { name } = this.#simulator.node(nodes[0]!);
     // `unresolved`: the node sent the message, and still waits for its outcome.
     const missing =
-      clause === 'unresolved'
+      check === 'unresolved'
         ? `${messageId} was not confirmed to ${name}`
         : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
     const reason =
@@ -90,7 +90,7 @@ export class StuckDiagnosis {
     return {
       reason: printable(deeper === undefined ? symptom.reason : `${deeper.reason}; ${symptom.reason}`),
       // `read-back-short`: the read at the end of the run did not complete.
-      undecidedClause: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', clause: cause },
+      undecidedCheck: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause },
       details: { cause, nodes: nodes.map((id) => this.#simulator.node(id).name), output },
     };
   }
@@ -156,7 +156,7 @@ function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
 /** Leaves out final readers: extra clients that start only at the end of a run, to read what was persisted. */
 function programNodesOf({ nodes }: Simulator): readonly ProgramNode[] {
   return nodes.flatMap((node) => {
-    if (node?.spec.program === undefined || node.spec.isFinalReader) return [];
+    if (node?.spec.program === undefined || node.spec.isOnlyForFinalRead) return [];
     return [{ id: node.id, name: node.name, isClient: node.spec.role === 'client', status: node.spec.program }];
   });
 }

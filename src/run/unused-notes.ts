@@ -1,7 +1,7 @@
 /** Finds the parts of a scenario that have no effect with its protocol. */
 import type { Role } from '../contract/index.ts';
 import { storesMessages } from '../contract/values.ts';
-import { type LinkClass, linkClasses, perLinkKeys, type Scenario, triggerEventsOf } from '../scenario/index.ts';
+import { perLinkKeys, type RolePair, rolePairs, type Scenario, triggerEventsOf } from '../scenario/index.ts';
 import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
 import { observationsOf } from './checker.ts';
 
@@ -29,9 +29,9 @@ function unusedTopology(
     .map((part) => `${name} ignores topology.${part} (${topology[part]})`);
 }
 
-/** Settings for a class of links that this run does not have. */
+/** Settings for a pair of roles that this run does not have. */
 function missingLinks({ network }: Scenario, { name }: SystemUnderTest, nodes: Nodes): readonly string[] {
-  return linkClasses.flatMap((link) => {
+  return rolePairs.flatMap((link) => {
     const keys = perLinkKeys(network, link);
     if (keys.length === 0 || nodes.length < 2 || hasLinks(link, nodes)) return [];
     return keys.map((key) => `${name} has no ${link} links, but network.${key} has settings for them`);
@@ -39,13 +39,13 @@ function missingLinks({ network }: Scenario, { name }: SystemUnderTest, nodes: N
 }
 
 /** A link joins a node of the first role to another node of any listed role, including the first. */
-const rolesAtEnds: Readonly<Record<LinkClass, readonly [Role, ...Role[]]>> = {
+const rolesAtEnds: Readonly<Record<RolePair, readonly [Role, ...Role[]]>> = {
   'client-gateway': ['client', 'gateway', 'replica'],
   'gateway-replica': ['gateway', 'replica'],
   'replica-replica': ['replica'],
 };
 
-function hasLinks(link: LinkClass, nodes: Nodes): boolean {
+function hasLinks(link: RolePair, nodes: Nodes): boolean {
   const [one, ...others] = rolesAtEnds[link];
   // A plain `server` counts as a replica: both hold the state of rooms.
   const fits = (actual: Role | undefined, role: Role) =>

@@ -15,7 +15,7 @@ interface VerdictInput {
   /** The reason why the run is stuck (makes no progress), if it is. */
   readonly stuck: string | undefined;
   /** The rule that could not be checked because the run got stuck. Like a violation, it is compared with `expect`. */
-  readonly undecidedClause?: RunResult['undecidedClause'];
+  readonly undecidedCheck?: RunResult['undecidedCheck'];
   readonly unmet: readonly UnmetExpectation[];
   readonly expect: Expectation;
 }
@@ -48,7 +48,7 @@ function isExpected(verdict: Verdict, run: VerdictInput): boolean {
 
 const restartingFaults = ['crash', 'power-loss', 'wipe', 'deploy', 'signal'];
 
-/** `ofPpm` is the share of seeds that must meet an expectation, in parts per million. */
+/** `ofPpm` is the fraction of seeds that must meet an expectation, in parts per million. */
 const allSeedsPpm = 1_000_000;
 /** One seed is enough. */
 const anySeedPpm = 0;
@@ -129,8 +129,8 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
   const addNamed = (name: string, found: number, isRandom: boolean) => {
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'random-fault', name, found, isRandom });
   };
-  if (scenario.heal.mode === 'core') {
-    // In `core` mode the faults end only for a quorum, and the other replicas stay broken (`retire`). The mode tests
+  if (scenario.heal.mode === 'quorum') {
+    // In `quorum` mode the faults end only for a quorum, and the other replicas stay broken (`retire`). The mode tests
     // nothing unless a replica is retired or loses its disk (`wipe`).
     addNamed('retire', (faults.get('retire') ?? 0) + (faults.get('wipe') ?? 0), false);
   }
@@ -150,7 +150,7 @@ function occurrencesOf(randomFault: string, faults: RunCounts['faults']): number
     .reduce((sum, { name }) => sum + (faults.get(name) ?? 0), 0);
 }
 
-/** The expectations that make a single run vacuous. Those for a share of the seeds do not. */
+/** The expectations that make a single run vacuous. Those for a fraction of the seeds do not. */
 export function unmetByOneRun(unmet: readonly UnmetExpectation[]): readonly UnmetExpectation[] {
   return unmet.filter(({ ofPpm }) => ofPpm === allSeedsPpm);
 }

@@ -46,9 +46,8 @@ export function checkPrograms(
     if (source.has(['topology', key]))
       errors.push(errorAt(source.locationOfKey(['topology', key]), `programs have no ${key}`, countRemedy));
   }
-  // `core` repairs only a quorum of each shard when faults end.
-  if (heal?.mode === 'core') {
-    addError(['heal', 'mode'], 'programs have no shards, so there is no core to heal', 'remove this key');
+  if (heal?.mode === 'quorum') {
+    addError(['heal', 'mode'], 'programs have no shards, so there is no quorum to heal', 'remove this key');
   }
   const clients = programs.flatMap(({ role, nodes }) => (role === 'client' ? nodes : [])).length;
   if (topology !== undefined && topology.clients > clients) {

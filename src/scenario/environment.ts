@@ -20,13 +20,13 @@ import type {
   DiskPlan,
   LatencyPlan,
   LatencyQuantiles,
-  LinkClass,
   LinkPlan,
   NetworkPlan,
   RegionMember,
   RegionPlan,
+  RolePair,
 } from './types.ts';
-import { duration, maxDriftPpm, rate, share, size } from './units.ts';
+import { duration, fraction, maxDriftPpm, rate, size } from './units.ts';
 import { didYouMean, quoteValue } from './wording.ts';
 
 const quantileKeys = ['min', 'p50', 'p90', 'p99', 'max'];
@@ -137,9 +137,9 @@ function readNodeRange(value: string, prefix: string, first: number, last: numbe
 }
 
 /** Replicas store the data. Gateways are the servers between clients and replicas. */
-export const linkClasses: readonly LinkClass[] = ['client-gateway', 'gateway-replica', 'replica-replica'];
+export const rolePairs: readonly RolePair[] = ['client-gateway', 'gateway-replica', 'replica-replica'];
 
-/** For classes of links that a file does not name. `stragglePpm`: packets of which a copy arrives much later. */
+/** For pairs of roles that a file does not name. `stragglePpm`: packets of which a copy arrives much later. */
 const defaultLink: LinkPlan = {
   latency: 'zone',
   lossPpm: 0,
@@ -160,10 +160,10 @@ const linkKeys: readonly (readonly [string, keyof LinkPlan])[] = [
   ['bandwidth', 'bandwidth'],
 ];
 
-/** Keys of `network:` that are set for this class of links, but not for all. */
-export function perLinkKeys(network: NetworkPlan, link: LinkClass): readonly string[] {
-  const isSet = (key: keyof LinkPlan) => (of: LinkClass) => network[of][key] !== defaultLink[key];
-  return linkKeys.filter(([, key]) => isSet(key)(link) && !linkClasses.every(isSet(key))).map(([name]) => name);
+/** Keys of `network:` that are set for this pair of roles, but not for all. */
+export function perLinkKeys(network: NetworkPlan, link: RolePair): readonly string[] {
+  const isSet = (key: keyof LinkPlan) => (of: RolePair) => network[of][key] !== defaultLink[key];
+  return linkKeys.filter(([, key]) => isSet(key)(link) && !rolePairs.every(isSet(key))).map(([name]) => name);
 }
 
 /** Names of preset latencies. `zone` is the latency between availability zones. */
@@ -172,23 +172,25 @@ export const linkLatencies: readonly string[] = ['lan', 'zone', 'wan', 'mobile']
 const linkLatency = latencyOf(linkLatencies);
 
 /**
- * One value for all links, or one per class of links. Classes that are not named have the default. A mapping with one
+ * One value for all links, or one per pair of roles. Pairs that are not named have the default. A mapping with one
  * of `singleValueKeys` is a single value.
  */
-function perLinkClass<Value>(single: z.ZodType<Value>, defaultValue: Value, singleValueKeys: readonly string[] = []) {
-  const forAll = single.transform((value) => new Map(linkClasses.map((link) => [link, value] as const)));
-  const byClass = mapping({
+function perRolePair<Value>(single: z.ZodType<Value>, defaultValue: Value, singleValueKeys: readonly string[] = []) {
+  const forAll = single.transform((value) => new Map(rolePairs.map((link) => [link, value] as const)));
+  const byRolePair = mapping({
     'client-gateway': single.optional().describe('Links with a client at one end.'),
     'gateway-replica': single.optional().describe('Links between a gateway and a replica.'),
     'replica-replica': single.optional().describe('Links between replicas.'),
-  }).transform((input) => new Map(linkClasses.map((link) => [link, input[link] ?? defaultValue] as const)));
-  return oneOf<ReadonlyMap<LinkClass, Value>>([forAll, byClass], (value) =>
-    isMapping(value) && !sortedKeys(value).some((key) => singleValueKeys.includes(key)) ? byClass : forAll,
+  }).transform((input) => new Map(rolePairs.map((link) => [link, input[link] ?? defaultValue] as const)));
+  return oneOf<ReadonlyMap<RolePair, Value>>([forAll, byRolePair], (value) =>
+    isMapping(value) && !sortedKeys(value).some((key) => singleValueKeys.includes(key)) ? byRolePair : forAll,
   );
 }
 
-function faultShare(description: string) {
-  return perLinkClass(quantity(share), 0).prefault('0%').describe(`${description}, for all links or by link class.`);
+function faultFraction(description: string) {
+  return perRolePair(quantity(fraction), 0)
+    .prefault('0%')
+    .describe(`${description}, for all links or by pair of roles.`);
 }
 
 const bandwidth: z.ZodType<BandwidthPlan | undefined> = mapping({
@@ -198,17 +200,17 @@ const bandwidth: z.ZodType<BandwidthPlan | undefined> = mapping({
   buffer: quantity(size).prefault('64KiB').describe('Size of the queue. Packets that do not fit are dropped.'),
 }).transform((input) => ({ bytesPerS: input.rate, bufferBytes: input.buffer }));
 
-/** `network:`, by class of links. */
+/** `network:`, by pair of roles. */
 export const networkSchema = mapping({
-  latency: perLinkClass(linkLatency, defaultLink.latency, quantileKeys)
+  latency: perRolePair(linkLatency, defaultLink.latency, quantileKeys)
     .prefault('zone')
     .describe(
-      'Packet latency: lan, zone, wan, mobile or quantiles { p50, p90, p99, max }; for all links or by link class.',
+      'Packet latency: lan, zone, wan, mobile or quantiles { p50, p90, p99, max }; for all links or by pair of roles.',
     ),
-  loss: faultShare('Share of packets lost'),
-  duplicate: faultShare('Share of packets that arrive twice'),
-  reorder: faultShare('Share of packets that later packets overtake'),
-  straggle: faultShare('Share of packets of which another copy arrives much later'),
+  loss: faultFraction('Fraction of packets lost'),
+  duplicate: faultFraction('Fraction of packets that arrive twice'),
+  reorder: faultFraction('Fraction of packets that later packets overtake'),
+  straggle: faultFraction('Fraction of packets of which another copy arrives much later'),
   straggler: quantityRange(duration)
     .refine(({ min }) => min > 0, 'expected more than 0s')
     .prefault('10s..10m')
@@ -216,13 +218,13 @@ export const networkSchema = mapping({
   wire: keyword(['plain', 'encoded'] as const)
     .prefault('plain')
     .describe("encoded: every packet passes through the protocol's codec. plain: packets stay objects."),
-  corrupt: faultShare('Share of packets in which one to three bits flip; needs wire: encoded'),
-  bandwidth: perLinkClass(bandwidth, undefined, ['rate', 'buffer'])
+  corrupt: faultFraction('Fraction of packets in which one to three bits flip; needs wire: encoded'),
+  bandwidth: perRolePair(bandwidth, undefined, ['rate', 'buffer'])
     .optional()
-    .describe('Bandwidth of each link and direction: { rate, buffer }, for all links or by link class.'),
+    .describe('Bandwidth of each link and direction: { rate, buffer }, for all links or by pair of roles.'),
   regions: regionsSchema(linkLatency).prefault({}).describe('Regions by name: { nodes, to }.'),
 }).transform((input, context): NetworkPlan => {
-  const plan = (link: LinkClass): LinkPlan => ({
+  const plan = (link: RolePair): LinkPlan => ({
     latency: input.latency.get(link)!,
     lossPpm: input.loss.get(link)!,
     duplicatePpm: input.duplicate.get(link)!,
@@ -262,17 +264,17 @@ export const diskSchema = mapping({
     .refine((bytes) => bytes > 0, 'a sector holds at least 1B')
     .prefault('512B')
     .describe('Sector size. A power loss keeps or loses whole sectors.'),
-  failRead: diskShare('Share of reads that fail.'),
-  failWrite: diskShare(
-    'Share of writes, truncations, renames and removals that fail. A failed one may have been done.',
+  failRead: diskFraction('Fraction of reads that fail.'),
+  failWrite: diskFraction(
+    'Fraction of writes, truncations, renames and removals that fail. A failed one may have been done.',
   ),
-  failSync: diskShare('Share of syncs that fail. The data then stays in the cache, marked as clean.'),
+  failSync: diskFraction('Fraction of syncs that fail. The data then stays in the cache, marked as clean.'),
   maxErrors: count(1, 1_000_000_000)
     .optional()
     .describe('After this many failed reads, writes and syncs, a disk works again. Default: no limit.'),
-  lie: diskShare('Share of syncs that report success but write nothing.'),
-  misdirect: diskShare('Share of writes that go to a wrong offset in the file.'),
-  tear: diskShare('Share of unsynced sectors that a power loss leaves half written.'),
+  lie: diskFraction('Fraction of syncs that report success but write nothing.'),
+  misdirect: diskFraction('Fraction of writes that go to a wrong offset in the file.'),
+  tear: diskFraction('Fraction of unsynced sectors that a power loss leaves half written.'),
 }).transform(
   (input): DiskPlan => ({
     latency: input.latency,
@@ -287,14 +289,14 @@ export const diskSchema = mapping({
   }),
 );
 
-function diskShare(description: string) {
-  return quantity(share).prefault('0%').describe(description);
+function diskFraction(description: string) {
+  return quantity(fraction).prefault('0%').describe(description);
 }
 
 /** `clocks:` */
 export const clocksSchema = mapping({
   skew: quantity(duration).prefault('0s').describe('Largest error of a wall clock, in either direction.'),
-  drift: quantity(share)
+  drift: quantity(fraction)
     .refine((ppm) => ppm <= maxDriftPpm, 'a clock runs fast or slow by at most 40%')
     .prefault('0ppm')
     .describe('Largest drift of a clock, fast or slow.'),

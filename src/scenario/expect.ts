@@ -7,20 +7,20 @@ import type { z } from 'zod';
 import { findingKinds } from '../contract/index.ts';
 import { count, keyword, list, mapOf, mapping, oneOf, quantity, text } from './fields.ts';
 import type { AtLeast, Expectation } from './types.ts';
-import { share } from './units.ts';
+import { fraction } from './units.ts';
 import { quoteValue } from './wording.ts';
 
-/** `ofPpm` is the share of seeds that must reach the count, in parts per million. `share.max` is 100%. */
+/** `ofPpm` is the fraction of seeds that must reach the count, in parts per million. `fraction.max` is 100%. */
 const inEverySeed: z.ZodType<AtLeast> = count(0, 1_000_000_000).transform((least) => ({
   count: least,
-  ofPpm: share.max,
+  ofPpm: fraction.max,
 }));
 
 const inSomeSeeds: z.ZodType<AtLeast> = mapping({
   count: count(1, 1_000_000_000).prefault(1).describe('Minimum count.'),
-  of: quantity(share)
-    .refine((ppm) => ppm > 0, 'expected a share above 0%')
-    .describe('Share of seeds that must reach the count.'),
+  of: quantity(fraction)
+    .refine((ppm) => ppm > 0, 'expected a fraction above 0%')
+    .describe('Fraction of seeds that must reach the count.'),
 }).transform((input) => ({ count: input.count, ofPpm: input.of }));
 
 /** `3`: at least 3 with every seed. `{ count: 1, of: 50% }`: at least 1 with half of the seeds. */

@@ -20,7 +20,7 @@ import {
 } from './fields.ts';
 import { cutSchema, eventSchema, targetSchema } from './targets.ts';
 import type { AtLeast, EventPattern, FaultAction, FaultRule, Range, RotExemption, Timing } from './types.ts';
-import { duration, formatDuration, maxDriftPpm, share } from './units.ts';
+import { duration, formatDuration, fraction, maxDriftPpm } from './units.ts';
 import { quoteValue } from './wording.ts';
 
 /** Keys of every fault: when and how often it happens. */
@@ -249,11 +249,11 @@ const clientFaults: VerbSchemas<FaultRule> = new Map([
     'storm',
     targetSchema.describe('The clients lose their connections at the same moment.'),
     {
-      share: quantity(share).prefault('100%').describe('Probability for each client.'),
+      fraction: quantity(fraction).prefault('100%').describe('Probability for each client.'),
       for: durationField('100ms..1s', 'Time until the first client connects again.'),
       jitter: quantityRange(duration).prefault('0ms..50ms').describe('Additional delay of each client.'),
     },
-    (target, input) => ({ target, sharePpm: input.share, jitterUs: input.jitter, durationUs: input.for }),
+    (target, input) => ({ target, fractionPpm: input.fraction, jitterUs: input.jitter, durationUs: input.for }),
   ),
   fault(
     'burst',
@@ -308,7 +308,7 @@ const clockFaults: VerbSchemas<FaultRule> = new Map([
     'clock-rate',
     targetSchema.describe('Both clocks run fast or slow, and timers with them.'),
     {
-      by: quantityRange(share)
+      by: quantityRange(fraction)
         .refine(({ max }) => max <= maxDriftPpm, 'a clock runs fast or slow by at most 40%')
         .prefault('1%..10%')
         .describe('Change of the rate, in addition to its drift. At most 40%.'),
@@ -356,7 +356,7 @@ const linkFaults: VerbSchemas<FaultRule> = new Map([
     'grey',
     targetSchema.describe('All links of these nodes are slow and lossy.'),
     {
-      loss: quantity(share).prefault('20%').describe('Additional share of packets lost.'),
+      loss: quantity(fraction).prefault('20%').describe('Additional fraction of packets lost.'),
       delay: quantityRange(duration).prefault('10ms..100ms').describe('Additional latency of each packet.'),
       for: durationField('500ms..2s', 'Time until the links are normal.'),
     },

@@ -59,10 +59,10 @@ const deadlinesSchema = mapping({
 
 const healSchema = mapping({
   within: timeLimit('10s', 'Longest wait without progress for a missing delivery or response, after the chaos.'),
-  mode: keyword(['all', 'core'])
+  mode: keyword(['all', 'quorum'])
     .prefault('all')
     .describe(
-      'all: everything is healed, except nodes that never return. core: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed.',
+      'all: everything is healed, except nodes that never return. quorum: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed.',
     ),
 }).transform((input): HealPlan => ({ mode: input.mode, withinUs: input.within }));
 
@@ -129,7 +129,7 @@ export function scenarioSchema(): JsonSchema {
     $schema: 'https://json-schema.org/draft/2020-12/schema',
     title: 'A scenario of tutti',
     description:
-      'Durations are written 250us, 20ms, 1.5s, 2m, 1h; shares 1%, 0.05%, 200ppm; sizes 16B, 4KiB; ranges 1ms..5ms.',
+      'Durations are written 250us, 20ms, 1.5s, 2m, 1h; fractions 1%, 0.05%, 200ppm; sizes 16B, 4KiB; ranges 1ms..5ms.',
     ...jsonSchemaOf(fileSchema),
     $defs: definitions,
   };

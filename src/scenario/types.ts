@@ -19,18 +19,18 @@ export interface LatencyQuantiles {
  * Roles at the ends of a link: `client-gateway` if one end is a client, else `gateway-replica` if one is a
  * gateway (a server between clients and replicas), else `replica-replica`.
  */
-export type LinkClass = 'client-gateway' | 'gateway-replica' | 'replica-replica';
+export type RolePair = 'client-gateway' | 'gateway-replica' | 'replica-replica';
 
-/** Latency and random faults of one class of links. */
+/** Latency and random faults of the links between two roles. */
 export interface LinkPlan {
   readonly latency: LatencyPlan;
   readonly lossPpm: number;
   readonly duplicatePpm: number;
-  /** Share of packets delayed by one to four extra median latencies, so that later ones overtake them. */
+  /** Fraction of packets delayed by one to four extra median latencies, so that later ones overtake them. */
   readonly reorderPpm: number;
-  /** Share of packets that get a second copy, which arrives much later. */
+  /** Fraction of packets that get a second copy, which arrives much later. */
   readonly stragglePpm: number;
-  /** Share of packets with flipped bits; needs `wire: encoded`. */
+  /** Fraction of packets with flipped bits; needs `wire: encoded`. */
   readonly corruptPpm: number;
   readonly bandwidth: BandwidthPlan | undefined;
 }
@@ -41,7 +41,7 @@ export interface BandwidthPlan {
   readonly bufferBytes: number;
 }
 
-export interface NetworkPlan extends Readonly<Record<LinkClass, LinkPlan>> {
+export interface NetworkPlan extends Readonly<Record<RolePair, LinkPlan>> {
   /** `encoded`: every packet passes through the protocol's codec. */
   readonly wire: 'plain' | 'encoded';
   /** Delay of stragglers: copies that arrive much later. */
@@ -66,8 +66,8 @@ export interface DiskPlan {
   readonly latency: LatencyPlan;
   readonly sectorBytes: number;
   /**
-   * Shares of reads, writes and syncs that fail, of syncs that report success but write nothing, and of writes that go
-   * to a wrong offset.
+   * Fractions of reads, writes and syncs that fail, of syncs that report success but write nothing, and of writes that
+   * go to a wrong offset.
    */
   readonly failReadPpm: number;
   readonly failWritePpm: number;
@@ -76,7 +76,7 @@ export interface DiskPlan {
   readonly misdirectPpm: number;
   /** Limit on the total number of failed reads, writes and syncs of each disk. */
   readonly maxErrors?: number;
-  /** Share of the unsynced sectors that a power loss leaves half written. */
+  /** Fraction of the unsynced sectors that a power loss leaves half written. */
   readonly tearPpm: number;
 }
 
@@ -106,7 +106,7 @@ export interface WorkloadPlan {
   readonly typing: number;
   readonly presence: number;
   /**
-   * Share of the broadcasts that may be refused. Above it, the run is vacuous: too little happened to mean anything.
+   * Fraction of the broadcasts that may be refused. Above it, the run is vacuous: too little happened to mean anything.
    */
   readonly refusedPpm: number;
 }
@@ -151,8 +151,8 @@ export interface TopologyPlan {
  * take.
  */
 export interface HealPlan {
-  /** `all`: everything heals. `core`: only a quorum of each shard's replicas heals, and the others never do. */
-  readonly mode: 'all' | 'core';
+  /** `all`: everything heals. `quorum`: only a quorum of each shard's replicas heals, and the others never do. */
+  readonly mode: 'all' | 'quorum';
   /** The recovery deadline: how long the run waits for a missing delivery or response, in virtual time. */
   readonly withinUs: number;
 }
@@ -194,7 +194,7 @@ export interface ProgramPlan {
   readonly isReliable: boolean;
 }
 
-/** A scenario with every default filled in. Times are in microseconds, and shares in parts per million. */
+/** A scenario with every default filled in. Times are in microseconds, and fractions in parts per million. */
 export interface Scenario {
   readonly name: string;
   readonly summary: string;
@@ -407,10 +407,10 @@ export interface BurstAction extends ActionOnNodes<'burst'> {
 }
 
 /**
- * Many clients disconnect at once, each with probability `sharePpm`. They return after `durationUs` plus `jitterUs`.
+ * Many clients disconnect at once, each with probability `fractionPpm`. They return after `durationUs` plus `jitterUs`.
  */
 export interface StormAction extends ActionOnNodes<'storm'> {
-  readonly sharePpm: number;
+  readonly fractionPpm: number;
   readonly jitterUs: Range;
 }
 
@@ -438,7 +438,7 @@ export type DiskAction =
  */
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';
 
-/** A minimum count, and the share of seeds that must reach it. */
+/** A minimum count, and the fraction of seeds that must reach it. */
 export interface AtLeast {
   readonly count: number;
   /** In parts per million of the seeds; 1,000,000 means every one. */

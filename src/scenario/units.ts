@@ -1,5 +1,5 @@
 /**
- * Quantities with units: durations in microseconds, shares (fractions of 1) in parts per million, sizes in bytes, rates
+ * Quantities with units: durations in microseconds, fractions in parts per million, sizes in bytes, rates
  * in bytes per second, and ranges of each. All are integers. A value that is not a whole number of the smallest unit is
  * an error, never rounded.
  */
@@ -40,15 +40,15 @@ export const duration: QuantityKind = {
   format: formatDuration,
 };
 
-export const share: QuantityKind = {
-  noun: 'a share',
+export const fraction: QuantityKind = {
+  noun: 'a fraction',
   units: new Map([
     ['ppm', 1],
     ['%', 10_000],
   ]),
-  examples: 'shares are written 1%, 0.05% or 200ppm',
+  examples: 'fractions are written 1%, 0.05% or 200ppm',
   max: 1_000_000,
-  format: formatShare,
+  format: formatFraction,
 };
 
 export const size: QuantityKind = {
@@ -117,7 +117,7 @@ export function formatDuration(us: number): string {
 }
 
 /** `0%`, `50ppm`, `0.05%`, `1%`. */
-export function formatShare(ppm: number): string {
+export function formatFraction(ppm: number): string {
   return ppm < 1_000 && ppm % 100 !== 0 ? `${ppm}ppm` : `${decimal(ppm, 10_000, 4)}%`;
 }
 
@@ -162,8 +162,8 @@ function readExact(
 }
 
 function missingUnit(kind: QuantityKind, value: number): Issue {
-  const suggestion = kind === share && value > 0 && value < 1 ? Math.round(value * 1_000_000) : 0;
-  const hint = suggestion > 0 ? `; did you mean "${formatShare(suggestion)}"?` : '';
+  const suggestion = kind === fraction && value > 0 && value < 1 ? Math.round(value * 1_000_000) : 0;
+  const hint = suggestion > 0 ? `; did you mean "${formatFraction(suggestion)}"?` : '';
   return { problem: `${value} has no unit${hint}`, remedy: kind.examples };
 }
 

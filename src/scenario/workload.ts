@@ -26,7 +26,7 @@ import { type SourceDocument, setDefault } from './source.ts';
 import { nodeName } from './targets.ts';
 import { anyRoomName, clientNumber } from './topology.ts';
 import type { PlannedOperation, ProgramPlan, WorkloadPlan } from './types.ts';
-import { duration, share, size } from './units.ts';
+import { duration, fraction, size } from './units.ts';
 import { quoteValue } from './wording.ts';
 
 /** A client by its number, or the name of a client program. */
@@ -68,9 +68,9 @@ export const workloadSchema = mapping({
     .refine((range) => range.min > 0, 'a read asks for at least 1 message')
     .prefault('1..20')
     .describe('Largest number of messages per read.'),
-  refused: quantity(share)
+  refused: quantity(fraction)
     .prefault('10%')
-    .describe('Largest share of broadcasts that the protocol may refuse. Beyond it the run is vacuous.'),
+    .describe('Largest fraction of broadcasts that the protocol may refuse. Beyond it the run is vacuous.'),
   membership: count(0, 1_000_000).prefault(0).describe('Number of joins and leaves, spread over the same time.'),
   typing: count(0, 1_000_000).prefault(0).describe('Number of typing signals, spread over the same time.'),
   presence: count(0, 1_000_000).prefault(0).describe('Number of presence requests, spread over the same time.'),

@@ -5,7 +5,7 @@
  * *Heal* is the time at which faults end. A *class* is a type of element, such as `loss` or `latency`.
  */
 import { patternOf, type Schedule } from '../random/index.ts';
-import { type Element, withoutElements } from './elements.ts';
+import { type ScheduleElement, withoutElements } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
 
 /** Few elements are reduced faster one by one. */
@@ -45,7 +45,7 @@ export const quickPasses: readonly ((shrinker: Shrinker) => void)[] = [
 ];
 
 /** Whether the element is a decision that is no fault, such as a latency. */
-function isRandomDecision({ kind }: Element): boolean {
+function isRandomDecision({ kind }: ScheduleElement): boolean {
   return kind === 'random';
 }
 
@@ -132,7 +132,7 @@ function dropOperations(shrinker: Shrinker): void {
 }
 
 /** The largest first. */
-export function classesOf({ elements }: Shrinker, ...kinds: readonly Element['kind'][]): readonly string[] {
+export function classesOf({ elements }: Shrinker, ...kinds: readonly ScheduleElement['kind'][]): readonly string[] {
   const sizes = new Map<string, number>();
   for (const { class: name, kind } of elements) if (kinds.includes(kind)) sizes.set(name, (sizes.get(name) ?? 0) + 1);
   return [...sizes].sort(([, a], [, b]) => b - a).map(([name]) => name);
@@ -146,11 +146,11 @@ function plannedTimesUs({ failing: { schedule, timesUs } }: Shrinker): number[] 
 }
 
 /** Whether none of the chosen elements is left. */
-function dropAll(shrinker: Shrinker, isChosen: (element: Element) => boolean): boolean {
+function dropAll(shrinker: Shrinker, isChosen: (element: ScheduleElement) => boolean): boolean {
   const chosen = shrinker.elements.filter(isChosen);
   return chosen.length === 0 || shrinker.drop(chosen);
 }
 
-function namesOf(elements: readonly Element[]): ReadonlySet<string> {
+function namesOf(elements: readonly ScheduleElement[]): ReadonlySet<string> {
   return new Set(elements.map(({ name }) => name));
 }

@@ -7,7 +7,7 @@
  */
 import type { Schedule } from '../random/index.ts';
 
-export interface Element {
+export interface ScheduleElement {
   /** `random` is a choice that is no fault, such as a latency. */
   readonly kind: 'fault' | 'operation' | 'random';
   /** Elements of a class are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
@@ -23,7 +23,7 @@ export interface Element {
  * a decision's id, such as `loss` in `send s1>s3 append #1 loss`. `grey delay` is the delay on a degraded link.
  * `reorder` lets packets overtake each other. `order` places an event among those of the same microsecond.
  */
-function packetElement(aspect: string): { readonly elementClass: string; readonly kind: Element['kind'] } {
+function packetElement(aspect: string): { readonly elementClass: string; readonly kind: ScheduleElement['kind'] } {
   if (aspect === 'duplicate' || aspect.startsWith('copy 2')) return { elementClass: 'duplicate', kind: 'fault' };
   if (aspect === 'latency' || aspect === 'reorder') return { elementClass: 'latency', kind: 'random' };
   if (aspect === 'grey delay' || aspect === 'order') return { elementClass: aspect.replace(' ', '-'), kind: 'random' };
@@ -31,7 +31,7 @@ function packetElement(aspect: string): { readonly elementClass: string; readonl
 }
 
 /** The element that a decision belongs to. Undefined for a `fault` id that names no single fault. */
-export function elementOf(decisionId: string): Element | undefined {
+export function elementOf(decisionId: string): ScheduleElement | undefined {
   const [first = ''] = decisionId.split(' ', 1);
   switch (first) {
     case 'fault': {
@@ -67,9 +67,9 @@ export function elementOf(decisionId: string): Element | undefined {
 }
 
 /** Faults first, then operations, then decisions. */
-export function elementsOf({ faults = [], operations = [], overrides }: Schedule): readonly Element[] {
-  const elements = new Map<string, Element>();
-  const add = (element: Element) => {
+export function elementsOf({ faults = [], operations = [], overrides }: Schedule): readonly ScheduleElement[] {
+  const elements = new Map<string, ScheduleElement>();
+  const add = (element: ScheduleElement) => {
     if (!elements.has(element.name)) elements.set(element.name, element);
   };
   for (const { fault } of faults)

@@ -1,13 +1,13 @@
 /**
- * Distinguishes failures of the same clause (one condition of a guarantee), so that shrinking does not replace one bug
- * by another. Failures of one kind break the same clause on nodes of the same role. Errors in the protocol's code
+ * Distinguishes failures of the same check, so that shrinking does not replace one bug
+ * by another. Failures of one kind break the same check on nodes of the same role. Errors in the protocol's code
  * also have the same message and source location.
  */
 import { isProbe } from '../contract/index.ts';
 import type { FailureViolation } from '../failures/failure.ts';
 import type { Execution, RunResult } from '../run/index.ts';
 
-/** Equal for failures of one kind. `signature` names the violated guarantee and clause. */
+/** Equal for failures of one kind. `signature` names the violated guarantee and check. */
 export function kindOfFailure(violation: FailureViolation): string {
   const { signature, kind: symptom, nodes, related, where, error = '' } = violation;
   const role = nodes[0]?.replace(/\d+/g, '');

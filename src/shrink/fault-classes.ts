@@ -7,7 +7,7 @@ import { classOfFault } from '../chaos/index.ts';
 import { ruleLabels } from '../faults/index.ts';
 import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import { type Element, withoutElements } from './elements.ts';
+import { type ScheduleElement, withoutElements } from './elements.ts';
 import { withNewSeed } from './new-seeds.ts';
 import type { Shrinker } from './shrinker.ts';
 
@@ -20,7 +20,7 @@ export function dropFaultClasses(shrinker: Shrinker): void {
   const { faults: rules } = prepared.scenario;
   const verbs = new Map(ruleLabels(rules).map((label, at) => [label, rules[at]!.verb]));
   // The unsynced disk sectors that a power loss drops have no class: they disappear when the power loss is removed.
-  const classOf = ({ kind, class: name, link }: Element): FaultClass | undefined => {
+  const classOf = ({ kind, class: name, link }: ScheduleElement): FaultClass | undefined => {
     if (kind !== 'fault') return undefined;
     if (link !== undefined) return 'network';
     return name === 'disk failure' ? 'disk-errors' : classOfFault(verbs.get(name) ?? '');

@@ -21,7 +21,7 @@ import {
   withShortTimeLimit,
 } from '../loader/prepare.ts';
 import { classesOf, quickPasses, reduceCoarsely } from './coarse.ts';
-import { type Element, elementsOf, withoutElements } from './elements.ts';
+import { elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
 import { dropFaultClasses } from './fault-classes.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
@@ -68,10 +68,10 @@ const runsPerAttempt = 400;
 const newSeedRuns = 800;
 
 /**
- * All trials together may simulate a limited number of events, and one attempt may use this share of them. Four
+ * All trials together may simulate a limited number of events, and one attempt may use this fraction of them. Four
  * attempts leave enough to reduce the best candidate.
  */
-const attemptShare = 0.2;
+const attemptFraction = 0.2;
 
 /** A failure that needs more random decisions depends on their interplay, and they can hardly be removed one by one. */
 const maxRemovableDecisions = 64;
@@ -114,8 +114,8 @@ const minHealWithinUs = 2_000_000;
 
 /** A run that fails at a time limit spends most of its time waiting. These limits are tried first, in order. */
 function shortLimitsFor(prepared: PreparedScenario, { violation }: Failure): readonly ShortLimits[] {
-  // `contract/endless`: a handler never returns. `liveness/crash-loop`: a program exits again and again.
-  if (violation.signature === 'contract/endless') return [{ prepared: withShortTimeLimit(prepared) }];
+  // `contract/limit-exceeded`: a handler never returns. `liveness/crash-loop`: a program exits again and again.
+  if (violation.signature === 'contract/limit-exceeded') return [{ prepared: withShortTimeLimit(prepared) }];
   const { withinUs } = prepared.scenario.heal;
   const limitsUs = new Set<number>();
   if (violation.signature === 'liveness/crash-loop') limitsUs.add(minHealWithinUs);
@@ -142,9 +142,9 @@ function shrinkWith(
   }
   reduceCoarsely(coarse);
   const start = coarse.failing;
-  const reduceFully = (failing: FailingCandidate, maxRuns: number, shareOfEvents: number): Reduction => {
+  const reduceFully = (failing: FailingCandidate, maxRuns: number, fractionOfEvents: number): Reduction => {
     const shrinker = new Shrinker(failing, trials, onImprovement);
-    trials.allow(maxRuns, shareOfEvents);
+    trials.allow(maxRuns, fractionOfEvents);
     reduceAll(shrinker, trials);
     return { shrinker, isMinimal: !trials.isOver };
   };
@@ -154,13 +154,13 @@ function shrinkWith(
   let unfinished: Reduction | undefined;
   const shortestLength = () => (shortest === undefined ? Number.POSITIVE_INFINITY : lengthOf(shortest));
   const consider = (failing: FailingCandidate) => {
-    const other = reduceFully(failing, runsPerAttempt, attemptShare);
+    const other = reduceFully(failing, runsPerAttempt, attemptFraction);
     if (!other.isMinimal) unfinished = shorterOf(unfinished, other);
     else shortest = shorterOf(shortest, other);
   };
   if (coarse.elements.filter(({ kind }) => kind === 'random').length <= maxRemovableDecisions) consider(start);
   if (shortestLength() > shortLength) {
-    trials.allow(newSeedRuns, attemptShare);
+    trials.allow(newSeedRuns, attemptFraction);
     const reproducible = shrinkWithNewSeeds(start, trials, onImprovement);
     // If the failure needs many faults and operations with any seed, another scenario may show it with fewer.
     if (reproducible !== undefined && countFaultsAndOperations(reproducible) <= 2 * shortLength) consider(reproducible);
@@ -171,11 +171,11 @@ function shrinkWith(
       });
   }
   if (shortestLength() > shortLength) {
-    trials.allow(runsPerAttempt, attemptShare);
+    trials.allow(runsPerAttempt, attemptFraction);
     for (const failing of findOtherFailures({ original: start, trials, shortestLength })) {
       consider(failing);
       if (shortestLength() <= shortLength) break;
-      trials.allow(runsPerAttempt, attemptShare);
+      trials.allow(runsPerAttempt, attemptFraction);
     }
   }
   // No candidate became minimal within its budget, so the shortest one gets all that remains.
@@ -286,7 +286,7 @@ function dropClasses(shrinker: Shrinker): void {
 
 /** Removes each class of elements of one link. */
 function dropLinks(shrinker: Shrinker): void {
-  const groups = new Map<string, (element: Element) => boolean>();
+  const groups = new Map<string, (element: ScheduleElement) => boolean>();
   for (const { class: name, link } of shrinker.elements) {
     if (link !== undefined) groups.set(`${name} ${link}`, (other) => other.class === name && other.link === link);
   }
@@ -314,10 +314,15 @@ function dropPairs(shrinker: Shrinker): boolean {
   return elements.some((one, nth) => elements.slice(nth + 1).some((other) => shrinker.drop([one, other])));
 }
 
-const exactTiming: Element = { kind: 'random', class: 'timing', link: undefined, name: 'the exact timing of this run' };
+const exactTiming: ScheduleElement = {
+  kind: 'random',
+  class: 'timing',
+  link: undefined,
+  name: 'the exact timing of this run',
+};
 
 /** A run of programs makes thousands of random decisions. Unless each is known to be needed, they count as one. */
-function listedElements({ prepared, schedule }: FailingCandidate, isMinimal = false): readonly Element[] {
+function listedElements({ prepared, schedule }: FailingCandidate, isMinimal = false): readonly ScheduleElement[] {
   const all = elementsOf(schedule);
   const others = all.filter(({ kind }) => kind !== 'random');
   return isMinimal || !prepared.scenario.programs || others.length === all.length ? all : [...others, exactTiming];

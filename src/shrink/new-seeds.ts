@@ -119,9 +119,9 @@ export function shrinkWithNewSeeds(
 
 /** Lowers the protocol's size limits (send windows, pages of history, logs), so that fewer messages reach them. */
 function shrinkWindows(shrinker: Shrinker): void {
-  for (const share of [1 / 8, 1 / 2]) {
+  for (const fraction of [1 / 8, 1 / 2]) {
     for (;;) {
-      const smaller = smallerWindows(shrinker.failing.prepared, share);
+      const smaller = smallerWindows(shrinker.failing.prepared, fraction);
       if (smaller === undefined || !shrinker.tryCandidate({ prepared: smaller })) break;
     }
   }

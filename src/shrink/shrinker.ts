@@ -10,7 +10,7 @@ import { execute } from '../run/execution.ts';
 import { describeEvent, type Execution } from '../run/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Simulator, TraceEntry } from '../simulator/index.ts';
-import { type Element, elementOf, elementsOf, operationName, withoutElements } from './elements.ts';
+import { elementOf, elementsOf, operationName, type ScheduleElement, withoutElements } from './elements.ts';
 import type { Candidate, FailingCandidate, TrialRunner } from './trials.ts';
 
 /** A candidate may take twice the events of the best one, plus this many. */
@@ -19,7 +19,7 @@ const extraEvents = 500;
 export class Shrinker {
   #failing: FailingCandidate;
   /** Cached elements of the failing candidate. */
-  #elements: readonly Element[] | undefined;
+  #elements: readonly ScheduleElement[] | undefined;
   readonly #trials: TrialRunner;
   readonly #onImprovement: (smaller: FailingCandidate) => void;
 
@@ -33,7 +33,7 @@ export class Shrinker {
     return this.#failing;
   }
 
-  get elements(): readonly Element[] {
+  get elements(): readonly ScheduleElement[] {
     this.#elements ??= elementsOf(this.#failing.schedule);
     return this.#elements;
   }
@@ -55,7 +55,7 @@ export class Shrinker {
   }
 
   /** Removes the elements together, if the run still fails without them. */
-  drop(elements: readonly Element[]): boolean {
+  drop(elements: readonly ScheduleElement[]): boolean {
     if (elements.length === 0) return false;
     return this.tryCandidate({
       schedule: withoutElements(this.failing.schedule, new Set(elements.map(({ name }) => name))),
@@ -66,7 +66,7 @@ export class Shrinker {
    * Removes as many of the chosen elements as possible: first all but the last few, then halves, smaller parts and
    * single elements, from the end of the schedule (delta debugging, Zeller & Hildebrandt 2002, with complements only).
    */
-  reduce(isChosen: (element: Element) => boolean): void {
+  reduce(isChosen: (element: ScheduleElement) => boolean): void {
     const chosen = () => this.elements.filter(isChosen);
     this.#keepLast(chosen());
     for (let size = Math.max(1, Math.ceil(chosen().length / 2)); ; size = Math.floor(size / 2)) {
@@ -81,7 +81,7 @@ export class Shrinker {
   }
 
   /** Keeps none, 1, 3, 7 and so on. Most failures need few elements, and runs with few elements are short. */
-  #keepLast(chosen: readonly Element[]): void {
+  #keepLast(chosen: readonly ScheduleElement[]): void {
     for (let kept = 0; kept < chosen.length / 2; kept = 2 * kept + 1) {
       if (this.drop(chosen.slice(0, chosen.length - kept))) return;
     }
@@ -116,7 +116,7 @@ export function traceUntilHeal({ prepared, schedule }: Candidate): {
 }
 
 /** Describes what an element does in the run. */
-export type DescribeElement = (element: Element) => string;
+export type DescribeElement = (element: ScheduleElement) => string;
 
 /** Runs the candidate to see the effects of its faults. */
 export function describeElements(candidate: Candidate): DescribeElement {
@@ -144,7 +144,7 @@ export function describeElements(candidate: Candidate): DescribeElement {
       atUs: timed.atUs,
       node: 1,
       other: 0,
-      what: 'perform',
+      what: 'operation',
       detail: timed.operation,
     } as const;
     descriptions.set(

@@ -8,7 +8,7 @@
 import { nameOfRoom, type RoomSpec } from '../contract/index.ts';
 import { type PreparedScenario, prepareWith } from '../loader/prepare.ts';
 import { scheduleOfSeed } from '../random/index.ts';
-import { type LatencyPlan, linkClasses, type Range, type TopologyPlan, type WorkloadPlan } from '../scenario/index.ts';
+import { type LatencyPlan, type Range, rolePairs, type TopologyPlan, type WorkloadPlan } from '../scenario/index.ts';
 import { latencyDistribution } from '../simulator/index.ts';
 import type { Shrinker } from './shrinker.ts';
 import type { FailingCandidate, Trials } from './trials.ts';
@@ -22,13 +22,13 @@ type Section = Readonly<Record<string, unknown>>;
  */
 export function fewerMessages(prepared: PreparedScenario, broadcasts: number): PreparedScenario | undefined {
   const { workload } = prepared.scenario;
-  const share = (count: number) => Math.ceil((count * broadcasts) / workload.broadcasts);
+  const scaled = (count: number) => Math.ceil((count * broadcasts) / workload.broadcasts);
   const part: Partial<Record<keyof WorkloadPlan, number>> = {
     broadcasts,
-    reads: share(workload.reads),
-    membership: share(workload.membership),
-    typing: share(workload.typing),
-    presence: share(workload.presence),
+    reads: scaled(workload.reads),
+    membership: scaled(workload.membership),
+    typing: scaled(workload.typing),
+    presence: scaled(workload.presence),
   };
   const every = scaleRange(workload.everyUs, workload.broadcasts / broadcasts);
   const workloadData = (prepared.data.workload ?? {}) as Section;
@@ -36,11 +36,11 @@ export function fewerMessages(prepared: PreparedScenario, broadcasts: number): P
 }
 
 /** Multiplies all settings but times by `share`, so that fewer messages fill windows and logs. */
-export function smallerWindows(prepared: PreparedScenario, share: number): PreparedScenario | undefined {
+export function smallerWindows(prepared: PreparedScenario, fraction: number): PreparedScenario | undefined {
   const { protocol, scenario, data } = prepared;
   const settings = Object.entries(protocol.settings ?? {}).flatMap(([name, { default: defaultValue, min }]) => {
     const value = scenario.settings[name] ?? defaultValue;
-    const smaller = Math.max(min, Math.ceil(value * share));
+    const smaller = Math.max(min, Math.ceil(value * fraction));
     return isTime(name) || smaller >= value ? [] : [[name, smaller] as const];
   });
   if (settings.length === 0) return undefined;
@@ -61,7 +61,7 @@ export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | 
     return { min: latencyText, p50: latencyText, p90: latencyText, p99: latencyText, max: latencyText };
   };
   // A link's class names the roles of its ends: `client-gateway`. A gateway is a server that accepts clients.
-  const links = linkClasses.map((link) => [link, constant(scenario.network[link].latency)] as const);
+  const links = rolePairs.map((link) => [link, constant(scenario.network[link].latency)] as const);
   const packets = { loss: '0%', duplicate: '0%', reorder: '0%', straggle: '0%', corrupt: '0%' };
   return prepareWith(prepared, {
     ...data,

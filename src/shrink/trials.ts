@@ -120,10 +120,10 @@ export class Trials implements TrialRunner {
     return (isUsedUp || this.#isStopped(this.runs)) && this.runs > this.#runsBefore;
   }
 
-  /** Allows this many more runs, and this share of all events, within the total budget. */
-  allow(runs: number, shareOfEvents: number): void {
+  /** Allows this many more runs, and this fraction of all events, within the total budget. */
+  allow(runs: number, fractionOfEvents: number): void {
     this.#runLimit = Math.min(this.#maxRuns, this.runs + runs);
-    this.#totalEventLimit = Math.min(this.#maxEvents, this.events + shareOfEvents * this.#maxEvents);
+    this.#totalEventLimit = Math.min(this.#maxEvents, this.events + fractionOfEvents * this.#maxEvents);
   }
 
   reproduce(candidate: Candidate, maxEvents: number): FailingCandidate | undefined {

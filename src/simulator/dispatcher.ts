@@ -127,7 +127,7 @@ export class EventDispatcher {
 
   #fireTimer(node: SimNode, timer: Timer): void {
     if (this.#timers.takeIfDue(timer)) {
-      this.#log.recordEvent(eventKinds.fire, node.id, 0, timer.nameHash, timer.cause, undefined, timer.name);
+      this.#log.recordEvent(eventKinds.timer, node.id, 0, timer.nameHash, timer.cause, undefined, timer.name);
       this.#runner.run(node, 'timer', timer.name, timer.fire);
     }
     if (node.timers === undefined) this.#timers.release(timer);
@@ -177,6 +177,6 @@ export class EventDispatcher {
   #reportTampering(from: NodeId, packet: AnyPacket): void {
     const description = `somebody changed the bytes of a packet ${packet.kind} from ${this.#nodes[from]?.name} after it was sent`;
     // `impure` names the broken rule: a packet must not change after it was sent.
-    this.#log.recordContractViolation(from, { clause: 'impure', description });
+    this.#log.recordContractViolation(from, { check: 'impure', description });
   }
 }

@@ -173,7 +173,7 @@ export class Simulator {
     // `Starved` is a timeout that no handler is known to have caused. The caller then repeats the run.
     if (changes.length > 0 && !(failure?.error instanceof Starved)) {
       const description = `protocol code changes ${changes.join(', ')}, which the whole program uses`;
-      this.#log.recordContractViolation(0, { clause: 'banned', description });
+      this.#log.recordContractViolation(0, { check: 'banned', description });
       return 'violation';
     }
     if (failure !== undefined) throw failure.error;
@@ -189,7 +189,7 @@ export class Simulator {
     const { handlerMs } = limits;
     for (; this.#endReason === undefined; this.#options.betweenEventBatches?.()) {
       if (runWithTimeLimit((isOver) => this.#runBatch(isOver), handlerMs, enforcesOwnLimit) === 'done') continue;
-      this.#endReason = this.#runner.endTimedOut(handlerMs) ? 'violation' : 'endless-event';
+      this.#endReason = this.#runner.endTimedOut(handlerMs) ? 'violation' : 'event-timeout';
     }
     return this.#endReason;
   }
@@ -210,7 +210,7 @@ export class Simulator {
     if (node.state !== 'up') return false;
     // Sealing freezes a value and hashes it.
     const contentHash = this.#transport.sealer.seal(operation);
-    this.#log.recordEvent(eventKinds.perform, id, 0, contentHash, 0, operation);
+    this.#log.recordEvent(eventKinds.operation, id, 0, contentHash, 0, operation);
     this.#log.observer.requested(id, operation);
     this.#runner.perform(node, operation);
     // A node that a fault has slowed down queues its events. The operation keeps it busy, which delays them.
@@ -244,7 +244,7 @@ export class Simulator {
   #endIfFlooded(): void {
     const description = this.#floods.findFlood();
     if (description === undefined) return;
-    this.#log.recordContractViolation(0, { clause: 'flood', description });
+    this.#log.recordContractViolation(0, { check: 'flood', description });
     this.#endReason ??= 'violation';
   }
 }
@@ -293,10 +293,10 @@ export interface SimulatorOptions {
 
 /**
  * Why a run ended: `stop` was called, a violation was found (`violation`), a limit was reached (`events`,
- * `virtual-time`), or no event was left (`idle`). `endless-event`: an event took longer than a handler may, but no
+ * `virtual-time`), or no event was left (`idle`). `event-timeout`: an event took longer than a handler may, but no
  * handler ran.
  */
-export type EndReason = 'stopped' | 'violation' | 'events' | 'virtual-time' | 'idle' | 'endless-event';
+export type EndReason = 'stopped' | 'violation' | 'events' | 'virtual-time' | 'idle' | 'event-timeout';
 
 function buildNodes(options: SimulatorOptions, context: DiskContext): SimNodes {
   const { layout, initialFiles = [], clocks, decisions } = options;

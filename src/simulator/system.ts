@@ -18,7 +18,7 @@ export type SimNodeSpec = ProtocolNodeSpec | ProgramNodeSpec;
 
 interface ProtocolNodeSpec extends NodeSpec {
   readonly program?: undefined;
-  readonly isFinalReader?: undefined;
+  readonly isOnlyForFinalRead?: undefined;
   readonly isReliable?: undefined;
 }
 
@@ -29,7 +29,7 @@ export interface ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> extends O
    * A client that boots only for the final read, which checks that messages were persisted. Faults and workload skip
    * it.
    */
-  readonly isFinalReader: boolean;
+  readonly isOnlyForFinalRead: boolean;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;
   /** The copies of each program that must be ready before this one starts. */

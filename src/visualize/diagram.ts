@@ -3,7 +3,7 @@
  * timeline) has its own line, so labels never overlap. Distances show order, not time. This file also runs in the
  * browser.
  */
-import type { Row, Timeline } from './timeline.ts';
+import type { DiagramData, Row } from './diagram-data.ts';
 
 /**
  * Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line, `observation` an event that a
@@ -50,7 +50,7 @@ export interface Viewport {
 }
 
 /** The indices of the chosen rows, and of the rows in which their packets were sent. */
-export function selectRows({ rows }: Timeline, isChosen: (row: Row, index: number) => boolean): number[] {
+export function selectRows({ rows }: DiagramData, isChosen: (row: Row, index: number) => boolean): number[] {
   const indices = rows.flatMap((row, index) => (isChosen(row, index) ? [row.sentIn ?? index, index] : []));
   return [...new Set(indices)].sort((a, b) => a - b);
 }
@@ -64,7 +64,7 @@ export class Diagram {
   readonly height: number;
   /** Indices of the timeline's rows, by line. */
   readonly indices: readonly number[];
-  readonly #timeline: Timeline;
+  readonly #timeline: DiagramData;
   readonly #rows: readonly Row[];
   /** By line: the line in which its packet was sent. */
   readonly #sentLines: readonly (number | undefined)[];
@@ -72,7 +72,7 @@ export class Diagram {
   readonly #columnWidth: number;
 
   /** Only nodes with a row get a column. The diagram is wider than `width` if they do not fit. */
-  constructor(timeline: Timeline, indices: readonly number[], width: number) {
+  constructor(timeline: DiagramData, indices: readonly number[], width: number) {
     this.#timeline = timeline;
     this.indices = indices;
     this.#rows = indices.map((index) => timeline.rows[index] as Row);

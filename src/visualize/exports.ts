@@ -4,13 +4,13 @@
  */
 import { getOrCreate } from '../contract/maps.ts';
 import { formatTime } from './diagram.ts';
-import type { Row, Timeline } from './timeline.ts';
+import type { DiagramData, Row } from './diagram-data.ts';
 
 /** The pseudo-node for events of no single node, such as a partition. Real node names have no parentheses. */
 const environment = '(environment)';
 
 /** Chrome's trace event format, for ui.perfetto.dev. Each node is a process, and each packet that arrives is a flow. */
-export function* perfettoChunks({ nodes, rows, omitted }: Timeline): Generator<string> {
+export function* perfettoChunks({ nodes, rows, omitted }: DiagramData): Generator<string> {
   const names = [environment, ...nodes].map((name, nth) => ({
     ph: 'M',
     name: 'process_name',
@@ -41,7 +41,7 @@ export function* perfettoChunks({ nodes, rows, omitted }: Timeline): Generator<s
 }
 
 /** A log with vector clocks, for ShiViz (Beschastnikh et al., TOSEM 2020). The first line is the entries' pattern. */
-export function* shivizChunks({ nodes, rows }: Timeline): Generator<string> {
+export function* shivizChunks({ nodes, rows }: DiagramData): Generator<string> {
   yield '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n';
   type Clock = ReadonlyMap<string, number>;
   const latest = new Map<string, Clock>();

@@ -12,14 +12,14 @@ import { checkedText, colorsAt, failureTitle, formatCount, pluralize, timelineLi
 import { formatCounts, sumCounts } from '../report/sections.ts';
 import { greenCell, passingAdvice, survivalGrid, survivalNotes, survivalTitle } from '../report/survival.ts';
 import { type Batch, type RunResult, signatureOf } from '../run/index.ts';
+import type { DiagramData } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
 import { pageStyle } from './style.ts';
 import { mainRows, svgOf } from './svg.ts';
-import type { Timeline } from './timeline.ts';
 
 export interface PicturedRun {
   readonly result: RunResult;
-  readonly timeline: Timeline;
+  readonly timeline: DiagramData;
   readonly counterexample?: Counterexample | undefined;
   /** The command line that repeats the run. */
   readonly command?: string | undefined;

@@ -1,15 +1,15 @@
 /**
- * Executes a run again, up to its first violation, and keeps the end of its trace as a `Timeline`: the rows of a
+ * Executes a run again, up to its first violation, and keeps the end of its trace as a `DiagramData`: the rows of a
  * sequence diagram, and its spans (faults with a duration). A result's `timeline` has only the causes of the failure.
  */
 import type { NodeId, Operation } from '../contract/index.ts';
 import { failureTitle, formatCount, pluralize } from '../report/index.ts';
 import { causesOf, type RunOptions, type RunResult, runWithDetails } from '../run/index.ts';
 import type { Simulator, TraceEntry } from '../simulator/index.ts';
+import type { DiagramData, Row, Span } from './diagram-data.ts';
 import { rowsOf } from './rows.ts';
-import type { Row, Span, Timeline } from './timeline.ts';
 
-export interface TimelineLimits {
+export interface DiagramLimits {
   /** The maximum number of trace entries. An event has two or three. */
   readonly entries: number;
   readonly nodes: number;
@@ -18,9 +18,9 @@ export interface TimelineLimits {
 /** `involved` are the names of nodes that must be shown. @throws SetupError as `run` does. */
 export function recordTimeline(
   run: RunOptions,
-  limits: TimelineLimits,
+  limits: DiagramLimits,
   involved: readonly string[] = [],
-): { readonly timeline: Timeline; readonly result: RunResult } {
+): { readonly timeline: DiagramData; readonly result: RunResult } {
   const options = { ...run, keepGoing: false };
   const recordUntil = (lastEvent: number) => {
     const recorder = new Recorder(limits, involved);
@@ -77,7 +77,7 @@ class Recorder {
   readonly columns = new Map<NodeId, number>();
   readonly messageIds = new Set<string>();
   readonly spans: OpenSpan[] = [];
-  readonly #limits: TimelineLimits;
+  readonly #limits: DiagramLimits;
   readonly #involved: readonly string[];
   /** The spans that have not ended. The key matches a span with the event that ends it. */
   #open: { readonly key: string; readonly span: OpenSpan }[] = [];
@@ -85,7 +85,7 @@ class Recorder {
   #count = 0;
   #simulator: Simulator | undefined;
 
-  constructor(limits: TimelineLimits, involved: readonly string[]) {
+  constructor(limits: DiagramLimits, involved: readonly string[]) {
     this.#limits = limits;
     this.#involved = involved;
   }
@@ -106,7 +106,7 @@ class Recorder {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
     const candidates = simulator.nodes.flatMap((node) =>
-      node === undefined || (node.spec.isFinalReader && !this.#involved.includes(node.name))
+      node === undefined || (node.spec.isOnlyForFinalRead && !this.#involved.includes(node.name))
         ? []
         : { id: node.id, order: this.#involved.includes(node.name) ? 0 : ++counts[node.spec.role] },
     );
@@ -117,7 +117,7 @@ class Recorder {
   record(entry: TraceEntry): void {
     const { what, node, other } = entry;
     // `perform`: a process gets an operation of the workload.
-    const operation = what === 'perform' ? (entry.detail as Operation) : undefined;
+    const operation = what === 'operation' ? (entry.detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.id);
     // The id 0 stands for no single node.
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
@@ -167,13 +167,13 @@ class Recorder {
       case 'recover':
         end((key) => key === `process ${node} ${name}`);
         break;
-      case 'perform':
+      case 'operation':
         if ((detail as Operation).kind === 'disconnect') begin('slow', `process ${node} offline`);
         if ((detail as Operation).kind === 'connect') end((key) => key === `process ${node} offline`);
         break;
       case 'disk-fault':
-        // The key has the name of the event that ends the fault: `go-on` for a stall, `room` for a full disk.
-        if (name === 'stall' || name === 'full') begin('slow', `disk ${node} ${name === 'stall' ? 'go-on' : 'room'}`);
+        // The key has the name of the event that ends the fault.
+        if (name === 'stall' || name === 'full') begin('slow', `disk ${node} ${name}-end`);
         else end((key) => key === `disk ${node} ${name}`);
         break;
       case 'cut':
@@ -187,7 +187,7 @@ class Recorder {
         );
         break;
       }
-      case 'mend': {
+      case 'link-restored': {
         // One link fault ends. The same links may have several faults at once.
         const first = this.#open.findIndex(({ key }) => key === JSON.stringify(detail));
         end((_, nth) => nth === first);

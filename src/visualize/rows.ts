@@ -6,7 +6,7 @@ import type { NodeId } from '../contract/index.ts';
 import { describeEvent, type NameOf, type TimelineStep } from '../run/index.ts';
 import { eventKinds, type TraceEntry } from '../simulator/engine/events.ts';
 import { shorten } from './diagram.ts';
-import type { Row } from './timeline.ts';
+import type { Row } from './diagram-data.ts';
 
 interface RowContext {
   readonly columns: ReadonlyMap<NodeId, number>;
@@ -46,7 +46,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       continue;
     }
     // `perform`: the process gets an operation of the workload.
-    const request = what === 'perform' ? (entry.detail as { kind: string }).kind : undefined;
+    const request = what === 'operation' ? (entry.detail as { kind: string }).kind : undefined;
     if (request === 'disconnect') offline.add(node);
     if (request === 'connect' || what === 'boot') offline.delete(node);
     const content = contentOf(entry);
@@ -57,7 +57,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
     const isPacket = other !== 0;
-    const isTimer = what === 'fire';
+    const isTimer = what === 'timer';
     const isRoutine = isTimer || (isPacket && messageIds.length === 0);
     // A send has no row. If it led to the violation, the row of the packet's arrival is marked instead.
     const isSendInTimeline =
@@ -96,12 +96,11 @@ function markAsNotRoutine(rows: DraftRow[], index = -1): void {
 function kindOf({ what, name, detail }: TraceEntry): Row['kind'] {
   if (what === 'lost' || what === 'corrupt') return what;
   if (what === 'receive') return 'packet';
-  if (what === 'perform') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
+  if (what === 'operation') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
   if (what === 'observe') return 'observation';
   const isDiskError = what === 'disk' && detail !== undefined;
   if (what === 'violation' || isDiskError) return 'fault';
-  // `go-on` and `room` are the ends of disk faults: of a stall, and of a full disk.
-  return eventKinds[what].fault === undefined || name === 'go-on' || name === 'room' ? 'step' : 'fault';
+  return eventKinds[what].fault === undefined || name === 'stall-end' || name === 'full-end' ? 'step' : 'fault';
 }
 
 const lossReasons = new Map([
@@ -127,7 +126,7 @@ function withoutNodeName(description: string, node: string): string {
 
 /** As JSON. Bytes are shown as text, with a dot for each one that cannot be printed. */
 function contentOf({ what, other, detail }: TraceEntry): string {
-  if (other === 0 && what !== 'observe' && what !== 'perform') return '';
+  if (other === 0 && what !== 'observe' && what !== 'operation') return '';
   return JSON.stringify(detail, function (this: Record<string, unknown>, key, value) {
     const original = this[key];
     if (original instanceof Uint8Array)

@@ -1,8 +1,8 @@
 /** A small picture of a run, 700 pixels wide: the causes of its violation, its faults, and the messages involved. */
 import { Diagram, font, type Pen, rowHeight, selectRows } from './diagram.ts';
+import type { DiagramData, Row } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
 import { palette } from './style.ts';
-import type { Row, Timeline } from './timeline.ts';
 
 const width = 700;
 const maxRows = 32;
@@ -13,7 +13,7 @@ const darkStyle = Object.values(palette)
   .map(([light, dark]) => `[fill="${light}"]{fill:${dark}}[stroke="${light}"]{stroke:${dark}}`)
   .join('');
 
-export function svgOf(timeline: Timeline): Markup {
+export function svgOf(timeline: DiagramData): Markup {
   const diagram = new Diagram(timeline, mainRows(timeline), width);
   const notes = [
     ...(diagram.indices.length < timeline.rows.length ? ['Only the main events are shown.'] : []),
@@ -50,7 +50,7 @@ ${shapes}</svg>\n`;
  * A row is one line of the diagram. Selects rows group by group in order of importance, latest rows first, until the
  * picture is full.
  */
-export function mainRows(timeline: Timeline): number[] {
+export function mainRows(timeline: DiagramData): number[] {
   const { rows } = timeline;
   // The rank `cause` marks the events that led to the violation.
   const causes = rows.filter(({ rank }) => rank === 'cause');

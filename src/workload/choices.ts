@@ -9,7 +9,7 @@ import { getOrCreate } from '../contract/maps.ts';
 import { type Decisions, uniformBelow } from '../random/index.ts';
 import type { Range, WorkloadPlan } from '../scenario/types.ts';
 
-/** Shares are in parts per million. */
+/** Fractions are in parts per million. */
 export const wholePpm = 1_000_000;
 
 export class WorkloadChoices {

@@ -1,7 +1,7 @@
 /** The benchmark's use of tutti: the findings of one seed after another, and a second look at a finding. */
 import { dirname, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { subjectOf, unsharded } from '../../src/explore/results.ts';
+import { testCaseOf, unsharded } from '../../src/explore/results.ts';
 import { batchEndAfter, SeedOrder } from '../../src/explore/seed-order.ts';
 import { rowOf } from '../../src/explore/survival.ts';
 import { type RunResult, type ScenarioData, scheduleOfSeed, simulate } from '../../src/index.ts';
@@ -19,8 +19,8 @@ export interface Attempt {
 /** The runs of `tutti explore --no-shrink`, in its order. Never ends. */
 export function* attempts(file: string, set: readonly string[], firstSeed: number): Generator<Attempt, never> {
   const prepared = prepareScenario(file, { set });
-  const subject = subjectOf(prepared, set);
-  const order = new SeedOrder(subject, firstSeed, unsharded);
+  const testCase = testCaseOf(prepared, set);
+  const order = new SeedOrder(testCase, firstSeed, unsharded);
   const results: RunResult[] = [];
   for (;;) {
     for (const end = batchEndAfter(results.length); results.length < end; ) {
@@ -30,7 +30,7 @@ export function* attempts(file: string, set: readonly string[], firstSeed: numbe
       yield {
         seed: Number(seed),
         kinds: kindsOf(result),
-        row: rowOf(result, subject),
+        row: rowOf(result, testCase),
         drawn: result.generatedScenario!,
       };
     }

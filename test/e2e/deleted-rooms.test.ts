@@ -82,7 +82,7 @@ describe('a room that is deleted and created again', () => {
   it('is caught if it accepts messages after its deletion', () => {
     const { verdict, violations } = outcomeOf({ deletesNothing: true });
     expect(verdict).toBe('violated');
-    expect(violations).toMatchObject([{ property: 'ordered', clause: 'applied-behind-end' }]);
+    expect(violations).toMatchObject([{ property: 'ordered', check: 'applied-behind-end' }]);
     expect(violations[0]?.consequences?.toSorted()).toEqual([
       'all-or-nothing',
       'exactly-once',

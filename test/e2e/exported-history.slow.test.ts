@@ -1,7 +1,7 @@
 /** A run and its exported history get the same findings about messages. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { messageClauses } from '../../src/checker/messages/anomalies.ts';
+import { messageChecks } from '../../src/checker/messages/anomalies.ts';
 import { historyLines } from '../../src/cli/history.ts';
 import type { Finding, Violation } from '../../src/contract/index.ts';
 import { checkHistory } from '../../src/history-files/check.ts';
@@ -17,8 +17,7 @@ const essence = ({ kind, messageId, affected }: Omit<Finding, 'nodes'>) => ({ ki
 /** Only the positions of joins and reads show the first violation of these mutants, and a log does not have them. */
 const needPositions = ['read-without-no-op', 'fetch-before-subscribe', 'gateway-numbers-repeat'];
 
-const isAboutDeliveries = ({ clause, kind }: Violation) =>
-  clause in messageClauses && kind !== 'late' && kind !== 'stuck';
+const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks && kind !== 'late' && kind !== 'stuck';
 
 function runAndJudge(options: RunOptions) {
   const { result, execution } = runWithDetails(options, {});

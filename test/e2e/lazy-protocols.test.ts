@@ -29,11 +29,11 @@ function outcomeOf(laziness: Laziness) {
   return run({ scenario: parsed.scenario, protocol, schedule: scheduleOfSeed('1'), keepGoing: true });
 }
 
-/** The clauses that object, that which a stuck run leaves open among them. */
-function clausesOf(laziness: Laziness): readonly string[] {
-  const { violations, undecidedClause } = outcomeOf(laziness);
-  const violated = [...violations, ...(undecidedClause === null ? [] : [undecidedClause])];
-  return [...new Set(violated.map(({ property, clause }) => `${property}/${clause}`))].sort();
+/** The checks that object, that which a stuck run leaves open among them. */
+function checksOf(laziness: Laziness): readonly string[] {
+  const { violations, undecidedCheck } = outcomeOf(laziness);
+  const violated = [...violations, ...(undecidedCheck === null ? [] : [undecidedCheck])];
+  return [...new Set(violated.map(({ property, check }) => `${property}/${check}`))].sort();
 }
 
 describe('a chat that', () => {
@@ -42,10 +42,10 @@ describe('a chat that', () => {
   });
 
   it('refuses everything is stuck by liveness', () => {
-    const { verdict, reason, undecidedClause } = outcomeOf({ refuses: true });
-    expect({ verdict, undecidedClause }).toEqual({
+    const { verdict, reason, undecidedCheck } = outcomeOf({ refuses: true });
+    expect({ verdict, undecidedCheck }).toEqual({
       verdict: 'stuck',
-      undecidedClause: { property: 'liveness', clause: 'probe-unaccepted' },
+      undecidedCheck: { property: 'liveness', check: 'probe-unaccepted' },
     });
     expect(reason).toMatch(/^liveness is undecided: general accepts nothing within 10s after heal; s1 runs; /);
   });
@@ -54,7 +54,7 @@ describe('a chat that', () => {
     const { verdict, reason } = outcomeOf({ answersNothing: true });
     expect(verdict).toBe('stuck');
     expect(reason).toMatch(/c\d-1 has no outcome$/);
-    expect(clausesOf({ answersNothing: true })).toEqual(['liveness/probe-unaccepted']);
+    expect(checksOf({ answersNothing: true })).toEqual(['liveness/probe-unaccepted']);
   });
 
   it('disconnects slow clients for good is caught by bounded-latency', () => {
@@ -65,11 +65,11 @@ describe('a chat that', () => {
 
   it('never reports new members is caught by liveness and by all-or-nothing', () => {
     expect(outcomeOf({ reportsNoMembers: true }).violations).toMatchObject([
-      { clause: 'delivered-to-non-member', consequences: expect.arrayContaining(['liveness']) },
+      { check: 'delivered-to-non-member', consequences: expect.arrayContaining(['liveness']) },
     ]);
   });
 
   it('serves old reads is caught by no-stale-reads', () => {
-    expect(clausesOf({ readsBehind: 3 })).toContain('no-stale-reads/stale');
+    expect(checksOf({ readsBehind: 3 })).toContain('no-stale-reads/stale');
   });
 });

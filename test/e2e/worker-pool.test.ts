@@ -15,7 +15,7 @@ it('gives up what does not end, and takes no more tasks', async () => {
   const protocolSpecifier = './test/fixtures/protocols/loops-in-handler.ts';
   const input = { file: 'endless.yaml', text: `${text}limits: { handler: 30m }` };
   const pool = await openPool([{ kind: 'scenario', input, protocolSpecifier }], { ...options, workers: 1 });
-  const task: Task = { kind: 'run', subject: 0, seedIndex: 0, seed: '1', hasSelfCheck: false };
+  const task: Task = { kind: 'run', testCase: 0, seedIndex: 0, seed: '1', hasSelfCheck: false };
   const running = pool.run(task, 0);
   pool.giveUp();
   expect([await running, await pool.run(task, 0)]).toEqual([{ kind: 'given-up' }, { kind: 'given-up' }]);
@@ -25,7 +25,7 @@ it('gives up what does not end, and takes no more tasks', async () => {
 it('ends shrinking when its time is over, with the smallest failure so far', async () => {
   const { prepared, failure } = failing(powerLoss, '1', ackBeforeSync);
   const pool = await openPool([{ kind: 'prepared', prepared }], { ...options, workers: 0 });
-  const reply = await pool.run({ kind: 'shrink', subject: 0, failure, runs: 5_000, untilMs: 0 }, 0);
+  const reply = await pool.run({ kind: 'shrink', testCase: 0, failure, runs: 5_000, untilMs: 0 }, 0);
   expect(reply).toMatchObject({
     kind: 'recorded',
     failure: { violation: { signature: failure.violation.signature }, counterexample: { isMinimal: false } },

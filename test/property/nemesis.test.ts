@@ -18,7 +18,7 @@ const faults = [
   '{ every: 500ms..1s, clock-rate: node, by: 5%..40%, for: 300ms..1s }',
   '{ every: 400ms..900ms, crash: client, restart: 10ms..100ms }',
   '{ every: 700ms..1500ms, storm: clients, for: 200ms..600ms }',
-  '{ every: 400ms..900ms, storm: clients, share: 70%, for: 1ms..20ms }',
+  '{ every: 400ms..900ms, storm: clients, fraction: 70%, for: 1ms..20ms }',
   '{ every: 400ms..900ms, stop-reading: client, for: 300ms..2s }',
   '{ every: 400ms..900ms, slow-reader: client, cost: 10ms..80ms, for: 500ms..2s }',
   '{ every: 400ms..800ms, slow: replica, cost: 1ms..20ms, for: 200ms..1s }',

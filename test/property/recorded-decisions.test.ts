@@ -15,7 +15,7 @@ const scenarios = [
   'reconnects',
   'membership',
   'clock-speed',
-  'core',
+  'heal-quorum',
   'first-message',
 ].map((name) => shipped(name, small));
 

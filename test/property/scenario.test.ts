@@ -3,12 +3,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/scenario/index.ts';
-import { duration, type QuantityKind, readQuantity, readRange, share, size } from '../../src/scenario/units.ts';
+import { duration, fraction, type QuantityKind, readQuantity, readRange, size } from '../../src/scenario/units.ts';
 import { nearest } from '../../src/scenario/wording.ts';
 import { head, names } from '../unit/scenario/known-names.ts';
 import { runs } from './runs.ts';
 
-const measures: readonly QuantityKind[] = [duration, share, size];
+const measures: readonly QuantityKind[] = [duration, fraction, size];
 
 describe('units', () => {
   it('are read back as they were written', () => {

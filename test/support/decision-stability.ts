@@ -1,7 +1,7 @@
 /**
  * Measures how stable decisions are: runs a scenario with many faults, then again without one of them. How many of the
- * other faults still happen, and hit the same packet, disk operation or node? Decisions guarantee less: only their values
- * are the same. The content of packets depends on the protocol.
+ * other faults still happen, and hit the same packet, disk operation or node? Decisions guarantee less: only their
+ * values are the same. The content of packets depends on the protocol.
  */
 
 import type { AnyPacket } from '../../src/contract/index.ts';
@@ -59,15 +59,15 @@ function remains(subject: Pick<RunOptions, 'scenario' | 'protocol'>, seed: strin
   const taken = decisionIds[uniformBelow(hashText(`which of ${seed}`) >>> 0, decisionIds.length)] as string;
   const overrides = [{ decision: taken, value: whole.faults.get(taken)?.plain ?? 0 }];
   const less = faultsOf({ ...subject, schedule: { ...scheduleOfSeed(seed), overrides } });
-  const shareOf = (others: readonly string[]) => {
+  const fractionOf = (others: readonly string[]) => {
     const same = others.filter((decisionId) => less.faults.get(decisionId)?.hit === whole.faults.get(decisionId)?.hit);
     return others.length === 0 ? 1 : same.length / others.length;
   };
   const others = decisionIds.filter((decisionId) => decisionId !== taken);
   return {
     taken,
-    share: shareOf(others),
-    packetShare: shareOf(others.filter((decisionId) => decisionId.startsWith('send '))),
+    share: fractionOf(others),
+    packetShare: fractionOf(others.filter((decisionId) => decisionId.startsWith('send '))),
     moved: [...whole.values.keys()].filter((decisionId) => {
       const value = less.values.get(decisionId);
       return decisionId !== taken && value !== undefined && value !== whole.values.get(decisionId);

@@ -1,11 +1,11 @@
 /** Results of explorations, for tests of summaries and reports. */
 
 import type { RecordedFailure, RunRecord } from '../../src/batch/records.ts';
-import type { ExplorationResults, Subject } from '../../src/explore/results.ts';
+import type { ExplorationResults, TestCase } from '../../src/explore/results.ts';
 import type { RunResult } from '../../src/index.ts';
 import { resultWith, violationOf } from './results.ts';
 
-export function subjectWith(given: Partial<Subject> = {}): Subject {
+export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
   return {
     file: 'scenarios/leader-crash.yaml',
     name: 'leader-crash',
@@ -25,27 +25,27 @@ export function subjectWith(given: Partial<Subject> = {}): Subject {
 }
 
 /** A run at a place, whose seed is the next number. */
-export function ranAt(seedIndex: number, given: Partial<RunResult> = {}, subject = 0): RunRecord {
-  return { subject, seedIndex, result: resultWith({ seed: String(seedIndex + 1), ...given }), selfCheck: undefined };
+export function ranAt(seedIndex: number, given: Partial<RunResult> = {}, testCase = 0): RunRecord {
+  return { testCase, seedIndex, result: resultWith({ seed: String(seedIndex + 1), ...given }), selfCheck: undefined };
 }
 
-/** One that fails by `property/clause` at an event. */
-export function failingAt(place: number, signature: string, event: number, subject = 0): RunRecord {
-  return ranAt(place, { violations: [{ ...violationOf(signature), event }] }, subject);
+/** One that fails by `property/check` at an event. */
+export function failingAt(place: number, signature: string, event: number, testCase = 0): RunRecord {
+  return ranAt(place, { violations: [{ ...violationOf(signature), event }] }, testCase);
 }
 
 export function explorationWith(given: Partial<ExplorationResults> = {}): ExplorationResults {
   return {
     tool: 'tutti 0.1.0',
     plan: '0123456789abcdef',
-    subjects: [subjectWith()],
+    testCases: [testCaseWith()],
     seeds: 4,
     shard: undefined,
     wantsCoverage: false,
     runs: [ranAt(0)],
     lost: [],
     recorded: [],
-    canaries: [],
+    mutationChecks: [],
     errors: [],
     aborted: [],
     bug: undefined,
@@ -57,9 +57,9 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
 
 /** The recorded failure of a run. With `acts` it was shrunk to these faults. */
 export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
-  const { result, subject, seedIndex } = ran;
-  const { property = '', clause = '', description = '', event = 0, atUs = 0 } = result.violations[0] ?? {};
-  const signature = `${property}/${clause}`;
+  const { result, testCase, seedIndex } = ran;
+  const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.violations[0] ?? {};
+  const signature = `${property}/${check}`;
   const shrunk = acts && {
     schedule: { base: 'defaults' as const, overrides: [], faults: acts.map((fault) => ({ fault, when: { atUs: 1 } })) },
     counterexample: {
@@ -70,11 +70,11 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     },
   };
   return {
-    subject,
+    testCase,
     seedIndex,
     seed: result.seed,
     signature,
-    groupKey: `${subject} ${signature}`,
+    groupKey: `${testCase} ${signature}`,
     events: event,
     failure: {
       format: 2,

@@ -313,8 +313,8 @@ class ScriptRunner {
     [
       'break',
       ({ node, name, first }) => {
-        const clause = first as ContractViolation['clause'];
-        this.checker.contractBroken(node, { clause, description: `${name} ${clause}`, where: 'chat.ts:7:3' });
+        const check = first as ContractViolation['check'];
+        this.checker.contractBroken(node, { check, description: `${name} ${check}`, where: 'chat.ts:7:3' });
       },
     ],
   ]);

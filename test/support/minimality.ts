@@ -24,12 +24,12 @@ export function expectMinimal(name: string, mutant: string | undefined, seed: st
   expect(failureText(read)).toBe(failureText(small));
   const { prepared: again } = prepareText({ file: 'failure.json', text: JSON.stringify(read.scenario) }, tried);
   const signatureOf = (schedule: Schedule) => {
-    const { violations, undecidedClause, verdict, digest } = run({
+    const { violations, undecidedCheck, verdict, digest } = run({
       ...runOptionsOf(again, schedule),
       keepGoing: false,
     });
-    const violation = violations[0] ?? undecidedClause;
-    return { digest, signature: violation ? `${violation.property}/${violation.clause}` : verdict };
+    const violation = violations[0] ?? undecidedCheck;
+    return { digest, signature: violation ? `${violation.property}/${violation.check}` : verdict };
   };
   const { signature, digest } = signatureOf(read.schedule);
   expect([signature, digest]).toEqual([failure.violation.signature, small.digest]);

@@ -1,5 +1,5 @@
 /**
- * Tests of a property: histories that it must reject, each by the named clauses, and histories that it must accept.
+ * Tests of a property: histories that it must reject, each by the named checks, and histories that it must accept.
  * The other properties check each history too. Each runs twice: reports share the bytes of a message, or have copies.
  */
 import { describe, expect, it } from 'vitest';
@@ -8,25 +8,25 @@ import type { PropertyFactory } from '../../src/contract/index.ts';
 import { checkScript, type HistoryOptions } from './history-script.ts';
 
 /** Only the message checker reports these. */
-const clausesById = ['ordered/total-order', 'all-or-nothing/validity'];
+const checksById = ['ordered/total-order', 'all-or-nothing/validity'];
 
 type Setting = Omit<HistoryOptions, 'properties' | 'copied'>;
 
-/** `property/clause`, or several; the first is what the history is about. */
-type Clauses = string | readonly [string, ...string[]];
+/** `property/check`, or several; the first is what the history is about. */
+type Checks = string | readonly [string, ...string[]];
 
 interface Bad {
   readonly title: string;
-  readonly clauses: Clauses;
+  readonly checks: Checks;
   readonly history: string;
   readonly setting: Setting | undefined;
 }
 
-type Good = Omit<Bad, 'clauses'>;
+type Good = Omit<Bad, 'checks'>;
 
-/** A history that must be rejected by exactly these clauses. */
-export function rejects(clauses: Clauses, title: string, history: string, setting?: Setting): Bad {
-  return { title, clauses, history, setting };
+/** A history that must be rejected by exactly these checks. */
+export function rejects(checks: Checks, title: string, history: string, setting?: Setting): Bad {
+  return { title, checks, history, setting };
 }
 
 /** A history that must be accepted, with nothing left open. */
@@ -44,16 +44,16 @@ function propertiesFor(factory: PropertyFactory): readonly PropertyFactory[] {
   return [...new Set([...modestProperties, factory])];
 }
 
-/** Declares the tests of one property; each of its clauses needs a history. */
+/** Declares the tests of one property; each of its checks needs a history. */
 export function describeProperty(factory: PropertyFactory, bad: readonly Bad[], good: readonly Good[]): void {
   describe.each([
     { bytes: 'shared', copied: false },
     { bytes: 'copied', copied: true },
   ])(`${factory.name}, bytes $bytes`, ({ copied }) => {
-    it.each(bad)('rejects: $title', ({ clauses, history, setting }) => {
+    it.each(bad)('rejects: $title', ({ checks, history, setting }) => {
       const { violations } = checkScript(history, { ...setting, properties: propertiesFor(factory), copied });
-      const violated = new Set(violations.map(({ property, clause }) => `${property}/${clause}`));
-      expect([...violated].sort()).toEqual([clauses].flat().sort());
+      const violated = new Set(violations.map(({ property, check }) => `${property}/${check}`));
+      expect([...violated].sort()).toEqual([checks].flat().sort());
     });
 
     it.each(good)('accepts: $title', ({ history, setting }) => {
@@ -67,9 +67,9 @@ export function describeProperty(factory: PropertyFactory, bad: readonly Bad[], 
     });
   });
 
-  it(`${factory.name} has no idle clause`, () => {
-    const about = new Set(bad.map(({ clauses }) => [clauses].flat()[0]));
-    const clauses = Object.keys(factory.clauses).map((clause) => `${factory.name}/${clause}`);
-    expect(clauses.filter((clause) => !about.has(clause) && !clausesById.includes(clause))).toEqual([]);
+  it(`${factory.name} has no idle check`, () => {
+    const about = new Set(bad.map(({ checks }) => [checks].flat()[0]));
+    const checks = Object.keys(factory.checks).map((check) => `${factory.name}/${check}`);
+    expect(checks.filter((check) => !about.has(check) && !checksById.includes(check))).toEqual([]);
   });
 }

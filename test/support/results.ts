@@ -16,7 +16,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     seed: '1',
     verdict,
     reason: null,
-    undecidedClause: null,
+    undecidedCheck: null,
     asExpected: verdict === 'held',
     violations: [],
     digest: '9f31c2d40b77aa01',
@@ -49,13 +49,13 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
   };
 }
 
-/** A violation of `property/clause`. */
+/** A violation of `property/check`. */
 export function violationOf(
   name: string,
   description = 'c7 delivered general#41 twice',
 ): RunResult['violations'][number] {
-  const [property = '', clause = ''] = name.split('/');
-  return { property, clause, description, nodes: [7], room: 'general', position: 41, event: 8_120, atUs: 1_207_310 };
+  const [property = '', check = ''] = name.split('/');
+  return { property, check, description, nodes: [7], room: 'general', position: 41, event: 8_120, atUs: 1_207_310 };
 }
 
 /** A scenario with the fields that the evaluation of a batch reads. */

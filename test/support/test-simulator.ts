@@ -27,7 +27,7 @@ export class ObserverLog implements Partial<RunObserver> {
 
   contractBroken(node: number, violation: ContractViolation): void {
     this.contractViolations.push(violation);
-    this.lines.push(`violation ${node} ${violation.clause}`);
+    this.lines.push(`violation ${node} ${violation.check}`);
   }
 }
 
@@ -40,7 +40,9 @@ export interface TestSimulator {
   readonly notes: ObserverLog;
 }
 
-/** Nodes `n1`, `n2`, … replicas unless other roles are given, on a perfect network with a latency of 10 us by default. */
+/**
+ * Nodes `n1`, `n2`, … replicas unless other roles are given, on a perfect network with a latency of 10 us by default.
+ */
 export function testSimulator(
   boots: readonly Boot[],
   options: Partial<SimulatorOptions> & {

@@ -3,15 +3,15 @@
  *
  *     messages   silence   in flight │ outage: messages during it │ reconnect: burst, second fault │ recovery
  *
- * As in swarm testing, each seed makes a few *features* frequent, such as `silences` or `in-flight`. This set, its
- * *focus*, decides which parts occur.
+ * As in swarm testing, each seed enables a few features, such as `silences` or `in-flight`. They decide which parts
+ * occur.
  */
 import { formatDuration, type Range } from '../../scenario/index.ts';
 import { formatSize } from '../../scenario/units.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
-import type { Feature, Focus } from './focus.ts';
 import { formatLength, nodesHitBy, type OutageKind } from './outages.ts';
 import type { ProfiledNode, ProgramProfile } from './profile.ts';
+import type { Feature, SwarmConfig } from './swarm.ts';
 
 export interface Sender {
   readonly client: string;
@@ -21,7 +21,7 @@ export interface Sender {
 export interface EpisodeOptions {
   /** The nodes and their timing, as a short run has measured them. */
   readonly profile: ProgramProfile;
-  readonly focus: Focus;
+  readonly swarm: SwarmConfig;
   /** For each fault class of the seed, its kinds of outages. */
   readonly kinds: readonly (readonly OutageKind[])[];
   readonly senders: readonly Sender[];
@@ -64,13 +64,13 @@ export class Episodes {
     this.#random = random;
     this.#options = options;
     this.nowUs = options.startUs;
-    const syncUs = options.focus.has('slow-disks') ? 50_000 : 0;
+    const syncUs = options.swarm.has('slow-disks') ? 50_000 : 0;
     this.#messageLatencyUs = options.profile.broadcastUs + options.roundTripUs + syncUs;
     this.#clients = nodesHitBy({ hits: 'client' }, options.profile).map(({ name }) => name);
     this.#mainTarget = random.oneOf(this.#clients);
     const others = options.senders.filter(({ client }) => client !== this.#mainTarget);
     // With the feature `lurker`, that client never sends.
-    this.#senders = options.focus.has('lurker') && others.length > 0 ? others : options.senders;
+    this.#senders = options.swarm.has('lurker') && others.length > 0 ? others : options.senders;
   }
 
   /** Adds `count` episodes. If the seed has one fault class, an episode with a restart counts as two. */
@@ -118,9 +118,9 @@ export class Episodes {
     this.#addFault(durationUs, { at: '0s', disconnect: this.#mainTarget, for: formatLength(durationUs) });
   }
 
-  /** Whether the feature is in the seed's focus, and a draw with this chance succeeds. */
+  /** Whether the feature is in the seed's swarm configuration, and a draw with this chance succeeds. */
   #has(feature: Feature, percent = 100): boolean {
-    return this.#options.focus.has(feature) && this.#random.chance(percent);
+    return this.#options.swarm.has(feature) && this.#random.chance(percent);
   }
 
   /** Ordinary traffic, which has settled at the end. */

@@ -64,7 +64,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   const record = (entry: TraceEntry) => {
     profiling.record(entry);
     // A program that exits because of the disconnect has not finished its work.
-    if (entry.what === 'perform' && (entry.detail as Operation).kind === 'disconnect')
+    if (entry.what === 'operation' && (entry.detail as Operation).kind === 'disconnect')
       oneShots ??= finishedOneShots(running!);
     if (entry.what === 'heal') running?.stop();
   };
@@ -77,7 +77,9 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
-  const programs = simulator.nodes.flatMap((node) => (node?.spec.program && !node.spec.isFinalReader ? [node] : []));
+  const programs = simulator.nodes.flatMap((node) =>
+    node?.spec.program && !node.spec.isOnlyForFinalRead ? [node] : [],
+  );
   const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
   const isWorkQueue = scenario.guarantees.to === 'one';
   const workers = isWorkQueue ? workersAmong(programs) : [];
@@ -186,7 +188,7 @@ class ProfilingRun {
   record(entry: TraceEntry): void {
     const { what, name, node, atUs, event, detail } = entry;
     const { kind } = (detail ?? {}) as { readonly kind?: string };
-    if (what === 'perform') this.#workloadStartUs = Math.min(this.#workloadStartUs, atUs - secondUs);
+    if (what === 'operation') this.#workloadStartUs = Math.min(this.#workloadStartUs, atUs - secondUs);
     const isIdle = atUs >= this.#workloadStartUs + idle.fromUs && atUs < this.#workloadStartUs + idle.untilUs;
     if (isIdle && event !== this.#previousEvent) this.idleEvents++;
     this.#previousEvent = event;
@@ -196,7 +198,7 @@ class ProfilingRun {
       if (isWrite) this.#writeCounts.set(node, (this.#writeCounts.get(node) ?? 0) + 1);
       if (what === 'observe' && name === 'broadcast') this.#messageCount++;
     }
-    if (what === 'perform' && kind === 'connect') this.#latestConnect = entry;
+    if (what === 'operation' && kind === 'connect') this.#latestConnect = entry;
     if (what === 'send' && kind === 'syn' && node === this.#latestConnect?.node)
       this.reconnectUs ??= atUs - this.#latestConnect.atUs;
     if (what === 'send' && kind === 'syn' && entry.other !== node)

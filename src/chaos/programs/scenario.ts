@@ -1,16 +1,16 @@
 /**
- * Generates a random scenario for programs. The seed's number decides the fault classes and the size; the *profile*
- * (the timing that a short run has measured) decides the times. The *focus* is the few conditions, such as bursts or
- * slow links, that the seed makes frequent. An *episode* is one outage with the messages around it.
+ * Generates a random scenario for programs: a series of episodes, each one outage with the messages around it. The
+ * seed's number decides the fault classes, the size, and the features that are frequent (swarm testing), such as bursts
+ * or slow links. Times are scaled to a profile that a short run has measured.
  */
 import { type FaultClass, formatDuration, type Scenario } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
 import type { SeedClasses } from '../classes.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import { Episodes, type Sender } from './episodes.ts';
-import { drawFocus, type Focus } from './focus.ts';
 import { drawOutageKinds, nodesHitBy, type OutageKind } from './outages.ts';
 import type { ProgramProfile } from './profile.ts';
+import { drawSwarmConfig, type SwarmConfig } from './swarm.ts';
 
 export interface ProgramInput {
   readonly scenario: Scenario;
@@ -43,14 +43,14 @@ export function drawProgramRun(
   { classes, round, seedsBefore }: SeedClasses,
 ): ScenarioFragment {
   const { scenario, profile, data } = input;
-  const focus = drawFocus(random.fork('focus'), seedsBefore, classes.length > 0);
+  const swarm = drawSwarmConfig(random.fork('swarm'), seedsBefore, classes.length > 0);
   const episodeCount = [3, 5][round % roundsPerCycle] ?? random.fork('size').logUniform(4, 12);
-  const { network, roundTripUs } = drawNetwork(random.fork('network'), input, classes, focus);
-  const rooms = roomsOf(input, focus);
+  const { network, roundTripUs } = drawNetwork(random.fork('network'), input, classes, swarm);
+  const rooms = roomsOf(input, swarm);
   const connectedUs = secondUs + 20 * roundTripUs;
   // The other half is for the recovery.
   const endUs = Math.floor(scenario.limits.virtualUs / 2);
-  const joiner = focus.has('late-joiner') && 2 * connectedUs < endUs ? lateJoinerOf(input, rooms) : undefined;
+  const joiner = swarm.has('late-joiner') && 2 * connectedUs < endUs ? lateJoinerOf(input, rooms) : undefined;
   const senders = sendersOf(input, rooms).filter(({ client }) => client !== joiner);
   const kinds = classes
     .map((name) => drawOutageKinds(random.fork(name), name, seedsBefore, profile))
@@ -59,9 +59,9 @@ export function drawProgramRun(
   const startUs = joiner === undefined ? connectedUs : 2 * connectedUs;
   const affordableUs = episodeCount * Math.max(3 * secondUs, idleEventsPerEpisode * profile.idleEventGapUs);
   const lastStartUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
-  const options = { profile, focus, kinds, senders, sizeBytes, roundTripUs, startUs, lastStartUs, endUs };
+  const options = { profile, swarm, kinds, senders, sizeBytes, roundTripUs, startUs, lastStartUs, endUs };
   const episodes = new Episodes(random.fork('episodes'), options);
-  if (focus.has('late-joiner') && joiner === undefined && classes.includes('disconnects'))
+  if (swarm.has('late-joiner') && joiner === undefined && classes.includes('disconnects'))
     episodes.addInitialDisconnect();
   episodes.addAll(episodeCount);
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
@@ -77,13 +77,13 @@ export function drawProgramRun(
     },
   ];
   return {
-    summary: `Faults: ${classes.join(', ') || 'none'}. Focus: ${[...focus].join(', ')}.`,
+    summary: `Faults: ${classes.join(', ') || 'none'}. Swarm configuration: ${[...swarm].join(', ')}.`,
     topology: { rooms: rooms.length },
     network,
-    disk: drawDisk(random.fork('disk'), profile, classes, focus),
+    disk: drawDisk(random.fork('disk'), profile, classes, swarm),
     // Events of the same microsecond run in random order.
     order: 'random',
-    workload: workloadOf(data, focus, senders.length > 0, durationUs),
+    workload: workloadOf(data, swarm, senders.length > 0, durationUs),
     operations: [...(joiner === undefined ? [] : membership), ...episodes.operations],
     // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.
     faults: episodes.faults.map((rule) => ({ ...rule, atLeast: 0 })),
@@ -115,9 +115,9 @@ function isStated(data: ScenarioFragment, section: string, key: string): boolean
 type Rooms = Scenario['topology']['rooms'];
 
 /** Unless the scenario states its rooms, one is enough. Further ones must have worked in the profiling run. */
-function roomsOf({ scenario, profile, data }: ProgramInput, focus: Focus): Rooms {
+function roomsOf({ scenario, profile, data }: ProgramInput, swarm: SwarmConfig): Rooms {
   const { rooms } = scenario.topology;
-  const usesAll = focus.has('rooms') && rooms.every(({ name }) => profile.rooms.has(name));
+  const usesAll = swarm.has('rooms') && rooms.every(({ name }) => profile.rooms.has(name));
   const namesRooms = scenario.operations.some(({ operation }) => 'room' in operation);
   return usesAll || namesRooms || isStated(data, 'topology', 'rooms') ? rooms : rooms.slice(0, 1);
 }
@@ -142,14 +142,19 @@ function lateJoinerOf({ profile }: ProgramInput, [room]: Rooms): string | undefi
 }
 
 /** Adds random messages only if the episodes send none (no sender, or `operations: []`) and no rate is stated. */
-function workloadOf(data: ScenarioFragment, focus: Focus, hasSenders: boolean, durationUs: number): ScenarioFragment {
+function workloadOf(
+  data: ScenarioFragment,
+  swarm: SwarmConfig,
+  hasSenders: boolean,
+  durationUs: number,
+): ScenarioFragment {
   const hasOperations = hasSenders && (data.operations as readonly unknown[] | undefined)?.length !== 0;
   const hasStatedRate = isStated(data, 'workload', 'broadcasts') || isStated(data, 'workload', 'every');
   const broadcasts = hasOperations ? 0 : 30;
   return {
     ...(!hasStatedRate && { broadcasts }),
     ...(!hasStatedRate && broadcasts > 0 && { every: `0s..${duration((2 * durationUs) / broadcasts)}` }),
-    ...(focus.has('unicode') && { alphabet: 'unicode' }),
+    ...(swarm.has('unicode') && { alphabet: 'unicode' }),
     // A service may refuse messages during any outage.
     refused: '100%',
   };
@@ -162,10 +167,10 @@ function drawNetwork(
   random: RandomStream,
   { scenario, data }: ProgramInput,
   classes: readonly FaultClass[],
-  focus: Focus,
+  swarm: SwarmConfig,
 ) {
   const slowUs = random.oneOf([5_000, 40_000]);
-  const isSlow = focus.has('slow-links') && !isStated(data, 'network', 'latency');
+  const isSlow = swarm.has('slow-links') && !isStated(data, 'network', 'latency');
   const stated = scenario.network.regions.length > 0 ? 'wan' : scenario.network['client-gateway'].latency;
   const oneWayUs = Math.max(isSlow ? slowUs : 0, latencyDistribution(stated).medianUs);
   const isFlaky = classes.includes('network') && random.chance(60);
@@ -189,7 +194,7 @@ function drawDisk(
   random: RandomStream,
   { nodes }: ProgramProfile,
   classes: readonly FaultClass[],
-  focus: Focus,
+  swarm: SwarmConfig,
 ): ScenarioFragment {
   // A reliable node is exempt from generated faults.
   const canFail = classes.includes('disk-errors') && nodes.some(({ usesDisk, isReliable }) => usesDisk && !isReliable);
@@ -202,7 +207,7 @@ function drawDisk(
   ]);
   const hasErrors = canFail && random.chance(hasPowerLoss ? 100 : 70);
   return {
-    ...(focus.has('slow-disks') && { latency: 'hdd' }),
+    ...(swarm.has('slow-disks') && { latency: 'hdd' }),
     ...(hasErrors && { [failing]: random.percentFromPpm(40_000, 200_000), maxErrors: maxDiskErrors }),
   };
 }

@@ -6,7 +6,7 @@
 import type { CommandArgument, Setting } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
-import type { Feature, Focus } from './focus.ts';
+import type { Feature, SwarmConfig } from './swarm.ts';
 
 /**
  * These features need elections, or a second copy of the data. `short-terms` cuts off each new leader, and `rot` flips
@@ -15,15 +15,15 @@ import type { Feature, Focus } from './focus.ts';
 const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot', 'lost-nodes'];
 
 /**
- * A cluster that exercises the seed's focus: the features and operator commands that it makes frequent, and the role of
- * the nodes that it aims at. The cluster has only the parts that the protocol uses.
+ * A cluster that exercises the seed's swarm configuration: the features and operator commands that it makes frequent,
+ * and the role of the nodes that it aims at. The cluster has only the parts that the protocol uses.
  */
 export function drawTopology(
   random: RandomStream,
   { topologyOptions, observes = [] }: SystemUnderTest,
-  focus: Focus,
+  swarm: SwarmConfig,
 ): ScenarioFragment {
-  const { role, features, commands } = focus;
+  const { role, features, commands } = swarm;
   const uses = (part: NonNullable<typeof topologyOptions>[number]) => topologyOptions?.includes(part) ?? true;
   const isArgument = (kind: CommandArgument) =>
     commands.some((spec) => Object.values(spec.arguments ?? {}).includes(kind));
@@ -50,7 +50,7 @@ export function drawTopology(
 export function drawSettings(
   random: RandomStream,
   { settings = {} }: SystemUnderTest,
-  { features }: Focus,
+  { features }: SwarmConfig,
 ): ScenarioFragment {
   const changedPercent = random.oneOf(features.has('small-limits') ? [70, 95] : [20, 40, 60]);
   const entries = Object.keys(settings)

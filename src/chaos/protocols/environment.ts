@@ -1,11 +1,11 @@
 /**
- * Draws the quality of links, disks and clocks. Each seed concentrates on a few kinds of faults (`Focus.features`).
- * Those are frequent, and the others mostly off, because faults mask each other. The *profile* is the timing of the
- * protocol, measured in a short run.
+ * Draws the quality of links, disks and clocks. Each seed concentrates on a few kinds of faults
+ * (`SwarmConfig.features`). Those are frequent, and the others mostly off, because faults mask each other. The
+ * *profile* is the timing of the protocol, measured in a short run.
  */
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
-import type { Feature, Focus } from './focus.ts';
 import type { Profile } from './profile.ts';
+import type { Feature, SwarmConfig } from './swarm.ts';
 
 /** Latencies are drawn before the profiling run, because they decide the timing of the protocol. */
 export function drawLatencies(random: RandomStream): ScenarioFragment {
@@ -28,21 +28,21 @@ const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 export function drawNetwork(
   random: RandomStream,
   profile: Profile,
-  { features }: Focus,
+  { features }: SwarmConfig,
   stated: ScenarioFragment,
 ): ScenarioFragment {
   const { protocol, failoverUs } = profile;
   // With `wire: encoded`, packets travel as bytes instead of objects, so that bits can flip.
   const isEncoded = random.chance(10) && protocol.codec !== undefined && stated.wire !== 'plain';
-  const shareOf = (feature: Feature, percent: number, maxPpm: number) => {
+  const fractionOf = (feature: Feature, percent: number, maxPpm: number) => {
     if (features.has(feature)) return random.chance(percent) && random.percentFromPpm(maxPpm / 4, maxPpm);
     return random.chance(20) && random.percentFromPpm(3_000, maxPpm / 2);
   };
-  const loss = shareOf('loss', 100, 150_000);
-  const duplicate = shareOf('late-packets', 40, 200_000);
-  const reorder = shareOf('late-packets', 60, 400_000);
+  const loss = fractionOf('loss', 100, 150_000);
+  const duplicate = fractionOf('late-packets', 40, 200_000);
+  const reorder = fractionOf('late-packets', 60, 400_000);
   // A straggler is a late copy of a packet. It arrives when its term, session or operation is over.
-  const straggle = shareOf('late-packets', 90, 400_000);
+  const straggle = fractionOf('late-packets', 90, 400_000);
   const straggler = `${duration(failoverUs / 20)}..${duration(random.logUniform(failoverUs / 2, failoverUs * 10))}`;
   return {
     ...(loss && { loss }),
@@ -55,7 +55,7 @@ export function drawNetwork(
 }
 
 /** Only the errors that every protocol must survive. */
-export function drawDisk(random: RandomStream, { usesDisks }: Profile, { features }: Focus): ScenarioFragment {
+export function drawDisk(random: RandomStream, { usesDisks }: Profile, { features }: SwarmConfig): ScenarioFragment {
   if (!usesDisks) return {};
   const errors = ['failRead', 'failWrite', 'failSync'];
   const guaranteedError = random.oneOf([...errors, 'failSync']);
@@ -63,12 +63,12 @@ export function drawDisk(random: RandomStream, { usesDisks }: Profile, { feature
   const drawn = features.has('disk-errors') ? errors.filter(isDrawn) : [];
   return {
     ...Object.fromEntries(drawn.map((error) => [error, random.percentFromPpm(10_000, 150_000)])),
-    // `tear` is the share of unsynced sectors that a power loss leaves half written.
+    // `tear` is the fraction of unsynced sectors that a power loss leaves half written.
     ...(random.chance(40) && { sector: '64B', tear: '50%' }),
   };
 }
 
-export function drawClocks(random: RandomStream, { features }: Focus): ScenarioFragment {
+export function drawClocks(random: RandomStream, { features }: SwarmConfig): ScenarioFragment {
   return random.chance(features.has('clocks') ? 70 : 20)
     ? { skew: duration(random.logUniform(1_000, 60_000_000)), drift: random.percentFromPpm(10, 10_000) }
     : {};

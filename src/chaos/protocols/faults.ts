@@ -1,11 +1,11 @@
 /**
- * Draws a fault plan that the protocol claims to survive: rules (entries of `faults:`) for each feature that the seed
- * concentrates on (its *focus*), and a few of any kind. A *feature*, as in swarm testing, is one kind of fault or
- * workload. Most bugs need a second fault before the protocol has recovered from the first.
+ * Draws a fault plan that the protocol claims to survive: rules (entries of `faults:`) for each feature that swarm
+ * testing has enabled for the seed, and a few of any kind. Most bugs need a second fault before the protocol has
+ * recovered from the first.
  */
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
-import type { Feature } from './focus.ts';
 import { type RuleContext, RuleGenerator } from './rules.ts';
+import type { Feature } from './swarm.ts';
 
 /**
  * By feature, the rules that it adds. The other features change only the workload or the environment. `cuts` are
@@ -27,12 +27,12 @@ const rulesOf: Partial<Record<Feature, (rules: RuleGenerator) => readonly Scenar
 };
 
 export function drawFaults(random: RandomStream, context: RuleContext): readonly ScenarioFragment[] {
-  const { focus } = context;
+  const { swarm } = context;
   const generatorOf = (name: string) => new RuleGenerator(random.fork(name), context);
-  const focused = [...focus.features].sort().flatMap((feature) => rulesOf[feature]?.(generatorOf(feature)) ?? []);
+  const frequent = [...swarm.features].sort().flatMap((feature) => rulesOf[feature]?.(generatorOf(feature)) ?? []);
   // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
-  const count = Math.max(0, random.integer(1, 3) - focused.length);
+  const count = Math.max(0, random.integer(1, 3) - frequent.length);
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
   // `atLeast: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
-  return [...focused, ...others].map((rule) => ({ ...rule, atLeast: 0 }));
+  return [...frequent, ...others].map((rule) => ({ ...rule, atLeast: 0 }));
 }

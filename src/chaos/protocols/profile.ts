@@ -76,7 +76,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     broadcastUs,
     usesDisks,
     packets,
-    nodes: simulator.nodes.flatMap((node) => node?.spec ?? []).filter(({ isFinalReader }) => !isFinalReader),
+    nodes: simulator.nodes.flatMap((node) => node?.spec ?? []).filter(({ isOnlyForFinalRead }) => !isOnlyForFinalRead),
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
     recoveryEvents: recoveryEventsOf(profiling, simulator),
     hasRecovered: profiling.failoverUs !== undefined,

@@ -1,5 +1,5 @@
 /**
- * Draws single rules of a fault plan, mostly aimed at one role of nodes (the seed's *focus*). All times are multiples
+ * Draws single rules of a fault plan, mostly aimed at one role of nodes (`swarm.role`). All times are multiples
  * of the protocol's failover time, which a short run has measured (the *profile*), or of its `broadcastUs`: the time
  * from sending a message to its first delivery.
  *
@@ -9,9 +9,9 @@
  * `storm` many clients reconnect at once. `rot` flips bits on a disk, and `wipe` destroys the disk.
  */
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
-import type { Focus, FocusRole } from './focus.ts';
 import type { Profile } from './profile.ts';
-import type { FocusedCommand } from './workload.ts';
+import type { SwarmConfig, TargetRole } from './swarm.ts';
+import type { FrequentCommand } from './workload.ts';
 
 /** The shortest time that a link keeps its state, with room for rounding. */
 const minLinkUs = 1_100;
@@ -35,23 +35,23 @@ function around(us: number): string {
 
 export interface RuleContext {
   readonly profile: Profile;
-  readonly focus: Focus;
+  readonly swarm: SwarmConfig;
   /** The duration of the workload. */
   readonly durationUs: number;
   /** The admin commands in the workload, such as draining a node, in order of time. */
-  readonly commands: readonly FocusedCommand[];
+  readonly commands: readonly FrequentCommand[];
 }
 
 export class RuleGenerator {
   readonly #random: RandomStream;
   readonly #profile: Profile;
-  readonly #role: FocusRole;
+  readonly #role: TargetRole;
   readonly #durationUs: number;
-  readonly #commands: readonly FocusedCommand[];
+  readonly #commands: readonly FrequentCommand[];
   readonly #powerLossPercent: number;
   readonly #isReplicated: boolean;
 
-  constructor(random: RandomStream, { profile, focus: { role, features }, durationUs, commands }: RuleContext) {
+  constructor(random: RandomStream, { profile, swarm: { role, features }, durationUs, commands }: RuleContext) {
     this.#random = random;
     this.#profile = profile;
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';

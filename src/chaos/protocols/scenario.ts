@@ -1,7 +1,7 @@
 /**
- * Generates a random scenario for a protocol. First it draws the focus (a few features, such as restarts or slow links,
- * to make frequent) and a cluster. A profiling run with one crash measures that cluster, and workload and faults are
- * scaled to fit.
+ * Generates a random scenario for a protocol. First it draws the swarm configuration (a few features, such as restarts
+ * or slow links, to make frequent) and a cluster. A profiling run with one crash measures that cluster, and workload
+ * and faults are scaled to fit.
  */
 import { randomFaultRates } from '../../faults/index.ts';
 import { layOut, SetupError, topologyOf } from '../../run/index.ts';
@@ -11,8 +11,8 @@ import { duration, RandomStream, type ScenarioFragment } from '../random-stream.
 import { drawSettings, drawTopology } from './cluster.ts';
 import { drawClocks, drawDisk, drawLatencies, drawNetwork } from './environment.ts';
 import { drawFaults } from './faults.ts';
-import { drawFocus, type Focus } from './focus.ts';
 import { measureProfile, type Profile } from './profile.ts';
+import { drawSwarmConfig, type SwarmConfig } from './swarm.ts';
 import { drawOperations, drawWorkload } from './workload.ts';
 
 /**
@@ -22,36 +22,36 @@ import { drawOperations, drawWorkload } from './workload.ts';
  */
 export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragment {
   const random = RandomStream.ofSeed(seed);
-  const focus = drawFocus(random.fork('focus'), input.protocol);
-  const { data, profile } = drawCluster(random, input, focus);
+  const swarm = drawSwarmConfig(random.fork('swarm'), input.protocol);
+  const { data, profile } = drawCluster(random, input, swarm);
   const { scenario, failoverUs } = profile;
   const { workload, durationUs } = drawWorkload(
     random.fork('workload'),
     profile,
-    focus,
+    swarm,
     (data.workload ?? {}) as ScenarioFragment,
   );
-  const network = drawNetwork(random.fork('network'), profile, focus, (data.network ?? {}) as ScenarioFragment);
-  const { operations, commands } = drawOperations(random.fork('operations'), profile, focus, durationUs);
+  const network = drawNetwork(random.fork('network'), profile, swarm, (data.network ?? {}) as ScenarioFragment);
+  const { operations, commands } = drawOperations(random.fork('operations'), profile, swarm, durationUs);
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
   const longestUs = 2 * durationUs + 10 * deadlineUs;
   // These get `atLeast: 0`: the run is valid even if they never happen.
   const optional = [...randomFaultRates(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsOnlyQuorum =
-    random.fork('core').chance(focus.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
+    random.fork('quorum').chance(swarm.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
   return withDrawn(data, {
     network,
-    disk: drawDisk(random.fork('disk'), profile, focus),
-    clocks: drawClocks(random.fork('clocks'), focus),
+    disk: drawDisk(random.fork('disk'), profile, swarm),
+    clocks: drawClocks(random.fork('clocks'), swarm),
     // Events of the same microsecond run in random order.
     order: 'random',
     workload,
     operations,
-    faults: drawFaults(random.fork('faults'), { profile, focus, durationUs, commands }),
+    faults: drawFaults(random.fork('faults'), { profile, swarm, durationUs, commands }),
     deadlines: { response: within, delivery: within },
-    // When the faults end, `core` mode repairs only a quorum. Each other replica counts as a `retire` fault.
-    heal: { within, ...(healsOnlyQuorum && { mode: 'core' }) },
+    // When the faults end, `quorum` mode repairs only a quorum. Each other replica counts as a `retire` fault.
+    heal: { within, ...(healsOnlyQuorum && { mode: 'quorum' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     atLeast: Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),
   });
@@ -75,13 +75,13 @@ interface Cluster {
 }
 
 /** The protocol may reject sizes and settings, and the scenario may name nodes that a small cluster lacks. */
-function drawCluster(random: RandomStream, input: ChaosInput, focus: Focus): Cluster {
+function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig): Cluster {
   const { chaos: _, ...stated } = input.data;
   const { protocol } = input;
   for (let attempt = 0; attempt < 2 * attempts; attempt++) {
     const data = withDrawn(stated, {
-      topology: attempt < attempts ? drawTopology(random.fork(`topology ${attempt}`), protocol, focus) : {},
-      settings: drawSettings(random.fork(`settings ${attempt}`), protocol, focus),
+      topology: attempt < attempts ? drawTopology(random.fork(`topology ${attempt}`), protocol, swarm) : {},
+      settings: drawSettings(random.fork(`settings ${attempt}`), protocol, swarm),
     });
     const cluster = tryCluster(withDrawn(data, drawLatencies(random.fork('latencies'))), input);
     if (cluster === undefined) continue;

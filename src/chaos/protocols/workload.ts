@@ -1,11 +1,11 @@
 /**
- * Draws the requests of clients, and the commands of operators, as parts of a scenario file. The *focus* of a seed is
- * the commands and *features* (kinds of faults and requests) that it makes frequent.
+ * Draws the requests of clients, and the commands of operators, as parts of a scenario file. Each seed makes a few
+ * kinds of them frequent (swarm testing).
  */
 import { type CommandArgument, type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
-import { commandsOf, type Focus } from './focus.ts';
 import type { Profile } from './profile.ts';
+import { commandsOf, type SwarmConfig } from './swarm.ts';
 
 /**
  * Limits the workload to about this many simulator events, so a protocol with many heartbeats gets a shorter run.
@@ -21,7 +21,7 @@ const maxProfiledEvents = 4_000;
 export function drawWorkload(
   random: RandomStream,
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
-  { features }: Focus,
+  { features }: SwarmConfig,
   stated: ScenarioFragment,
 ): { readonly workload: ScenarioFragment; readonly durationUs: number } {
   // Whether the protocol reports this kind of event to the checker.
@@ -50,7 +50,7 @@ export function drawWorkload(
     broadcasts,
     every: `0s..${duration(2 * gapUs)}`,
     size: `16B..${random.logUniform(20, 500)}B`,
-    // The share of messages that the protocol may refuse. It may do so under any overload.
+    // The fraction of messages that the protocol may refuse. It may do so under any overload.
     refused: '100%',
     ...(scenario.topology.clients > 0 && others),
   };
@@ -60,38 +60,38 @@ export function drawWorkload(
 type TimedOperation = readonly [atUs: number, operation: ScenarioFragment];
 
 /** One of the commands that the seed gives often. */
-export interface FocusedCommand {
+export interface FrequentCommand {
   readonly atUs: number;
   /** The replicas that it names, if they are at most half of their shard. */
   readonly minority: readonly string[] | undefined;
 }
 
 /**
- * Draws operator commands: many of those in the focus, and rarely others. Each gets a random time and a random node
- * that supports it. `commandsOf` leaves out those that only follow another command.
+ * Draws operator commands: many of those in the swarm configuration, and rarely others. Each gets a random time and a
+ * random node that supports it. `commandsOf` leaves out those that only follow another command.
  */
 export function drawOperations(
   random: RandomStream,
   profile: Profile,
-  focus: Focus,
+  swarm: SwarmConfig,
   durationUs: number,
-): { readonly operations: readonly ScenarioFragment[]; readonly commands: readonly FocusedCommand[] } {
+): { readonly operations: readonly ScenarioFragment[]; readonly commands: readonly FrequentCommand[] } {
   const { protocol, failoverUs } = profile;
   const timed: TimedOperation[] = [];
-  const commands: FocusedCommand[] = [];
+  const commands: FrequentCommand[] = [];
   for (const role of roles) {
     const nodes = profile.nodes.filter((node) => node.role === role);
     const specs = (protocol.commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
     for (const spec of nodes.length === 0 ? [] : commandsOf(protocol, role)) {
       const next = specs.find(({ name }) => name === spec.followedBy);
-      for (let left = drawCount(random.fork(`${role} ${spec.name}`), spec, focus); left > 0; left--) {
+      for (let left = drawCount(random.fork(`${role} ${spec.name}`), spec, swarm); left > 0; left--) {
         const own = random.fork(`${role} ${spec.name} ${left}`);
-        const context = { random: own, node: own.oneOf(nodes), profile, focus };
+        const context = { random: own, node: own.oneOf(nodes), profile, swarm };
         const atUs = own.integer(0, durationUs);
         // Leaves time before the limit for the command's follow-up operations.
         if (atUs + 5 * failoverUs > profile.scenario.limits.virtualUs) continue;
         timed.push(...commandAt(atUs, spec, context));
-        if (focus.commands.includes(spec)) commands.push({ atUs, minority: minorityNamedBy(spec, context) });
+        if (swarm.commands.includes(spec)) commands.push({ atUs, minority: minorityNamedBy(spec, context) });
         if (next === undefined) continue;
         timed.push(...commandAt(atUs + 1_000 + own.logUniform(failoverUs / 30, 2 * failoverUs), next, context));
       }
@@ -104,15 +104,15 @@ export function drawOperations(
 }
 
 /** A command with `followedBy` takes something out of service until the next command, so it is rare. */
-function drawCount(random: RandomStream, spec: CommandSpec, { commands }: Focus): number {
-  const isFocused = commands.includes(spec);
-  if (!isFocused && !random.chance(spec.followedBy === undefined ? 8 : 3)) return 0;
+function drawCount(random: RandomStream, spec: CommandSpec, { commands }: SwarmConfig): number {
+  const isFrequent = commands.includes(spec);
+  if (!isFrequent && !random.chance(spec.followedBy === undefined ? 8 : 3)) return 0;
   if (spec.followedBy !== undefined) return random.integer(1, 2);
-  return isFocused ? random.logUniform(8, 60) : random.logUniform(1, 20);
+  return isFrequent ? random.logUniform(8, 60) : random.logUniform(1, 20);
 }
 
 interface CommandContext {
-  readonly focus: Focus;
+  readonly swarm: SwarmConfig;
   readonly random: RandomStream;
   readonly node: Profile['nodes'][number];
   readonly profile: Profile;
@@ -164,7 +164,7 @@ function drawReplicas(context: CommandContext): readonly boolean[] {
   const chosen = random.oneOf(replicas);
   // With bit rot (`rot`), all replicas but one are named. Then the number of voters is even: half of them are no
   // quorum, and a damaged copy matters most.
-  if (context.focus.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
+  if (context.swarm.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
   const percent = random.oneOf([0, 0, 40, 100, 100]);
   return replicas.map((replica) => random.chance(percent) || replica === chosen);
 }

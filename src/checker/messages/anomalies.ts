@@ -3,8 +3,8 @@ import { type FindingKind, isProbe, type MessageId, type NodeId, type RoomId } f
 import { getOrCreate } from '../../contract/maps.ts';
 import type { AnomalyCounts, MessageFinding } from './events.ts';
 
-/** For each rule (clause) that a message can break: the property that has the rule, and the kind of finding. */
-export const messageClauses = {
+/** For each check on messages: its property, and the kind of finding. */
+export const messageChecks = {
   'total-order': ['ordered', 'out-of-order'],
   'sender-order': ['ordered', 'out-of-order'],
   'real-time': ['ordered', 'out-of-order'],
@@ -27,7 +27,7 @@ export const messageClauses = {
 } as const satisfies Record<string, readonly [string, FindingKind]>;
 
 export interface Anomaly {
-  readonly clause: keyof typeof messageClauses;
+  readonly check: keyof typeof messageChecks;
   readonly messageId: MessageId;
   /** The second message, if there is one: for example the one that overtook the first. */
   readonly related?: MessageId | undefined;
@@ -64,7 +64,7 @@ export class Anomalies {
 
   /** Keeps the earliest anomaly of each kind and message. */
   add(anomaly: Anomaly): void {
-    const known = getOrCreate(this.#violated, messageClauses[anomaly.clause][1], () => new Map<MessageId, Anomaly>());
+    const known = getOrCreate(this.#violated, messageChecks[anomaly.check][1], () => new Map<MessageId, Anomaly>());
     const earlier = known.get(anomaly.messageId);
     if (earlier === undefined || byEvent(anomaly, earlier) < 0) known.set(anomaly.messageId, anomaly);
   }
@@ -91,7 +91,7 @@ export class Anomalies {
         {
           ...first,
           ...(related !== undefined && { related }),
-          property: messageClauses[first.clause][0],
+          property: messageChecks[first.check][0],
           kind,
           description,
           nodes: [...new Set(nodes)].filter((node) => node !== undefined),

@@ -74,12 +74,12 @@ export type FaultScope = 'crash' | 'server' | 'client' | 'network';
 export type HistoryEvent = HistoryFact & Moment;
 
 /**
- * All violations of one kind. `property` (the guarantee), `clause` (its broken rule), `description`, `messageId` and
+ * All violations of one kind. `property`, `check`, `description`, `messageId` and
  * `nodes` are those of the first.
  */
 export interface MessageFinding extends Finding {
   readonly property: string;
-  readonly clause: string;
+  readonly check: string;
   readonly kind: FindingKind;
   readonly messageId: MessageId;
   readonly affected: readonly MessageId[];

@@ -119,10 +119,10 @@ export class LossCheck {
       return;
     }
     const hasCrashed = listsAllFaults && this.#faults.mayHaveCrashed(message.sentAt, skippedAt);
-    // Both report the message as *lost*. `accepted-lost` is a clause of *persisted*, `validity` of *all-or-nothing*.
-    const lostClause = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
+    // Both report the message as *lost*. `accepted-lost` is a check of *persisted*, `validity` of *all-or-nothing*.
+    const lostCheck = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
-      clause: isLost ? lostClause : 'undelivered',
+      check: isLost ? lostCheck : 'undelivered',
       messageId: message.id,
       related: laterMessage?.id,
       room: message.room.name,
@@ -200,7 +200,7 @@ export class LossCheck {
               : `${message} was delivered, but never confirmed to ${name}, although nothing failed`;
           return { description, nodes: [sender] };
         };
-        anomalies.add({ clause: 'unresolved', messageId: id, room: room.name, at: undefined, describe });
+        anomalies.add({ check: 'unresolved', messageId: id, room: room.name, at: undefined, describe });
       }
     }
   }

@@ -6,7 +6,7 @@
  *
  * A message is *committed* once it is confirmed or delivered, and *owed* to each client that must get it. An
  * *incarnation* is one process of a client. *Probes* are test messages at the end of a run. Names that end in `At` are
- * event numbers, and `never` is infinity. A *finding* reports a broken rule (`clause`). An anomaly that the guarantees
+ * event numbers, and `never` is infinity. A *finding* reports a failed check. An anomaly that the guarantees
  * allow is *tolerated*: it is only counted.
  *
  * A `Receiver` is one membership of a client in a room. The guarantee `to: one` describes a work queue. A *local echo*
@@ -423,7 +423,7 @@ export class MessageChecker {
   }
 
   #report(
-    clause: Anomaly['clause'],
+    check: Anomaly['check'],
     messageId: MessageId,
     { node, room, at }: Omit<Receipt, 'node'> & { readonly node: NodeId | undefined },
     text: (message: string, node: string) => string,
@@ -433,7 +433,7 @@ export class MessageChecker {
       description: text(nameOfMessage(messageId), node === undefined ? '' : nameOfNode(node)),
       nodes: [node],
     });
-    this.#anomalies.add({ clause, messageId, room, at, describe });
+    this.#anomalies.add({ check, messageId, room, at, describe });
   }
 }
 

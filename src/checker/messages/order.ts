@@ -89,7 +89,7 @@ export class OrderCheck {
     message.room.isOrderViolated = true;
     this.#anomalies.add({
       // The part of the guarantee that is broken.
-      clause: by === 'positions' || by === 'receivers' ? 'total-order' : by,
+      check: by === 'positions' || by === 'receivers' ? 'total-order' : by,
       messageId: message.id,
       related: earlier.id,
       room: message.room.name,

@@ -52,7 +52,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
   const names = conflict.map(({ id }) => options.nameOfMessage(id)).join(' and ');
   return {
     // The broken rule. `validity`: nobody got the message. `undelivered`: only some members did.
-    clause: message.firstReceiver === undefined ? 'validity' : 'undelivered',
+    check: message.firstReceiver === undefined ? 'validity' : 'undelivered',
     messageId: message.id,
     related: other.id,
     room: room.name,

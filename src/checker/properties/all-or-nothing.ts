@@ -8,7 +8,7 @@ import type { Message, MessageId, NodeId, Outcome, PropertyFactory, RoomId } fro
 import type { RoomRecord } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, describeMessageAt, formatPosition, impossibleChecks } from './context.ts';
 
-const clauses = {
+const checks = {
   'applied-before-durable': 'a message is applied only after a majority of disks has it',
   'delivered-before-durable': 'a message is delivered only after a majority of disks has it',
   validity: 'a message that is confirmed, or that no fault can have hit, is delivered',
@@ -25,14 +25,14 @@ const clauses = {
 const maxNamed = 3;
 
 interface MissingMessage {
-  readonly clause: 'undelivered' | 'unapplied';
+  readonly check: 'undelivered' | 'unapplied';
   readonly nodes: readonly NodeId[];
   readonly position: number;
   readonly messageId: MessageId;
   readonly description: string;
 }
 
-class AllOrNothing extends CommonProperty<keyof typeof clauses> {
+class AllOrNothing extends CommonProperty<keyof typeof checks> {
   applied(node: NodeId, room: RoomId, position: number): void {
     this.#checkDurableAndNotRefused(node, room, position, 'applied');
   }
@@ -96,8 +96,8 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
   /** The system's time to recover from the last fault has run out. */
   onDeadline(): void {
     for (const room of this.context.history.rooms) {
-      for (const { clause, ...finding } of this.#pendingIn(room, maxNamed)) {
-        this.context.reportViolation(clause, { ...finding, room: room.name });
+      for (const { check, ...finding } of this.#pendingIn(room, maxNamed)) {
+        this.context.reportViolation(check, { ...finding, room: room.name });
       }
     }
   }
@@ -139,14 +139,14 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
       const nodes = first.map(({ client }) => client);
       const { position } = first[0];
       const messageId = room.log[position]?.broadcast.messageId ?? '';
-      items.push({ clause: 'undelivered', nodes, position, messageId, description: parts.join(', ') });
+      items.push({ check: 'undelivered', nodes, position, messageId, description: parts.join(', ') });
     }
     const position = room.members.highestDelivered;
     const highest = room.log[position]?.broadcast.messageId ?? '';
     for (const node of this.appliedIsReported && position > 0 ? this.#votersOf(room) : []) {
       if ((room.replicas.get(node)?.highestPosition ?? 0) >= position) continue;
       const description = `${this.nameOf(node)} has not applied ${describeMessageAt(room, position)}, which was delivered`;
-      items.push({ clause: 'unapplied', nodes: [node], position, messageId: highest, description });
+      items.push({ check: 'unapplied', nodes: [node], position, messageId: highest, description });
     }
     return items;
   }
@@ -162,9 +162,9 @@ class AllOrNothing extends CommonProperty<keyof typeof clauses> {
 export const allOrNothing: PropertyFactory = {
   name: 'all-or-nothing',
   summary: 'a message is applied and delivered everywhere it is due, or nowhere',
-  clauses,
-  livenessClauses: ['undelivered', 'unapplied'],
-  create: (context: CheckerContext<keyof typeof clauses>) => new AllOrNothing(context),
+  checks,
+  livenessChecks: ['undelivered', 'unapplied'],
+  create: (context: CheckerContext<keyof typeof checks>) => new AllOrNothing(context),
   // Each check with what it needs from the protocol: a parser for its files (disk reader), or a reported event.
   notChecked: (context) =>
     impossibleChecks(context, [

@@ -12,25 +12,25 @@ import { Quorums } from '../cluster/connectivity.ts';
 import type { RoomRecord } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, describeMessageAt, formatMs, messageFieldsAt } from './context.ts';
 
-const clauses = {
+const checks = {
   late: 'a connected client delivers a message in time after it was applied or accepted, or after the message before it',
   uncovered: 'when a client disconnects, and at the end, it has delivered everything that was due by then',
   'connected-late': 'while nothing fails, a client that wants to be connected gets connected in time',
   unconnected: 'after heal every client is connected',
 };
 
-type Clause = keyof typeof clauses;
+type Check = keyof typeof checks;
 
 /** How many clients one description names. */
 const maxNamed = 3;
 
-class BoundedLatency extends CommonProperty<Clause> {
+class BoundedLatency extends CommonProperty<Check> {
   readonly #deadlineUs: number;
   /** Appended to the description of something late. */
   readonly #limitText: string;
   readonly #quorums: Quorums;
 
-  constructor(context: CheckerContext<Clause>) {
+  constructor(context: CheckerContext<Check>) {
     super(context);
     this.#deadlineUs = context.deadlines.deliveryUs;
     this.#limitText = `the limit is ${formatMs(this.#deadlineUs)} (deadlines.delivery)`;
@@ -163,9 +163,9 @@ class BoundedLatency extends CommonProperty<Clause> {
 export const boundedLatency: PropertyFactory = {
   name: 'bounded-latency',
   summary: 'clients get connected in time, and connected clients get each message in time',
-  clauses,
-  livenessClauses: Object.keys(clauses).sort(),
-  create: (context: CheckerContext<Clause>) => (isCheckable(context) ? new BoundedLatency(context) : {}),
+  checks,
+  livenessChecks: Object.keys(checks).sort(),
+  create: (context: CheckerContext<Check>) => (isCheckable(context) ? new BoundedLatency(context) : {}),
   notChecked(context) {
     return isCheckable(context)
       ? []
@@ -173,6 +173,6 @@ export const boundedLatency: PropertyFactory = {
   },
 };
 
-function isCheckable({ observes }: Pick<CheckerContext<Clause>, 'observes'>): boolean {
+function isCheckable({ observes }: Pick<CheckerContext<Check>, 'observes'>): boolean {
   return observes.has('connected') && observes.has('disconnected');
 }

@@ -3,21 +3,21 @@ import type { Finding, MessageId, NodeId, ObservationName, PropertyContext, Room
 import type { HistoryRecorder } from '../history/history.ts';
 import type { RoomRecord } from '../history/room.ts';
 
-/** The context of a common property: the whole history, and a way to report violations of its own rules (clauses). */
-export interface CheckerContext<Clause extends string> extends Omit<PropertyContext, 'reportViolation' | 'history'> {
+/** The context of a common property: the whole history, and a way to report violations of its own checks. */
+export interface CheckerContext<Check extends string> extends Omit<PropertyContext, 'reportViolation' | 'history'> {
   readonly history: HistoryRecorder;
-  reportViolation(clause: Clause, finding: Finding): void;
+  reportViolation(check: Check, finding: Finding): void;
 }
 
 /**
  * Base of the common properties. For speed, they do not see a `delivered` or `applied` event that is in order, within
  * the scenario's latency limit, and not the first for its message.
  */
-export abstract class CommonProperty<Clause extends string> {
-  protected readonly context: CheckerContext<Clause>;
+export abstract class CommonProperty<Check extends string> {
+  protected readonly context: CheckerContext<Check>;
   protected readonly appliedIsReported: boolean;
 
-  constructor(context: CheckerContext<Clause>) {
+  constructor(context: CheckerContext<Check>) {
     this.context = context;
     this.appliedIsReported = context.observes.has('applied');
   }

@@ -1,15 +1,15 @@
 /**
  * **contract**: protocol code follows the rules in `src/contract`, such as determinism. The simulator detects
- * violations, and this check reports them. Each rule is a *clause*. A `Host` is the interface of a node to network,
- * disk and timers. A *disk reader* parses the synced files of a node for the checker.
+ * violations, and this property reports them. `Host` is a node's API for network, disk and timers. A disk reader parses
+ * the synced files of a node for the checker.
  */
 import type { ContractViolation, NodeId, Property, PropertyFactory } from '../../contract/index.ts';
 import { type CheckerContext, formatPosition } from './context.ts';
 
-const clauses: Record<ContractViolation['clause'], string> = {
+const checks: Record<ContractViolation['check'], string> = {
   asserted: 'what a program asserts is true',
   threw: 'protocol code does not throw',
-  endless: 'protocol code does not run without end',
+  'limit-exceeded': 'code returns in time, and stays within its limits of memory, output and processes',
   flood: 'packets and timers do not lead to more and more of them',
   'not-quiescent': 'while nothing is requested or broken, disks stop growing and only heartbeats are sent',
   asynchronous: 'protocol code returns no thenable and creates no promise',
@@ -23,14 +23,14 @@ const clauses: Record<ContractViolation['clause'], string> = {
 export const contract: PropertyFactory = {
   name: 'contract',
   summary: 'protocol code keeps the rules of the contract',
-  clauses,
-  create(context: CheckerContext<ContractViolation['clause']>): Property {
+  checks,
+  create(context: CheckerContext<ContractViolation['check']>): Property {
     return {
-      contractBroken(node: NodeId, { clause, ...violation }: ContractViolation): void {
+      contractBroken(node: NodeId, { check, ...violation }: ContractViolation): void {
         const { description, where } = violation;
         const location = where === undefined || description.includes(where) ? '' : ` (${where})`;
         // Node 0 stands for protocol code outside any node, such as the top level of its module.
-        context.reportViolation(clause, {
+        context.reportViolation(check, {
           ...violation,
           description: `${description}${location}`,
           nodes: node === 0 ? [] : [node],

@@ -7,7 +7,7 @@ import type { Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../
 import type { MessageAnalysis } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, formatPosition, impossibleChecks } from './context.ts';
 
-const clauses = {
+const checks = {
   'twice-in-log': 'a message has at most one position in its room',
   'never-broadcast': 'only messages that were broadcast in a room are applied or delivered there',
   'bytes-changed': 'messages are applied and delivered with the bytes that were broadcast',
@@ -27,7 +27,7 @@ const clauses = {
   'deleted-out-of-place': 'a room is deleted after its last message',
 };
 
-class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
+class ExactlyOnce extends CommonProperty<keyof typeof checks> {
   applied(node: NodeId, _room: RoomId, position: number): void {
     const { analysis } = this.context.history;
     if (analysis !== undefined) this.#checkMessage(node, analysis, position, 'applied');
@@ -141,8 +141,8 @@ class ExactlyOnce extends CommonProperty<keyof typeof clauses> {
 export const exactlyOnce: PropertyFactory = {
   name: 'exactly-once',
   summary: 'every message has one position and is delivered once, and every join and leave takes effect once',
-  clauses,
-  create: (context: CheckerContext<keyof typeof clauses>) => new ExactlyOnce(context),
+  checks,
+  create: (context: CheckerContext<keyof typeof checks>) => new ExactlyOnce(context),
   notChecked: (context) =>
     impossibleChecks(context, [
       ['whether joins take effect once', 'memberJoined'],

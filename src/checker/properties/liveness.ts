@@ -20,7 +20,7 @@ import type { BroadcastRecord, BroadcastRequest } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, formatMs, impossibleChecks } from './context.ts';
 
 /** The parts of the guarantee. A violation names one. */
-const clauses = {
+const checks = {
   late: 'while nothing fails, every broadcast of a running client gets an outcome in time after its request, or after the answer to an earlier one',
   unknown: 'while nothing fails, no outcome is unknown',
   unresolved: 'after heal every pending broadcast gets an outcome',
@@ -31,7 +31,7 @@ const clauses = {
   'read-unreturned': 'every read that a running client requests returns, if the protocol reports reads',
 };
 
-type Clause = keyof typeof clauses;
+type Check = keyof typeof checks;
 
 /** A join, leave or read without an answer. */
 interface PendingRequest {
@@ -42,14 +42,14 @@ interface PendingRequest {
 
 /** A violation, unless the answer comes before the deadline. */
 interface Obligation {
-  readonly clause: Clause;
+  readonly check: Check;
   readonly description: string;
   readonly client: NodeId;
   readonly room: RoomId;
   readonly messageId?: MessageId;
 }
 
-class Liveness extends CommonProperty<Clause> {
+class Liveness extends CommonProperty<Check> {
   /** Broadcasts without an outcome, in order of their requests. */
   readonly #broadcasts = new Set<BroadcastRecord>();
   /** Probes that are not accepted yet, whatever their outcome so far. */
@@ -168,14 +168,14 @@ class Liveness extends CommonProperty<Clause> {
    * itself.
    */
   pending(): string | undefined {
-    for (const { clause, description } of this.#obligations()) if (clause !== 'probe-unaccepted') return description;
+    for (const { check, description } of this.#obligations()) if (check !== 'probe-unaccepted') return description;
     return undefined;
   }
 
   /** The time to recover after heal is over. */
   onDeadline(): void {
-    for (const { clause, client, ...finding } of this.#obligations())
-      this.context.reportViolation(clause, { ...finding, nodes: [client] });
+    for (const { check, client, ...finding } of this.#obligations())
+      this.context.reportViolation(check, { ...finding, nodes: [client] });
   }
 
   *#obligations(): Iterable<Obligation> {
@@ -185,16 +185,16 @@ class Liveness extends CommonProperty<Clause> {
       const { request, messageId } = broadcast;
       if (request === undefined || (this.#unacceptedProbes.has(broadcast) && isInLiveRoom(broadcast))) continue;
       const finding = { client: request.sender, room: request.room.name, messageId };
-      yield { clause: 'unresolved', description: `${messageId} has no outcome`, ...finding };
+      yield { check: 'unresolved', description: `${messageId} has no outcome`, ...finding };
     }
     for (const broadcast of [...this.#unacceptedProbes, ...this.#acceptedProbes]) {
       const { request, messageId } = broadcast;
       const isAccepted = this.#acceptedProbes.has(broadcast);
       if (request === undefined || !isInLiveRoom(broadcast) || (isAccepted && !isDeliveryDue(broadcast, request)))
         continue;
-      const clause = isAccepted ? 'probe-undelivered' : 'probe-unaccepted';
+      const check = isAccepted ? 'probe-undelivered' : 'probe-unaccepted';
       const description = `${request.room.name} does not ${isAccepted ? 'deliver' : 'accept'} ${messageId}`;
-      yield { clause, description, client: request.sender, room: request.room.name, messageId };
+      yield { check, description, client: request.sender, room: request.room.name, messageId };
     }
     for (const { client, operation } of [...this.#requests.values(), ...this.#reads.values()]) {
       const { kind, room } = operation;
@@ -206,11 +206,11 @@ class Liveness extends CommonProperty<Clause> {
         const awaited = [...this.#unreturned.values()].find((each) => each.client === client)?.room ?? room;
         const behind = awaited === room ? '' : `, nor did its earlier read of ${awaited}`;
         const description = `${whose} ${operation.read} of ${room} returned nothing${behind}`;
-        yield { clause: 'read-unreturned', description, client, room: awaited };
+        yield { check: 'read-unreturned', description, client, room: awaited };
       } else {
         const { request: messageId } = operation;
         yield {
-          clause: `${kind}-unreported`,
+          check: `${kind}-unreported`,
           description: `${whose} ${messageId} in ${room} took no effect`,
           client,
           room,
@@ -299,10 +299,10 @@ function isDeliveryDue(broadcast: BroadcastRecord, { room }: BroadcastRequest): 
 export const liveness: PropertyFactory = {
   name: 'liveness',
   summary: 'every request is answered in time, and after heal every room works',
-  clauses,
-  // All clauses demand progress, so none applies after more damage than the protocol claims to survive.
-  livenessClauses: Object.keys(clauses).sort(),
-  create: (context: CheckerContext<Clause>) => new Liveness(context),
+  checks,
+  // All checks demand progress, so none applies after more damage than the protocol claims to survive.
+  livenessChecks: Object.keys(checks).sort(),
+  create: (context: CheckerContext<Check>) => new Liveness(context),
   notChecked: (context) =>
     impossibleChecks(context, [
       ['whether joins are answered', 'memberJoined'],

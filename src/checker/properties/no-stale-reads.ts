@@ -18,7 +18,7 @@ import {
 } from './context.ts';
 
 /** The conditions of this guarantee. Each violation names one. */
-const clauses = {
+const checks = {
   stale: "a read's head is at least the highest position accepted, delivered or read anywhere before it began",
   differs: 'a read returns the messages that the room has at these positions',
   unasked: 'only requested reads begin and return',
@@ -30,7 +30,7 @@ interface UnresolvedRead {
   readonly head: number;
 }
 
-class NoStaleReads extends CommonProperty<keyof typeof clauses> {
+class NoStaleReads extends CommonProperty<keyof typeof checks> {
   readonly #unresolvedReads = new Map<BroadcastRecord, UnresolvedRead[]>();
 
   readStarted(node: NodeId, number: number, name: RoomId): void {
@@ -111,8 +111,8 @@ class NoStaleReadsByDeliveries extends NoStaleReads {
 export const noStaleReads: PropertyFactory = {
   name: 'no-stale-reads',
   summary: 'a read returns messages of the room, up to the newest that was known when it began',
-  clauses,
-  create: (context: CheckerContext<keyof typeof clauses>) =>
+  checks,
+  create: (context: CheckerContext<keyof typeof checks>) =>
     context.observes.has('applied') ? new NoStaleReads(context) : new NoStaleReadsByDeliveries(context),
   notChecked: (context) => impossibleChecks(context, [['whether reads are stale', 'readReturned']]),
 };

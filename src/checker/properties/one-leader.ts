@@ -4,11 +4,11 @@ import { getOrCreate } from '../../contract/maps.ts';
 import { type CheckerContext, CommonProperty, impossibleChecks } from './context.ts';
 
 /** The rules that a run can violate, by name. */
-const clauses = {
+const checks = {
   'two-leaders': 'at most one leader per shard and epoch',
 };
 
-class OneLeader extends CommonProperty<keyof typeof clauses> {
+class OneLeader extends CommonProperty<keyof typeof checks> {
   /** By shard and epoch. */
   readonly #leaders = new Map<number, Map<number, NodeId>>();
 
@@ -25,8 +25,8 @@ class OneLeader extends CommonProperty<keyof typeof clauses> {
 export const oneLeader: PropertyFactory = {
   name: 'one-leader',
   summary: 'at most one node leads a shard in an epoch',
-  clauses,
-  create: (context: CheckerContext<keyof typeof clauses>) => new OneLeader(context),
+  checks,
+  create: (context: CheckerContext<keyof typeof checks>) => new OneLeader(context),
   // Nothing can be checked unless the protocol reports `becameLeader`.
   notChecked: (context) => impossibleChecks(context, [['who leads', 'becameLeader']]),
 };

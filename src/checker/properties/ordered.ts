@@ -9,7 +9,7 @@ import { getOrCreate } from '../../contract/maps.ts';
 import type { BroadcastRecord, MessageAnalysis, RoomRecord } from '../history/room.ts';
 import { type CheckerContext, CommonProperty, describeMisplaced, formatPosition, impossibleChecks } from './context.ts';
 
-const clauses = {
+const checks = {
   'applied-gap':
     'between two restarts, a replica applies consecutive positions, from 1 or from the position it restored',
   'restored-unapplied': 'a replica only restores positions that some replica has applied',
@@ -30,7 +30,7 @@ interface LatestMessage {
   readonly messageId: MessageId;
 }
 
-class Ordered extends CommonProperty<keyof typeof clauses> {
+class Ordered extends CommonProperty<keyof typeof checks> {
   readonly #latestBySender = new Map<RoomRecord, Map<string, LatestMessage>>();
   /** By room, the message in the log whose broadcast began last, judged by how many were accepted before it began. */
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
@@ -153,7 +153,7 @@ class Ordered extends CommonProperty<keyof typeof clauses> {
 export const ordered: PropertyFactory = {
   name: 'ordered',
   summary: 'everyone applies and delivers the same messages in the same order, without gaps',
-  clauses,
-  create: (context: CheckerContext<keyof typeof clauses>) => new Ordered(context),
+  checks,
+  create: (context: CheckerContext<keyof typeof checks>) => new Ordered(context),
   notChecked: (context) => impossibleChecks(context, [['in which order replicas apply', 'applied']]),
 };

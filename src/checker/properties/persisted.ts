@@ -17,7 +17,7 @@ import {
   messageFieldsAt,
 } from './context.ts';
 
-const clauses = {
+const checks = {
   'accepted-before-durable': 'a message is accepted only after a majority of disks has it',
   'accepted-lost': 'accepted messages are in their room at the end',
   overwritten: 'no replica applies another message at a position that is taken',
@@ -26,7 +26,7 @@ const clauses = {
   'read-back-short': 'reads at the end return every message that retention keeps',
 };
 
-class DurableConfirmations extends CommonProperty<keyof typeof clauses> {
+class DurableConfirmations extends CommonProperty<keyof typeof checks> {
   outcome(node: NodeId, name: RoomId, messageId: MessageId, outcome: Outcome): void {
     const { history } = this.context;
     if (outcome !== 'accepted' || history.broadcasts.previousOutcome === 'accepted') return;
@@ -160,8 +160,8 @@ class Persisted extends DurableConfirmations {
 export const persisted: PropertyFactory = {
   name: 'persisted',
   summary: 'accepted, applied and delivered messages keep their positions through every crash',
-  clauses,
-  create: (context: CheckerContext<keyof typeof clauses>) => new Persisted(context),
+  checks,
+  create: (context: CheckerContext<keyof typeof checks>) => new Persisted(context),
   // Each check with what it needs from the protocol: a parser for its files (disk reader), or a reported event.
   notChecked: (context) =>
     impossibleChecks(context, [
@@ -175,6 +175,6 @@ export const persisted: PropertyFactory = {
 export const durableConfirmations: PropertyFactory = {
   name: persisted.name,
   summary: persisted.summary,
-  clauses,
-  create: (context: CheckerContext<keyof typeof clauses>) => new DurableConfirmations(context),
+  checks,
+  create: (context: CheckerContext<keyof typeof checks>) => new DurableConfirmations(context),
 };

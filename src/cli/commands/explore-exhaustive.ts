@@ -129,9 +129,9 @@ export async function exploreExhaustively(
 /** Writes a file for each failure, and replays it for the report. */
 function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): ExhaustiveReport['found'] {
   return found.map(({ failure, prepared }) => {
-    // These runs have no seed, so the file is named after the violated clause: the signature is `guarantee/clause`.
-    const [, clause = ''] = failure.violation.signature.split('/');
-    const name = failureFileName(failure, protocol, { seed: clause });
+    // These runs have no seed, so the file is named after the violated check: the signature is `guarantee/check`.
+    const [, check = ''] = failure.violation.signature.split('/');
+    const name = failureFileName(failure, protocol, { seed: check });
     output.write(name, failureText(failure));
     return { replay: replay(failure, prepared), file: output.pathOf(name) };
   });

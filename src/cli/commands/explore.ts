@@ -1,20 +1,19 @@
 /**
- * `tutti explore`: runs many seeds on all cores, and shrinks the failures. A *subject* is one scenario, or one
- * regression (the failure file of a fixed bug). A *shard* is the part of the seeds that one machine runs. A scenario
- * lists under `sometimes` the events that some run must reach; they are then *covered*. `--until-covered` adds *rounds*
- * of seeds until they are.
+ * `tutti explore`: runs scenarios with many seeds on all cores, and shrinks the failures. It also replays regressions
+ * (failure files of fixed bugs). In CI, each machine may run one shard of the seeds. `--until-covered` adds seeds until
+ * some run has reached each coverage point that a scenario lists under `sometimes`.
  */
 
 import { availableParallelism } from 'node:os';
 import type { RecordedFailure } from '../../batch/records.ts';
 import type { RunRequest } from '../../batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
-import { type Subject, unsharded } from '../../explore/results.ts';
+import { type TestCase, unsharded } from '../../explore/results.ts';
 import { recordedFileName, summarize } from '../../explore/summary.ts';
 import { setV8Flags } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
-import { share } from '../../scenario/units.ts';
+import { fraction } from '../../scenario/units.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import {
@@ -74,7 +73,7 @@ export const exploreCommand = defineCommand({
   example: 'tutti explore scenarios/disk --for 5m',
   details: `Exit codes:
   0    as expected
-  1    not as expected, a worker died, or a known bug (canary) was not found
+  1    not as expected, a worker died, or a known bug (mutation check) was not found
   2    wrong options, scenario or protocol, or a report could not be written
   3    too little happened to mean anything
   4    a repeated run differs from the first one
@@ -112,7 +111,7 @@ export async function exploreScenarios(
   // Without workers the runs block this thread, so no signal listener is called.
   const polledSignals = settings.workers === 0 ? stopSignals : [];
   const interrupts = await watchInterruptsDuringRuns(polledSignals, () => abortController.abort());
-  const subjects: Subject[] = [];
+  const testCases: TestCase[] = [];
   const { index, of } = shardOption?.shard ?? unsharded;
   const seeds = settings.seeds && Math.ceil((settings.seeds - index + 1) / of);
   const progress = new ExplorationProgress({ ...settings, seeds }, plan.scenarios.length, () => performance.now());
@@ -133,22 +132,22 @@ export async function exploreScenarios(
         show();
       },
       listener: {
-        onStart: (all) => subjects.push(...all),
+        onStart: (all) => testCases.push(...all),
         onShrinkStart: (waitingFailures) => progress.setWaiting(waitingFailures),
-        onRunStart: (run) => progress.startRun(runName(run, subjects)),
-        onRunEnd: (run) => progress.endRun(runName(run, subjects)),
+        onRunStart: (run) => progress.startRun(runName(run, testCases)),
+        onRunEnd: (run) => progress.endRun(runName(run, testCases)),
         onRun: ({ result }) => {
           if (reporters.has('ndjson')) output.append(runsFileName(shardOption?.shard), runLine(result));
           progress.addResult(result);
           show();
         },
         onFailure: (recorded) => {
-          const subject = subjects[recorded.subject];
-          if (subject === undefined) return;
-          const file = recordedFileName(recorded, subject);
+          const testCase = testCases[recorded.testCase];
+          if (testCase === undefined) return;
+          const file = recordedFileName(recorded, testCase);
           saveFailure(output, file, recorded.failure);
           progress.addFailure(file);
-          announce(recorded, subject);
+          announce(recorded, testCase);
         },
       },
     });
@@ -160,23 +159,23 @@ export async function exploreScenarios(
 }
 
 /**
- * Logs the first failure of each group: the failures of one subject that violate a guarantee in the same way, in the
+ * Logs the first failure of each group: the failures of one test case that violate a guarantee in the same way, in the
  * same cell of the final table.
  */
-function failureAnnouncer(terminal: Terminal): (recorded: RecordedFailure, subject: Subject) => void {
+function failureAnnouncer(terminal: Terminal): (recorded: RecordedFailure, testCase: TestCase) => void {
   const groups = new Set<string>();
   const signatures = new Set<string>();
-  return (recorded, subject) => {
+  return (recorded, testCase) => {
     // Failures of programs (those with a `folder`) take minutes to shrink, so each kind is explained at once.
     const showsTimeline = recorded.failure.folder !== undefined && !signatures.has(recorded.signature);
-    if (!groups.has(recorded.groupKey)) terminal.log(foundText(recorded, subject, showsTimeline));
+    if (!groups.has(recorded.groupKey)) terminal.log(foundText(recorded, testCase, showsTimeline));
     groups.add(recorded.groupKey);
     signatures.add(recorded.signature);
   };
 }
 
-function runName({ subject, seed }: RunRequest, subjects: readonly Subject[]): string {
-  const { name, isRegression } = subjects[subject]!;
+function runName({ testCase, seed }: RunRequest, testCases: readonly TestCase[]): string {
+  const { name, isRegression } = testCases[testCase]!;
   return isRegression ? name : `${name} seed ${seed}`;
 }
 
@@ -222,5 +221,5 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
 }
 
 function parsePpm(option: string, text: string): number {
-  return text === '0' ? 0 : parseQuantity(option, text, share);
+  return text === '0' ? 0 : parseQuantity(option, text, fraction);
 }

@@ -72,9 +72,8 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly st
   protocols: () => [...registry.values()].map(protocolItem),
   properties: () => {
     const protocolProperties = [...registry.values()].flatMap(({ properties = [] }) => properties);
-    // The clauses of a property are the single rules that it checks.
-    return [...commonProperties, ...protocolProperties].map(({ name, summary, clauses }) => {
-      return { name, columns: [], summary, details: Object.entries(clauses) };
+    return [...commonProperties, ...protocolProperties].map(({ name, summary, checks }) => {
+      return { name, columns: [], summary, details: Object.entries(checks) };
     });
   },
   faults: () =>

@@ -57,8 +57,8 @@ function readShards(folder: string): ShardFiles {
   for (const file of findBlobs(folder)) {
     try {
       const resultsOrError = readBlob(readLines(file), file);
-      // Only results have `subjects`, the list of explored scenarios.
-      if ('subjects' in resultsOrError) shards.push({ file, results: resultsOrError });
+      // Only results have `testCases`, the list of explored scenarios.
+      if ('testCases' in resultsOrError) shards.push({ file, results: resultsOrError });
       else errors.push(resultsOrError);
     } catch (error) {
       errors.push(fileProblem(error));

@@ -192,19 +192,19 @@ export async function runScenarios(
 async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interrupts: Interrupts, output: OutputFolder) {
   const { prepared, regression, runs } = planned;
   const { expect, seed } = regression === undefined ? prepared.scenario : regressionExpectation;
-  // The loop can run several scenarios (subjects). Here it has one, with index 0.
-  const subject = { expect, seed, isRegression: regression !== undefined };
+  // The loop can run several scenarios (test cases). Here it has one, with index 0.
+  const testCase = { expect, seed, isRegression: regression !== undefined };
   let recorded: RecordedFailure | undefined;
   const nameParts = batchUnit(runs) === 'seed' ? fileNamePartsOf(prepared) : {};
   const fileNameOf = ({ failure }: RecordedFailure) => failureFileName(failure, prepared.protocol.name, nameParts);
-  const loop = new SeedLoop([subject], worker, {
+  const loop = new SeedLoop([testCase], worker, {
     tool,
-    // The share of runs that are repeated and compared. The smallest share repeats only the first run.
+    // The fraction of runs that are repeated and compared. The smallest fraction repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,
     stopOnFirst: false,
     buildsTimelines: true,
     failuresOf(ran) {
-      const signature = unexpectedSignature(ran, subject);
+      const signature = unexpectedSignature(ran, testCase);
       return signature === undefined ? [] : [{ ran, signature, groupKey: planned.name }];
     },
     isInterrupted: () => interrupts.isInterrupted,
@@ -218,13 +218,13 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
       },
     },
   });
-  await loop.run(runs.map(({ seed }, seedIndex) => ({ subject: 0, seedIndex, seed })).values());
+  await loop.run(runs.map(({ seed }, seedIndex) => ({ testCase: 0, seedIndex, seed })).values());
   const records = loop.runs.map(({ result, selfCheck, ...ran }) => {
     const seed = runLabel(runs[ran.seedIndex] as PlannedRun);
     return { ...ran, result: { ...result, seed }, selfCheck: selfCheck && { ...selfCheck, seed } };
   });
   const unfinished = records.length < runs.length;
-  const batch = records.length === 0 ? undefined : batchOf(subject, records, { unit: batchUnit(runs), unfinished });
+  const batch = records.length === 0 ? undefined : batchOf(testCase, records, { unit: batchUnit(runs), unfinished });
   return { loop, batch, failure: batch && recorded && savedFailureOf(recorded, fileNameOf(recorded), batch, output) };
 }
 

@@ -176,11 +176,11 @@ export function executeDeviations(
 export function signatureOfExecution({ end, checker, phases }: Execution): string | undefined {
   const { violations } = checker.findings(phases.isFinished);
   // The rule that a stuck run could not satisfy.
-  const unmetRule = phases.stuck?.undecidedClause ?? null;
-  if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedClause: unmetRule });
+  const unmetRule = phases.stuck?.undecidedCheck ?? null;
+  if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedCheck: unmetRule });
   const hasReachedLimit = end === 'events' || end === 'virtual-time';
   const isStuck = unmetRule !== null || hasReachedLimit;
-  return signatureOf({ verdict: isStuck ? 'stuck' : 'held', violations, undecidedClause: unmetRule });
+  return signatureOf({ verdict: isStuck ? 'stuck' : 'held', violations, undecidedCheck: unmetRule });
 }
 
 /** Inspects a run after each event, until faults end. */

@@ -222,8 +222,8 @@ async function searchInParallel(
     while (!isOver && !isStopped() && startedCount < branches.length) {
       const index = startedCount++;
       const branch = branches[index] as Branch;
-      // `subject` is the index of the pool's only scenario.
-      const reply = await pool.run({ kind: 'expand', subject: 0, branch, options }, worker);
+      // `testCase` is the index of the pool's only scenario.
+      const reply = await pool.run({ kind: 'expand', testCase: 0, branch, options }, worker);
       if (reply.kind === 'bug') throw Object.assign(new Error(reply.message), { stack: reply.stack });
       if (reply.kind !== 'expanded' && reply.kind !== 'lost')
         throw new Error(`a branch is not answered by ${reply.kind}`);

@@ -11,7 +11,7 @@ import { eventListOf } from '../../run/event-list.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import { runWithDetails, signatureOf, type TimelineStep, type Verdict } from '../../run/index.ts';
 import { type Execute, firstDivergence } from '../../run/self-check.ts';
-import { type Element, elementsOf, withoutElements } from '../../shrink/elements.ts';
+import { elementsOf, type ScheduleElement, withoutElements } from '../../shrink/elements.ts';
 import { describeElements } from '../../shrink/shrinker.ts';
 
 /** Events of the two runs at the same time. A `TimelineStep` is one event, as a line of text. */
@@ -24,7 +24,7 @@ export interface ContrastRow {
 export interface Contrast {
   /** A description of the element that the second run lacks. */
   readonly element: string;
-  readonly kind: Element['kind'];
+  readonly kind: ScheduleElement['kind'];
   /** The verdict of the run without the element: `held`, or `vacuous` if too little happened to prove anything. */
   readonly verdict: Verdict;
   /** The first event that differs. */
@@ -58,7 +58,7 @@ export function contrastOf(
   const failing = optionsFor(schedule);
   let nearest:
     | (Omit<Contrast, 'rows' | 'omitted' | 'sameEvents' | 'unrelated' | 'element'> & {
-        of: Element;
+        of: ScheduleElement;
         holding: RunOptions;
       })
     | undefined;

@@ -51,8 +51,8 @@ export function explain(
   if (signatureOf(result) !== violation.signature) return undefined;
   progress?.('looking for the nearest run that holds');
   // A handler that never returns: each run would wait for the time limit.
-  const isEndless = violation.signature === 'contract/endless';
-  const contrast = contrastOf(isEndless ? withShortTimeLimit(scenario) : scenario, schedule, violation);
+  const exceedsLimit = violation.signature === 'contract/limit-exceeded';
+  const contrast = contrastOf(exceedsLimit ? withShortTimeLimit(scenario) : scenario, schedule, violation);
   return {
     failure: explained,
     wasShrunkFirst: explained !== failure,

@@ -12,9 +12,9 @@ import {
   type Heartbeat,
   openTaskRunner,
   type ShrinkStatus,
-  type SubjectSource,
   type Task,
   type TaskResult,
+  type TestCaseSource,
 } from './tasks.ts';
 import type { WorkerData } from './worker.ts';
 
@@ -53,11 +53,11 @@ export function seedWorkersOf(pool: Pool): SeedWorkers {
 }
 
 /** `sources` are the scenarios and failure files that tasks refer to by index. */
-export function openPool(sources: readonly SubjectSource[], options: PoolOptions): Pool {
+export function openPool(sources: readonly TestCaseSource[], options: PoolOptions): Pool {
   return options.workers === 0 ? singleThreadPool(sources, options) : new ThreadPool(sources, options);
 }
 
-function singleThreadPool(sources: readonly SubjectSource[], { onShrinkStatus, isInterrupted }: PoolOptions): Pool {
+function singleThreadPool(sources: readonly TestCaseSource[], { onShrinkStatus, isInterrupted }: PoolOptions): Pool {
   let isStopped = false;
   let hasGivenUp = false;
   const taskRunner = openTaskRunner(sources, () => isStopped || isInterrupted?.() === true);
@@ -91,7 +91,7 @@ class ThreadPool implements Pool {
   readonly #threads: (WorkerThread | undefined)[];
   #hasGivenUp = false;
 
-  constructor(sources: readonly SubjectSource[], options: PoolOptions) {
+  constructor(sources: readonly TestCaseSource[], options: PoolOptions) {
     this.size = options.workers;
     const memoryMb = options.memoryMb ?? heapPerWorkerMb(options.workers);
     this.#start = () => new WorkerThread({ sources, stop: this.#stop }, { ...options, memoryMb });

@@ -5,7 +5,7 @@
 
 import {
   catchErrors,
-  type LoadedSubject,
+  type LoadedTestCase,
   runSeedTask,
   type SeedReply,
   type SeedTask,
@@ -25,23 +25,23 @@ import { type ShrinkProgress, shrinkAndExplain } from '../../shrink/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 
 /**
- * A subject is a scenario, or a regression (the failure file of a fixed bug). Worker threads load scenarios and
+ * A test case is a scenario, or a regression (the failure file of a fixed bug). Worker threads load scenarios and
  * protocols from text; only the main thread takes `prepared` ones, which are already loaded.
  */
-export type SubjectSource =
+export type TestCaseSource =
   | { readonly kind: 'prepared'; readonly prepared: PreparedScenario }
   | { readonly kind: 'scenario'; readonly input: ScenarioInput; readonly protocolSpecifier: string | undefined }
   | { readonly kind: 'regression'; readonly file: string; readonly text: string };
 
-/** `subject` is an index into the list of sources. */
+/** `testCase` is an index into the list of sources. */
 export type Task =
   /** `run` a seed, or `record` its failure for a failure file. */
   | SeedTask
   /** For `explore --exhaustive`: make every run that adds one fault to the given run (`branch`). */
-  | { readonly kind: 'expand'; readonly subject: number; readonly branch: Branch; readonly options: BranchOptions }
+  | { readonly kind: 'expand'; readonly testCase: number; readonly branch: Branch; readonly options: BranchOptions }
   | {
       readonly kind: 'shrink';
-      readonly subject: number;
+      readonly testCase: number;
       readonly failure: Failure;
       readonly runs: number;
       /** When shrinking ends at the latest, as `Date.now()` gives it. */
@@ -68,9 +68,9 @@ export interface TaskRunner {
 }
 
 /** `isStopped` is called during runs and during shrinking. */
-export function openTaskRunner(sources: readonly SubjectSource[], isStopped: () => boolean): TaskRunner {
+export function openTaskRunner(sources: readonly TestCaseSource[], isStopped: () => boolean): TaskRunner {
   const protocols = new Map<string, ChosenProtocol>();
-  const subjects = sources.map((source): (() => LoadedSubject) => {
+  const testCases = sources.map((source): (() => LoadedTestCase) => {
     if (source.kind === 'regression') {
       const regression = openRegression(source);
       return () => regression;
@@ -84,11 +84,11 @@ export function openTaskRunner(sources: readonly SubjectSource[], isStopped: () 
   });
   return {
     run(task, report) {
-      const subject = subjects[task.subject];
-      if (subject === undefined) throw new Error(`there are ${subjects.length} subjects, and no ${task.subject}`);
+      const testCase = testCases[task.testCase];
+      if (testCase === undefined) throw new Error(`there are ${testCases.length} test cases, and no ${task.testCase}`);
       return catchErrors(
-        () => runTask(task, subject(), report, isStopped),
-        (error) => setupErrorOf(subject(), error),
+        () => runTask(task, testCase(), report, isStopped),
+        (error) => setupErrorOf(testCase(), error),
       );
     },
   };
@@ -96,15 +96,15 @@ export function openTaskRunner(sources: readonly SubjectSource[], isStopped: () 
 
 function runTask(
   task: Task,
-  subject: LoadedSubject,
+  testCase: LoadedTestCase,
   report: (status: ShrinkStatus | Heartbeat) => void,
   isStopped: () => boolean,
 ): TaskResult {
-  const { prepared } = subject;
+  const { prepared } = testCase;
   switch (task.kind) {
     case 'run':
     case 'record':
-      return runSeedTask(task, subject, { isStopped, onProgress: () => report({ kind: 'alive' }) });
+      return runSeedTask(task, testCase, { isStopped, onProgress: () => report({ kind: 'alive' }) });
     case 'expand':
       return { kind: 'expanded', expansion: expandBranch(prepared, task.branch, task.options) };
     case 'shrink': {
@@ -130,7 +130,7 @@ function runTask(
   }
 }
 
-function openRegression({ text, file }: Extract<SubjectSource, { kind: 'regression' }>): Regression {
+function openRegression({ text, file }: Extract<TestCaseSource, { kind: 'regression' }>): Regression {
   const failureFile = readRegression(text, file);
   if (!('failure' in failureFile))
     throw new Error(`${file} was read before, and cannot be read: ${failureFile.message}`);

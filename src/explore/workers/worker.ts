@@ -4,11 +4,11 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { ignoreSandboxRejections } from '../../loader/rejections.ts';
-import { openTaskRunner, type SubjectSource, type Task } from './tasks.ts';
+import { openTaskRunner, type Task, type TestCaseSource } from './tasks.ts';
 
 export interface WorkerData {
-  /** The *subjects* of the exploration: the scenarios and saved failures that tasks refer to by index. */
-  readonly sources: readonly SubjectSource[];
+  /** The scenarios and saved failures that tasks refer to by index. */
+  readonly sources: readonly TestCaseSource[];
   /** One 32-bit word. A value other than 0 ends runs and shrinking. */
   readonly stop: Int32Array<SharedArrayBuffer>;
 }

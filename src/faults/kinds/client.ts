@@ -59,7 +59,7 @@ export class ClientInjector {
     const { targets, simulator } = this.#context;
     const isIncluded = ({ name }: FaultTarget) =>
       simulator.decisions.decide(`${decisionId} joins ${name}`, 0, (randomBits) =>
-        bernoulli(randomBits, action.sharePpm) ? 1 : 0,
+        bernoulli(randomBits, action.fractionPpm) ? 1 : 0,
       ) === 1;
     const targetIds = targets
       .resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node))

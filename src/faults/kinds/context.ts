@@ -129,7 +129,7 @@ export interface FaultTarget {
   readonly id: NodeId;
   readonly name: string;
   /** A final reader is a client that starts at the end of a run to read what was persisted. Faults skip it. */
-  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isFinalReader' | 'program'>;
+  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isOnlyForFinalRead' | 'program'>;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
   /** Whether it is permanently removed. */
@@ -199,7 +199,7 @@ class TargetResolver {
   constructor(simulator: SimulatorControl, cluster: ClusterView) {
     this.#simulator = simulator;
     this.#cluster = cluster;
-    this.#nodes = simulator.nodes.filter((node) => node !== undefined).filter(({ spec }) => !spec.isFinalReader);
+    this.#nodes = simulator.nodes.filter((node) => node !== undefined).filter(({ spec }) => !spec.isOnlyForFinalRead);
   }
 
   /**

@@ -88,7 +88,7 @@ export class LinkInjector {
     const { name } = this.#context.node(id);
     // A final reader is a client that boots at the end of the run to read what was persisted. Faults skip it.
     const others = simulator.nodes.flatMap((node) =>
-      node === undefined || node.id === id || node.spec.isFinalReader ? [] : [node.id],
+      node === undefined || node.id === id || node.spec.isOnlyForFinalRead ? [] : [node.id],
     );
     const within = { min: 0, max: thirdUs };
     const beginsUs = drawInRange(simulator, `${decisionId} begins ${name}`, within);

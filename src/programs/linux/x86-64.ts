@@ -177,7 +177,7 @@ export const sharedCode = {
    * Makes a system call that the simulator has put into the registers. It stops with a second call, because a
    * breakpoint would reset a blocked SIGTRAP.
    */
-  inject: {
+  injectSyscall: {
     offset: 0x100,
     bytes: code(
       '0f05', // syscall
@@ -186,13 +186,13 @@ export const sharedCode = {
   },
 } as const;
 
-const injectAddress = sharedAddress + sharedCode.inject.offset;
+const injectAddress = sharedAddress + sharedCode.injectSyscall.offset;
 
-/** The instruction pointer before `inject`, during its first call, and during its second. */
+/** The instruction pointer before `injectSyscall`, during its first call, and during its second. */
 export const injection = {
   start: injectAddress,
   duringCall: injectAddress + callInstructionBytes,
-  done: injectAddress + sharedCode.inject.bytes.length,
+  done: injectAddress + sharedCode.injectSyscall.bytes.length,
 } as const;
 
 /** Overwrites rcx, as a system call does. */
@@ -200,5 +200,7 @@ export function jumpTo(address: number): Buffer {
   return code(`b9 ${immediate(address)} ffe1`); // mov ecx, address; jmp rcx
 }
 
-/** Stands in for `inject` in the call that maps the shared pages, because `inject` lies in those pages. */
+/**
+ * Stands in for `injectSyscall` in the call that maps the shared pages, because `injectSyscall` lies in those pages.
+ */
 export const mmapStub = Buffer.concat([code('b8 09000000 0f05'), jumpTo(injection.duringCall)]); // syscall mmap

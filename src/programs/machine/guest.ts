@@ -42,9 +42,13 @@ export interface ProcessCalls {
   warn(description: string): void;
   /**
    * Fails the run. The program has failed an assertion (`asserted`), used something that cannot be simulated
-   * (`banned`), used `tutti/user` wrongly (`misused`), or exceeded a limit such as CPU time (`endless`).
+   * (`banned`), used `tutti/user` wrongly (`misused`), or exceeded a limit such as CPU time (`limit-exceeded`).
    */
-  reportViolation(kind: 'asserted' | 'banned' | 'misused' | 'endless', description: string, error: ThrownError): void;
+  reportViolation(
+    kind: 'asserted' | 'banned' | 'misused' | 'limit-exceeded',
+    description: string,
+    error: ThrownError,
+  ): void;
 }
 
 export type MachineEvent =

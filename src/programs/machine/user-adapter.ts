@@ -25,9 +25,9 @@ export class UserAdapter {
    */
   readonly #finalDeliveries: Map<RoomId, Message[]> | undefined;
 
-  constructor(diagnostics: Diagnostics, isFinalReader: boolean) {
+  constructor(diagnostics: Diagnostics, isOnlyForFinalRead: boolean) {
     this.#diagnostics = diagnostics;
-    this.#finalDeliveries = isFinalReader ? new Map() : undefined;
+    this.#finalDeliveries = isOnlyForFinalRead ? new Map() : undefined;
   }
 
   /** Returns the request for the program, unless the operation is already answered. */

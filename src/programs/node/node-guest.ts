@@ -42,8 +42,8 @@ export class NodeGuest implements Guest {
         message: error.message,
         stack: this.#calls.modules.applySourceMaps(String(error.stack)),
       };
-      // A hang and runaway memory both count as `endless`. `isReported` prevents a second violation.
-      this.#calls.process.reportViolation('endless', error.message, thrown);
+      // A hang and runaway memory both count as `limit-exceeded`. `isReported` prevents a second violation.
+      this.#calls.process.reportViolation('limit-exceeded', error.message, thrown);
       return { type: 'exited', code: sigkillExitCode, signal: 'SIGKILL', error: { ...thrown, isReported: true } };
     }
   }

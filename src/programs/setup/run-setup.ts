@@ -78,7 +78,7 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
     name: processSpec.hostName,
     role: 'server',
     // True only for the client that reads the persisted messages at the end of a run.
-    isFinalReader: false,
+    isOnlyForFinalRead: false,
     program: diagnostics,
     after: [],
     powerOn: (host) => new ProgramMachine(host, options),
@@ -89,7 +89,7 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
     limits,
     // Every random choice takes its default (no fault), so no seed is needed.
     decisions: new Decisions({ base: 'defaults', overrides: [] }, { nameOf: () => node.name }),
-    // The simulator needs a model for each class of link, although a single machine uses none.
+    // The simulator needs a model for each pair of roles, although a single machine uses none.
     network: {
       'client-gateway': link,
       'gateway-replica': link,

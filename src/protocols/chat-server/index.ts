@@ -49,7 +49,7 @@ export const chatServer: Protocol<Packet> = {
       summary: 'The server acknowledges and shows a message once it is written, and syncs it later.',
       breaks: ['persisted', 'all-or-nothing'],
       // A scenario and a seed that are known to catch this bug.
-      canary: { scenario: 'chat-server-forgets', seed: '1' },
+      failsIn: { scenario: 'chat-server-forgets', seed: '1' },
       // Without the disk reader, the checker finds the mistake as users do: when a message is gone.
       apply: ({ diskReader: _, ...protocol }) => ({
         ...protocol,

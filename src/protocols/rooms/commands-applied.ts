@@ -23,7 +23,7 @@ import { replicasNumbered } from './state/configuration.ts';
 import { shardOf } from './state/settings.ts';
 
 /** The conditions of this property, by the name that a violation reports. "Heal" is the time at which faults end. */
-const clauses = {
+const checks = {
   voters: 'after heal a shard has the voters that an operator asked for last',
   placement: 'after heal a room is in the shard that an operator asked for last',
   undeleted: 'after heal a room is deleted if an operator asked for that',
@@ -151,10 +151,10 @@ class CommandsApplied implements Property {
 
   /** Called when the time allowed for recovery from the last fault has run out. */
   onDeadline(): void {
-    for (const [clause, finding] of this.#unmet()) this.#context.reportViolation(clause, finding);
+    for (const [check, finding] of this.#unmet()) this.#context.reportViolation(check, finding);
   }
 
-  *#unmet(): Iterable<readonly [keyof typeof clauses, Finding]> {
+  *#unmet(): Iterable<readonly [keyof typeof checks, Finding]> {
     for (const shard of this.#voters.keys()) {
       const voters = this.#votersOf(shard);
       const unmet = voters.unmet();
@@ -232,7 +232,7 @@ class CommandsApplied implements Property {
 export const commandsApplied: PropertyFactory = {
   name: 'commands-applied',
   summary: 'operators get what they asked for last: who votes, where a room lives, what is deleted',
-  clauses,
-  livenessClauses: ['voters', 'placement', 'undeleted'],
+  checks,
+  livenessChecks: ['voters', 'placement', 'undeleted'],
   create: (context) => new CommandsApplied(context),
 };

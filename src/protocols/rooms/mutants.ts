@@ -32,7 +32,7 @@ import type { Packet, PacketOf } from './wire/packets.ts';
 
 type Boot = NodeSpec<Packet>['boot'];
 
-interface MutantEntry extends Pick<Mutant<Packet>, 'summary' | 'canary'> {
+interface MutantEntry extends Pick<Mutant<Packet>, 'summary' | 'failsIn'> {
   /**
    * The bug must violate at least one of these guarantees. Default: `lossProperties`. `contract` covers the rules
    * for all protocol code, such as that it stops when there is nothing to do.
@@ -214,7 +214,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
     summary: 'The leader counts its own copy of an entry before it is synced.',
     rules: { leaderMatchIndex: (_durable, last) => last },
     // A scenario and a seed that are known to catch this bug.
-    canary: { scenario: 'leader-crash', seed: '1' },
+    failsIn: { scenario: 'leader-crash', seed: '1' },
   },
   'acknowledges-before-sync': {
     summary: 'A follower acknowledges entries before they are synced.',

@@ -32,7 +32,7 @@ export class DiskDamage {
 
   record({ what, event, node, detail }: TraceEntry): void {
     // `perform` is a request of the workload to a client.
-    const operation = what === 'perform' ? (detail as Operation) : undefined;
+    const operation = what === 'operation' ? (detail as Operation) : undefined;
     if (operation?.kind === 'broadcast' && operation.message.id === this.#messageId) this.#message = operation.message;
     if (event !== this.#powerLoss?.event) this.flush();
     for (const [name, text] of silentFaults) {

@@ -15,11 +15,10 @@ const fewFaults = 6;
 export function isFault({ what, name, detail }: TraceEntry): boolean {
   // `down`: the packet is lost only because its receiver is down.
   if (what === 'lost') return name !== 'down';
-  // `go-on` ends a stall of the disk, and `room` ends a full disk.
-  if (what === 'disk-fault') return name !== 'go-on' && name !== 'room';
+  if (what === 'disk-fault') return name !== 'stall-end' && name !== 'full-end';
   if (what === 'disk') return detail === 'io' || detail === 'full';
   if (what === 'clock') return !isClockRestored(detail as ClockChange);
-  if (what === 'perform') return ['disconnect', 'command'].includes((detail as Operation).kind);
+  if (what === 'operation') return ['disconnect', 'command'].includes((detail as Operation).kind);
   return eventKinds[what].fault !== undefined;
 }
 
@@ -61,7 +60,7 @@ export function faultLines(
       for (const each of affectedNodes)
         if (booted.has(each) && (node === each || !isClient(node))) mustReconnect.add(each);
     } else if (what === 'boot' && !booted.has(node)) booted.add(node);
-    else if (what === 'perform' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
+    else if (what === 'operation' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
       add('recovery');
     else if (mustReconnect.has(node) && isTcpAccept(entry) && !connections.startsWithMessageUpload(entry)) {
       // A connection for an HTTP request that uploads a message does not count as a reconnect.
@@ -78,8 +77,8 @@ function withoutEarlierReconnects(lines: readonly Line[]): readonly Line[] {
   return lines.filter((line) => !isTcpAccept(line.entry) || latest.get(line.entry.node) === line);
 }
 
-/** The kinds of entries that can end a fault. `mend` ends a fault of links. */
-const recoveries: readonly TraceEntry['what'][] = ['boot', 'resume', 'recover', 'mend', 'disk-fault', 'clock'];
+/** The kinds of entries that can end a fault. */
+const recoveries: readonly TraceEntry['what'][] = ['boot', 'resume', 'recover', 'link-restored', 'disk-fault', 'clock'];
 
 /** Whether a partition or a lossy (grey) link dropped the packet. That outage's line stands for all its packets. */
 function isLostToOutage({ what, name }: TraceEntry): boolean {
@@ -93,14 +92,14 @@ export function isTcpAccept({ what, detail }: TraceEntry): boolean {
 
 /** The two ends of the links, or the one node. */
 export function sidesOf({ what, node, detail }: TraceEntry): readonly (readonly NodeId[])[] {
-  if (eventKinds[what].fault !== 'link' && what !== 'mend') return [[node]];
+  if (eventKinds[what].fault !== 'link' && what !== 'link-restored') return [[node]];
   const { from, to } = detail as { readonly from: readonly NodeId[]; readonly to: readonly NodeId[] };
   return [from, to];
 }
 
 function describeFault(entry: TraceEntry, { nameOf, damage }: TracedFailure): string {
   const node = nameOf(entry.node);
-  const operation = entry.what === 'perform' ? (entry.detail as Operation).kind : undefined;
+  const operation = entry.what === 'operation' ? (entry.detail as Operation).kind : undefined;
   if (operation === 'disconnect')
     return `${node} goes offline${'isSilent' in (entry.detail as Operation) ? ' silently' : ''}`;
   if (operation === 'connect') return `${node} is back online`;
@@ -155,6 +154,6 @@ function foldSeries(
 }
 
 function kindOf({ what, name, detail }: TraceEntry): string {
-  if (what === 'perform') return (detail as Operation).kind;
+  if (what === 'operation') return (detail as Operation).kind;
   return what === 'crash' && name === 'exit' ? name : what;
 }

@@ -55,7 +55,7 @@ export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Arra
   const messages = new Map<MessageId, Message>();
   for (const { what, detail } of entries) {
     // `perform`: a node gets an operation of the workload. A `broadcast` sends a message to a room.
-    const operation = what === 'perform' ? (detail as Operation) : undefined;
+    const operation = what === 'operation' ? (detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') messages.set(operation.message.id, operation.message);
   }
   const ids = Array.from(messages.keys(), (id) => id.replace(/[^\w-]/g, '\\$&'));

@@ -28,7 +28,7 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
   const { entries, finding, isClient } = failure;
   const about = entriesAbout(entries, messageId);
   const servers = [...new Set(about.map(({ node }) => node).filter((node) => !isClient(node)))].slice(0, maxServers);
-  const sender = about.find(({ what }) => what === 'perform')?.node;
+  const sender = about.find(({ what }) => what === 'operation')?.node;
   const affectedClients = affectedClientsOf(about, failure);
   // `other` is the other end of a packet. Node 0 stands for none.
   const shown = new Set([0, sender, ...affectedClients, ...finding.nodes, ...servers]);
@@ -94,7 +94,7 @@ const outcomeWords: Readonly<Record<Outcome, string>> = {
 };
 
 function describeReport({ what, name, detail }: TraceEntry, messageId: MessageId): string | undefined {
-  if (what === 'perform')
+  if (what === 'operation')
     return `sends ${messageId}${isProbe(messageId) ? ', which tests whether the system still works' : ''}`;
   if (what !== 'observe') return undefined;
   const [room, position, outcome] = detail as readonly [string, number, Outcome];
@@ -162,7 +162,7 @@ function isReset({ event, detail }: TraceEntry, entries: readonly TraceEntry[]):
 
 function isOffline({ node, event }: TraceEntry, entries: readonly TraceEntry[]): boolean {
   const earlier = entries.filter((entry) => entry.node === node && entry.event < event);
-  const kinds = earlier.map(({ what, detail }) => (what === 'perform' ? (detail as Operation).kind : what));
+  const kinds = earlier.map(({ what, detail }) => (what === 'operation' ? (detail as Operation).kind : what));
   return kinds.findLast((kind) => ['boot', 'connect', 'disconnect'].includes(kind)) === 'disconnect';
 }
 
@@ -250,7 +250,7 @@ interface Page {
 function violatingPages({ entries, finding }: TracedFailure): readonly Page[] {
   const readIds = new Set(
     entries.flatMap(({ what, detail }) => {
-      const { kind, room, read } = (what === 'perform' ? detail : {}) as Readonly<Record<string, unknown>>;
+      const { kind, room, read } = (what === 'operation' ? detail : {}) as Readonly<Record<string, unknown>>;
       return kind === 'read' && room === finding.room ? [read] : [];
     }),
   );

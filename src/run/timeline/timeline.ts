@@ -101,7 +101,7 @@ function withMissedMessage(failure: TracedFailure): TracedFailure {
   let isOffline = false;
   for (const { what, node, detail } of entries.slice(last + 1)) {
     const operation = detail as Operation;
-    if (what !== 'perform') continue;
+    if (what !== 'operation') continue;
     const changesNetwork = operation.kind === 'connect' || operation.kind === 'disconnect';
     if (changesNetwork && node === finding.nodes[0]) isOffline = operation.kind === 'disconnect';
     if (isOffline || operation.kind !== 'broadcast' || operation.room !== room) continue;
@@ -167,7 +167,7 @@ function causeChain({ entries, finding }: TracedFailure): readonly TraceEntry[] 
     if (isEvent(entry) && entry.event === (chain.at(-1)?.cause ?? finding.event)) chain.push(entry);
   }
   const isNoise = ({ what, name, detail }: TraceEntry) =>
-    what === 'fire' ||
+    what === 'timer' ||
     (what === 'disk' && ['list', 'size'].includes(name ?? '')) ||
     (what === 'receive' && (detail as { kind: string }).kind === 'ack' && 'connection' in (detail as object));
   // Protocol code has broken a rule of the simulator, for example by calling `Date.now`.
@@ -182,7 +182,7 @@ function contextOf({ entries, finding }: TracedFailure): readonly TraceEntry[] {
   const reports = entries.filter(({ what }) => what === 'observe');
   const [affectedNode] = finding.nodes;
   const isMembership = ({ what, node, detail }: TraceEntry) => {
-    const { kind, room } = (what === 'perform' ? detail : {}) as Readonly<Record<string, unknown>>;
+    const { kind, room } = (what === 'operation' ? detail : {}) as Readonly<Record<string, unknown>>;
     return node === affectedNode && room === finding.room && (kind === 'join' || kind === 'leave');
   };
   return [

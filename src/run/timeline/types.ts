@@ -4,7 +4,7 @@ import type { TraceEntry } from '../../simulator/index.ts';
 import type { NameOf } from '../describe.ts';
 
 /** A violation without its text and the names of the broken rule, or the end of a stuck run. */
-export type TimelineFinding = Omit<Violation, 'property' | 'clause' | 'description'>;
+export type TimelineFinding = Omit<Violation, 'property' | 'check' | 'description'>;
 
 export interface TracedFailure {
   readonly finding: TimelineFinding;

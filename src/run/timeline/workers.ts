@@ -17,7 +17,7 @@ export function withWorkers(failure: TracedFailure): TracedFailure {
   const consumers = new Set(entries.filter(isDelivery).map(({ node }) => node));
   const isProducer = (client: NodeId) =>
     entries.some(({ what, node, detail }) => {
-      const operation = what === 'perform' && node === client ? (detail as Operation) : undefined;
+      const operation = what === 'operation' && node === client ? (detail as Operation) : undefined;
       // A worker too may send probes: tutti's test messages after the faults end.
       return operation?.kind === 'broadcast' && !isProbe(operation.message.id);
     });

@@ -5,8 +5,8 @@ import type { EventLog } from '../engine/event-log.ts';
 import { eventKinds } from '../engine/events.ts';
 import { nodeWithId, type SimNodes } from '../nodes/node.ts';
 
-/** Names of disk faults in a trace. `go-on` ends `stall`, and `room` ends `full`. */
-export type DiskEvent = 'stall' | 'go-on' | 'full' | 'room' | 'rot' | 'roll-back';
+/** Names of disk faults in a trace. */
+export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'rot' | 'roll-back';
 
 /** Injects disk faults, and records each as an event. A call that would change nothing is ignored. */
 export class DiskControl {
@@ -31,7 +31,7 @@ export class DiskControl {
 
   resume(id: NodeId): void {
     if (!this.#stalled.delete(id)) return;
-    this.#recordFault(id, 'go-on');
+    this.#recordFault(id, 'stall-end');
     this.#disk(id).resume();
     this.#log.observer.recovered(id);
   }
@@ -46,7 +46,7 @@ export class DiskControl {
 
   clearFull(id: NodeId): void {
     if (!this.#full.delete(id)) return;
-    this.#recordFault(id, 'room');
+    this.#recordFault(id, 'full-end');
     this.#disk(id).setFull(false);
   }
 

@@ -37,10 +37,10 @@ export class LinkControl {
     return this.#startFault(eventKinds.grey, { kind: 'grey', ...strength, ...linksBetween([from, to]) });
   }
 
-  /** Ends one fault. The trace calls this event `mend`. */
+  /** Ends one fault. */
   end(fault: LinkFault): void {
     const { from, to } = fault;
-    this.#log.recordEvent(eventKinds.mend, 0, 0, hashOfEnds(fault), 0, { from: [...from], to: [...to] });
+    this.#log.recordEvent(eventKinds['link-restored'], 0, 0, hashOfEnds(fault), 0, { from: [...from], to: [...to] });
     this.#endFault(fault);
   }
 

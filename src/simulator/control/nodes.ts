@@ -79,7 +79,7 @@ export class NodeControl {
 
   #powerOn(node: SimNode, spec: ProgramNodeSpec): void {
     const runQueue = new RunQueue(node, this.#hostParts.queue, this.#log, (cause) => {
-      this.#log.recordEvent(eventKinds.fire, node.id, 0, 0, cause, undefined, 'scheduler');
+      this.#log.recordEvent(eventKinds.timer, node.id, 0, 0, cause, undefined, 'scheduler');
       this.#runner.run(node, 'timer', 'scheduler', () => {});
     });
     const base = new ProcessHost(node, this.#hostParts);
@@ -114,7 +114,7 @@ export class NodeControl {
       node.process = spec.boot(host);
       if (typeof node.process?.receive === 'function') return;
       guard.contractViolations.push({
-        clause: 'misused',
+        check: 'misused',
         description: 'boots without a process: what boot returns has no receive',
       });
       node.process = undefined;
@@ -236,7 +236,7 @@ export class NodeControl {
   heal(): void {
     this.#backoff.reset();
     for (const node of this.#nodes) {
-      if (node === undefined || node.retired || node.spec.isFinalReader) continue;
+      if (node === undefined || node.retired || node.spec.isOnlyForFinalRead) continue;
       for (const slowdown of slowdowns) this.endSlowdown(node.id, slowdown);
       this.resume(node.id);
       if (node.hasDiskFailure) this.#crash(node);

@@ -69,7 +69,7 @@ export class EventLog {
   /** Reports that the code under test did something that the simulator forbids, such as reading the real clock. */
   recordContractViolation(node: NodeId, violation: ContractViolation): void {
     this.trace('violation', node, 0, this.event, violation);
-    this.digest.addDetail(DigestTag.violation, node, 0, hashText(violation.clause));
+    this.digest.addDetail(DigestTag.violation, node, 0, hashText(violation.check));
     this.observer.contractBroken(node, violation);
   }
 }

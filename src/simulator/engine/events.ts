@@ -44,12 +44,11 @@ function byName<Kinds extends { readonly [Name in keyof Kinds]: EventKind<Name &
 
 export const eventKinds = byName({
   receive: event(0, 'receive'),
-  /** A timer fires. */
-  fire: event(1, 'fire'),
+  timer: event(1, 'timer'),
   /** A disk operation completes. */
   disk: event(2, 'disk'),
   /** A process gets an operation of the workload. */
-  perform: event(3, 'perform', { changesChecker: true }),
+  operation: event(3, 'operation', { changesChecker: true }),
   boot: event(4, 'boot', { changesChecker: true }),
   crash: event(5, 'crash', { fault: 'node', endsProcess: true, changesChecker: true }),
   'power-loss': event(6, 'power-loss', { fault: 'node', endsProcess: true, changesChecker: true }),
@@ -57,8 +56,7 @@ export const eventKinds = byName({
   resume: event(8, 'resume'),
   /** Links begin to lose every packet. */
   cut: event(9, 'cut', { fault: 'link' }),
-  /** The end of a link fault. */
-  mend: event(10, 'mend'),
+  'link-restored': event(10, 'link-restored'),
   /** All faults end. */
   heal: event(11, 'heal', { changesChecker: true }),
   'disk-fault': event(12, 'disk-fault', { fault: 'node' }),

@@ -311,7 +311,7 @@ function resetFate(fate: Fate): void {
   fate.copyDeferrals = 0;
 }
 
-/** The random behaviour of one class of links. */
+/** The random behaviour of the links between two roles. */
 export interface LinkModel {
   readonly latency: LatencyDistribution;
   readonly lossPpm: number;
@@ -349,7 +349,7 @@ export interface NetworkModel {
 }
 
 /** Indexed by rank. A link's class is given by the higher rank of its two ends. */
-const linkClasses = ['replica-replica', 'gateway-replica', 'client-gateway'] as const;
+const rolePairs = ['replica-replica', 'gateway-replica', 'client-gateway'] as const;
 const roleRanks: Readonly<Record<Role, number>> = { server: 0, replica: 0, gateway: 1, client: 2 };
 
 export class LinkTable {
@@ -365,13 +365,13 @@ export class LinkTable {
     const between = regions?.between ?? [];
     const rankOf = (node: number) => roleRanks[roles[node] ?? 'replica'];
     this.#groups = Int32Array.from(roles, (_, node) => {
-      return ((regions?.regionOf[node] ?? -1) + 1) * linkClasses.length + rankOf(node);
+      return ((regions?.regionOf[node] ?? -1) + 1) * rolePairs.length + rankOf(node);
     });
-    const groups = [undefined, ...between.keys()].flatMap((region) => linkClasses.map((_, rank) => ({ region, rank })));
+    const groups = [undefined, ...between.keys()].flatMap((region) => rolePairs.map((_, rank) => ({ region, rank })));
     this.#groupCount = groups.length;
     this.#models = groups.flatMap((a) =>
       groups.map((b) => {
-        const ofClass = model[linkClasses[Math.max(a.rank, b.rank)] ?? 'replica-replica'];
+        const ofClass = model[rolePairs[Math.max(a.rank, b.rank)] ?? 'replica-replica'];
         const latency = a.region === undefined || b.region === undefined ? undefined : between[a.region]?.[b.region];
         return latency === undefined ? ofClass : { ...ofClass, latency };
       }),

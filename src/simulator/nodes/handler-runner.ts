@@ -68,10 +68,10 @@ export class HandlerRunner {
     this.run(node, 'operation', operation.kind, () => node.process?.perform?.(operation));
   }
 
-  /** Records that the running process has broken the rule `clause`, and throws into its handler. */
-  reject(clause: ContractViolation['clause'], description: string): never {
+  /** Records that the running process has broken the rule `check`, and throws into its handler. */
+  reject(check: ContractViolation['check'], description: string): never {
     const misuse = new HostMisuse(description);
-    this.recordContractViolation(clause, description, misuse);
+    this.recordContractViolation(check, description, misuse);
     throw misuse;
   }
 
@@ -89,15 +89,15 @@ export class HandlerRunner {
 
   /** Records that the codec of the running process decodes a packet wrongly. */
   recordCodecBug(description: string): void {
-    guard.contractViolations.push({ clause: 'misread', description });
+    guard.contractViolations.push({ check: 'misread', description });
   }
 
   /**
    * Records a contract violation of the running process, with the source location of `thrown` if it is known. Does
    * nothing for code that is still running after the run has ended.
    */
-  recordContractViolation(clause: ContractViolation['clause'], description: string, thrown: unknown): void {
-    if (guard.isRecording) recordContractViolation(clause, description, thrown);
+  recordContractViolation(check: ContractViolation['check'], description: string, thrown: unknown): void {
+    if (guard.isRecording) recordContractViolation(check, description, thrown);
   }
 
   /** Cleans up after the time limit has aborted a handler; false if no handler was running. */
@@ -108,7 +108,7 @@ export class HandlerRunner {
     this.runningHost = undefined;
     if (node === undefined || !isRunning) return false;
     const description = `does not return from handling ${this.#describeHandled()}; it was ended after ${afterMs} ms`;
-    guard.contractViolations.push({ clause: 'endless', description });
+    guard.contractViolations.push({ check: 'limit-exceeded', description });
     this.#reportContractViolations(node);
     return true;
   }
@@ -168,9 +168,9 @@ export class HandlerRunner {
     if (isThenable(returned)) {
       const description = `answers ${this.#describeHandled()} with a promise; handlers are synchronous`;
       // The guard has already recorded the promise. Replace that report, and keep its source location.
-      const begun = guard.contractViolations.findIndex(({ clause }) => clause === 'asynchronous');
+      const begun = guard.contractViolations.findIndex(({ check }) => check === 'asynchronous');
       const [{ where } = {}] = begun < 0 ? [] : guard.contractViolations.splice(begun, 1);
-      guard.contractViolations.push({ clause: 'asynchronous', description, ...(where !== undefined && { where }) });
+      guard.contractViolations.push({ check: 'asynchronous', description, ...(where !== undefined && { where }) });
       // A later rejection must not end the Node process.
       returned.then(undefined, () => undefined);
     }
@@ -184,7 +184,7 @@ export class HandlerRunner {
         // An error may quote the NUL bytes of a damaged file, which a terminal shows as blanks.
         description: `${node.name} ${violation.description.replaceAll('\0', '\\0')}`,
       });
-      if (violation.clause === 'threw') this.endProcess(node);
+      if (violation.check === 'threw') this.endProcess(node);
     }
   }
 

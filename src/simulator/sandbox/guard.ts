@@ -168,20 +168,16 @@ function rejectCall(phrase: string, ban: Ban, trap: Callable): void {
   if (error) throw error;
 }
 
-/** Records a violation of the rule `clause`, with the location in user code where the error was created. */
-export function recordContractViolation(
-  clause: ContractViolation['clause'],
-  description: string,
-  error: unknown,
-): void {
+/** Records a violation of the rule `check`, with the location in user code where the error was created. */
+export function recordContractViolation(check: ContractViolation['check'], description: string, error: unknown): void {
   const where = callSite(error);
   const known = guard.contractViolations.some(
     (violation) => violation.description === description && violation.where === where,
   );
   if (known || guard.contractViolations.length >= maxContractViolations) return;
-  const isUsersError = clause === 'threw' || clause === 'asserted';
+  const isUsersError = check === 'threw' || check === 'asserted';
   guard.contractViolations.push({
-    clause,
+    check,
     description,
     ...(where !== undefined && { where }),
     ...(isUsersError && { error: describeThrown(error) }),

@@ -113,14 +113,14 @@ export function handlerLimitMs(): number {
  * `isOver()` is true. Its errors are rethrown, and the guard is off afterwards. Costs about 50 microseconds. Must not
  * be nested. With `enforcesOwnLimit` there is no timeout: the handlers wait for other threads, and limit those.
  *
- * @returns `endless` if a handler exceeded its limit and was aborted.
+ * @returns `timed-out` if a handler exceeded its limit and was aborted.
  * @throws Starved if a timeout cannot be attributed to one handler: call this within `retryOnSpuriousTimeout`.
  */
 export function runWithTimeLimit(
   batch: (isOver: () => boolean) => void,
   ms: number,
   enforcesOwnLimit = false,
-): 'done' | 'endless' {
+): 'done' | 'timed-out' {
   lastLimitMs = ms;
   const endMs = nowMs() + batchMs;
   const allowedMs = (ms + batchMs) * cpuClock.overcountFactor;
@@ -131,7 +131,7 @@ export function runWithTimeLimit(
   if (isDone) return 'done';
   const wasBusy = cpuClock.read() - cpuStartMs < allowedMs;
   if (wasBusy || (events > 0 && clockInterval > 1)) throw new Starved(wasBusy);
-  return 'endless';
+  return 'timed-out';
 }
 
 /** The longest timeout of a script: 24 days. */

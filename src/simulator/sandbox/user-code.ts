@@ -9,8 +9,8 @@ import { retryOnSpuriousTimeout, runWithTimeLimit } from './time-limit.ts';
 
 /** The result of protocol code that ran outside any handler. */
 export interface UserCodeResult<Value> {
-  /** `endless`: the time limit aborted the code. */
-  readonly ended: 'returned' | 'threw' | 'endless';
+  /** `timed-out`: the time limit aborted the code. */
+  readonly ended: 'returned' | 'threw' | 'timed-out';
   /** Defined when it returned. */
   readonly value: Value | undefined;
   /** Defined when it threw. */
@@ -30,7 +30,7 @@ export function runUserCode<Value>(callback: () => Value, limitMs: number): User
 function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
   installGuard();
   guard.contractViolations.length = 0;
-  let ended: UserCodeResult<Value>['ended'] = 'endless';
+  let ended: UserCodeResult<Value>['ended'] = 'timed-out';
   let value: Value | undefined;
   let thrown: unknown;
   const undoChanges = watchBuiltins();

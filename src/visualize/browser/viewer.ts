@@ -4,7 +4,7 @@
  * of a packet, `sentIn` is the index of the row that sent it. A row's `node` is -1 if it concerns no single node.
  */
 import { type Color, Diagram, font, formatTime, headerHeight, type Pen, rowHeight, selectRows } from '../diagram.ts';
-import type { Row, Timeline } from '../timeline.ts';
+import type { DiagramData, Row } from '../diagram-data.ts';
 
 interface Controls {
   readonly message: HTMLSelectElement;
@@ -18,7 +18,7 @@ interface Controls {
 
 class Viewer {
   readonly #section: HTMLElement;
-  readonly #timeline: Timeline;
+  readonly #timeline: DiagramData;
   readonly #controls: Controls;
   readonly #scroller: HTMLElement;
   readonly #canvas: HTMLCanvasElement;
@@ -27,7 +27,7 @@ class Viewer {
   /** The index of the selected row (a line of the diagram). No filter hides it. */
   #selected: number;
 
-  constructor(section: HTMLElement, timeline: Timeline) {
+  constructor(section: HTMLElement, timeline: DiagramData) {
     const { rows, nodes } = timeline;
     this.#section = section;
     this.#timeline = timeline;
@@ -231,7 +231,7 @@ function canvasPen(context: CanvasRenderingContext2D): Pen {
 }
 
 /** The page holds each timeline as JSON, compressed with gzip, in base64. */
-function unpack(base64: string): Promise<Timeline> {
+function unpack(base64: string): Promise<DiagramData> {
   const bytes = Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).json();
 }

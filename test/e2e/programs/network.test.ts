@@ -32,12 +32,12 @@ function runChat({ server = '', clients = 2, fault = '' }) {
 }
 
 it.each([
-  { server: 'count: 2', clients: 1, clause: undefined },
-  { server: 'count: 2', clients: 2, clause: 'undelivered' },
-  { server: 'count: 2, balance: round-robin', clients: 1, clause: 'validity' },
+  { server: 'count: 2', clients: 1, check: undefined },
+  { server: 'count: 2', clients: 2, check: 'undelivered' },
+  { server: 'count: 2, balance: round-robin', clients: 1, check: 'validity' },
 ])('copies that share nothing work only if all connections reach the same one: %o', (options) => {
   const { verdict, violations } = runChat(options);
-  expect([verdict === 'held', violations[0]?.clause]).toEqual([options.clause === undefined, options.clause]);
+  expect([verdict === 'held', violations[0]?.check]).toEqual([options.check === undefined, options.check]);
 });
 
 it('connections survive a disconnect only if it is silent', () => {

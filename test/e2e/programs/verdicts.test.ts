@@ -21,7 +21,7 @@ describe('reports of clients', () => {
   });
 
   it('are checked after the first outcome', () => {
-    expect(runChat('second-outcome').violations).toMatchObject([{ clause: 'outcome-changed' }]);
+    expect(runChat('second-outcome').violations).toMatchObject([{ check: 'outcome-changed' }]);
   });
 
   it('give one finding for one duplicate', () => {

@@ -61,7 +61,7 @@ describe('a client that adds its listener once it is connected', () => {
 
 describe('a wrong use of tutti/user', () => {
   it('is a finding after a fault', () => {
-    expect(runChat('misuse-offline', lateCrash).violations).toMatchObject([{ clause: 'misused' }]);
+    expect(runChat('misuse-offline', lateCrash).violations).toMatchObject([{ check: 'misused' }]);
   });
 
   it('is an error before the first fault, also if the run goes on', () => {

@@ -45,7 +45,7 @@ function hasOwnOrder({ setup }: History, oracle: ReadonlyMap<string, readonly st
 
 /** A disagreement in sentences. */
 export function describeDisagreement({ history, property, oracle, online }: Disagreement): string {
-  const says = ({ clause, event, description }: Violation) => `  ${clause} at ${event}: ${description}`;
+  const says = ({ check, event, description }: Violation) => `  ${check} at ${event}: ${description}`;
   return [
     `${property}: ${online.length === 0 ? 'only the oracle finds a violation' : 'only the property finds a violation'}`,
     ...oracle.map((violation) => `  ${violation}`),

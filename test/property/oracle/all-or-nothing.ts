@@ -17,7 +17,7 @@ export function* allOrNothingBreaches(view: HistoryView): Generator<string> {
 
 /**
  * "nothing is applied, accepted or delivered that is not *durable*"; "not durable but accepted is
- * persisted's clause; not durable but applied or delivered is all-or-nothing's"
+ * persisted's check; not durable but applied or delivered is all-or-nothing's"
  */
 function* beforeDurable(view: HistoryView): Generator<string> {
   if (!view.hasDisks) return;

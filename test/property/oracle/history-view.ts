@@ -102,7 +102,7 @@ export class HistoryView {
   /**
    * The deliveries of what stood in its place by then. Positions are those of L(r): who delivers
    * something else, or where nothing stands yet, has not delivered "position p", and what it did is
-   * another clause's matter; nobody else is to be blamed for it.
+   * another check's matter; nobody else is to be blamed for it.
    */
   deliveredInPlace(room: RoomId): readonly At<'delivered'>[] {
     return this.of('delivered').filter((each) => {
@@ -213,7 +213,9 @@ export class HistoryView {
     return changes;
   }
 
-  /** "`position` of the last message before the entry": one that some replica has applied by then, where they say so. */
+  /**
+   * "`position` of the last message before the entry": one that some replica has applied by then, where they say so.
+   */
   isReached(room: RoomId, position: number, at: number): boolean {
     return !this.observes('applied') || position <= this.length(room, at);
   }
@@ -241,7 +243,9 @@ export class HistoryView {
     return this.intervals(room, client, by).findLast(({ after, until }) => after < position && position <= until);
   }
 
-  /** "Allowed until the leave's position." Nobody delivers by a join not reported by then; a leave binds whenever it is. */
+  /**
+   * "Allowed until the leave's position." Nobody delivers by a join not reported by then; a leave binds whenever it is.
+   */
   isMember(room: RoomId, client: NodeId, position: number, by: number): boolean {
     const known = this.intervalAt(room, client, position, by);
     return this.intervals(room, client).some(
@@ -249,7 +253,10 @@ export class HistoryView {
     );
   }
 
-  /** "Due until the client asks to leave", or the room is deleted. Of two intervals, the one wanted last before that is meant. */
+  /**
+   * "Due until the client asks to leave", or the room is deleted. Of two intervals, the one wanted last before that is
+   * meant.
+   */
   isDue(room: RoomId, client: NodeId, interval: Interval): boolean {
     if (this.isDeleted(room, this.first('overdue'))) return false;
     const next = this.intervals(room, client).find(({ wantedAt }) => wantedAt > interval.wantedAt);

@@ -4,7 +4,7 @@ import { type HistoryView, same } from './history-view.ts';
 
 /** Every contract violation, in a sentence. */
 export function* persistedBreaches(view: HistoryView): Generator<string> {
-  // "what was applied, accepted or delivered was durable by then"; "not durable but accepted is persisted's clause"
+  // "what was applied, accepted or delivered was durable by then"; "not durable but accepted is persisted's check"
   for (const { messageId, outcome, at } of view.of('outcome')) {
     if (outcome !== 'accepted' || !view.hasDisks || view.wasDurable(messageId, at)) continue;
     yield `${messageId} was accepted before it was durable`;

@@ -22,7 +22,7 @@ describe('explore()', () => {
     const signatures = failing.map((run) => run.failure()?.violation.signature);
     expect(new Set(signatures).size).toBe(signatures.length);
     const alike = batches[0]?.runs.filter(
-      ({ violations: [one] }) => `${one?.property}/${one?.clause}` === signatures[0],
+      ({ violations: [one] }) => `${one?.property}/${one?.check}` === signatures[0],
     );
     const fewest = Math.min(...(alike ?? []).map(({ violations }) => violations[0]?.event ?? 0));
     expect(failing[0]?.violations[0]?.event).toBe(fewest);

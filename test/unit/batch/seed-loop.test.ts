@@ -5,7 +5,7 @@ import { shrinkFailures } from '../../../src/explore/shrink-failures.ts';
 import { failedRunsOf, groupFailures } from '../../../src/explore/summary.ts';
 import { type Pool, seedWorkersOf } from '../../../src/explore/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/explore/workers/tasks.ts';
-import { failingAt, ranAt, recordedAt, subjectWith } from '../../support/exploration-results.ts';
+import { failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {
@@ -29,16 +29,16 @@ class HeldPool implements Pool {
   async close(): Promise<void> {}
 }
 
-const subjects = [subjectWith()];
+const testCases = [testCaseWith()];
 
 function loopOn(
   pool: Pool,
   stopOnFirst: boolean,
   onFailure: (recorded: RecordedFailure) => void = () => undefined,
 ): SeedLoop {
-  return new SeedLoop(subjects, seedWorkersOf(pool), {
+  return new SeedLoop(testCases, seedWorkersOf(pool), {
     buildsTimelines: false,
-    failuresOf: (ran) => failedRunsOf(ran, subjects[0]),
+    failuresOf: (ran) => failedRunsOf(ran, testCases[0]),
     tool: 't',
     selfCheckPpm: 0,
     stopOnFirst,
@@ -48,7 +48,7 @@ function loopOn(
 }
 
 function* seedRequests(count: number) {
-  for (let place = 0; place < count; place++) yield { subject: 0, seedIndex: place, seed: String(place + 1) };
+  for (let place = 0; place < count; place++) yield { testCase: 0, seedIndex: place, seed: String(place + 1) };
 }
 
 /** Seeds from 3 on fail, the later the faster. */
@@ -109,8 +109,8 @@ describe('a seed loop', () => {
     await done;
     expect(written).toEqual(['3']);
     const recording = loop.record(
-      groupFailures({ subjects, runs: loop.runs }).flatMap(({ runs: [fastest] }) =>
-        failedRunsOf(fastest!, subjects[0]),
+      groupFailures({ testCases, runs: loop.runs }).flatMap(({ runs: [fastest] }) =>
+        failedRunsOf(fastest!, testCases[0]),
       ),
     );
     while (pool.open.length > 0) await pool.answer(0, replyTo);
@@ -146,7 +146,7 @@ describe('a seed loop', () => {
     const pool = new HeldPool();
     const ran = failingAt(2, 'ordered/gap', 100);
     const loop = loopOn(pool, false);
-    const running = loop.run([{ subject: 0, seedIndex: ran.seedIndex, seed: ran.result.seed }].values());
+    const running = loop.run([{ testCase: 0, seedIndex: ran.seedIndex, seed: ran.result.seed }].values());
     await pool.answer(0, () => ({ kind: 'ran', result: { ...ran.result, wallMs: 20_000 }, selfCheck: undefined }));
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await running;
@@ -165,7 +165,7 @@ describe('a seed loop', () => {
     await pool.answer(0, () => ({ kind: 'lost', why: 'out of memory' }));
     await pool.answer(0, replyTo);
     await done;
-    expect(loop.lost).toEqual([{ subject: 0, seedIndex: 0, seed: '1', why: 'out of memory' }]);
+    expect(loop.lost).toEqual([{ testCase: 0, seedIndex: 0, seed: '1', why: 'out of memory' }]);
     expect(loop.runs.map(({ seedIndex }) => seedIndex)).toEqual([1]);
   });
 });

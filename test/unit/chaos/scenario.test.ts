@@ -35,14 +35,14 @@ describe('drawn scenarios', () => {
     }
   });
 
-  it('hit nodes in elections, slow links down, and heal only a core', () => {
+  it('hit nodes in elections, slow links down, and heal only a quorum', () => {
     const rules = scenarios.flatMap(({ faults }) => faults);
     const events = rules.flatMap(({ timing }) => (timing.kind === 'after' ? [timing.event] : []));
     expect(
       events.filter((event) => 'packet' in event && event.packet.startsWith('requestVote')).length,
     ).toBeGreaterThan(8);
     expect(rules.some(({ verb, timing }) => verb === 'grey' && timing.kind === 'at')).toBe(true);
-    expect(scenarios.some(({ heal }) => heal.mode === 'core')).toBe(true);
+    expect(scenarios.some(({ heal }) => heal.mode === 'quorum')).toBe(true);
   });
 
   it('give every declared command', () => {

@@ -7,9 +7,9 @@ import { modestProperties } from '../../support/property-suite.ts';
 /** A property that keeps its context. */
 function listening(
   property: (context: PropertyContext) => Property,
-  clauses: Record<string, string> = {},
+  checks: Record<string, string> = {},
 ): PropertyFactory {
-  return { name: 'listening', summary: 'listens', clauses, create: property };
+  return { name: 'listening', summary: 'listens', checks, create: property };
 }
 
 const descriptions = (history: string) =>
@@ -26,7 +26,7 @@ describe('PropertyChecker', () => {
     expect(violations).toEqual([
       {
         property: 'ordered',
-        clause: 'gap',
+        check: 'gap',
         event: 3,
         atUs: 3000,
         description: 'c2 got b (general#2), but skipped a',
@@ -66,7 +66,7 @@ describe('PropertyChecker', () => {
        c2 delivers a at 1
        c1 learns a accepted`;
     const { violations } = checkScript(history, { properties: commonProperties });
-    const late = violations.filter(({ clause }) => clause === 'late');
+    const late = violations.filter(({ check }) => check === 'late');
     expect(late.map(({ property, description }) => `${property}: ${description.split('; ')[1]}`)).toEqual([
       'bounded-latency: the limit is 5000 ms (deadlines.delivery)',
       'liveness: the limit is 5000 ms (deadlines.response)',
@@ -81,7 +81,7 @@ describe('PropertyChecker', () => {
     );
   });
 
-  it('keeps the first few violations of a clause, without repetitions', () => {
+  it('keeps the first few violations of a check, without repetitions', () => {
     const twice = checkScript(
       `c1 broadcasts a
        s1 applies a at 1
@@ -90,9 +90,9 @@ describe('PropertyChecker', () => {
        c2 delivers a at 1`,
       { properties: modestProperties },
     );
-    expect(
-      twice.violations.filter(({ clause }) => clause === 'delivered-twice').map(({ position }) => position),
-    ).toEqual([2, 3, 1]);
+    expect(twice.violations.filter(({ check }) => check === 'delivered-twice').map(({ position }) => position)).toEqual(
+      [2, 3, 1],
+    );
     const gaps = Array.from(
       { length: 40 },
       (_, index) => `c1 broadcasts t${index}\n s2 applies t${index} at ${2 * index + 2}\n`,
@@ -101,7 +101,7 @@ describe('PropertyChecker', () => {
     expect(drowned.violations).toHaveLength(16);
   });
 
-  it('rejects a clause that a property does not declare', () => {
+  it('rejects a check that a property does not declare', () => {
     const hasty = listening((context) => ({
       broadcast: () => context.reportViolation('unheard-of', { description: 'no', nodes: [] }),
     }));
@@ -116,18 +116,18 @@ describe('PropertyChecker', () => {
        c1 delivers a at 1
        healed
        overdue`;
-    const clauses = (beyondBudget: boolean) => {
+    const checks = (beyondBudget: boolean) => {
       const { violations } = checkScript(history, { properties: commonProperties, beyondBudget });
-      return [...new Set(violations.map(({ property, clause }) => `${property}/${clause}`))].sort();
+      return [...new Set(violations.map(({ property, check }) => `${property}/${check}`))].sort();
     };
-    expect(clauses(true)).toEqual(['exactly-once/delivered-twice']);
+    expect(checks(true)).toEqual(['exactly-once/delivered-twice']);
     const dues = ['all-or-nothing/undelivered', 'liveness/unresolved', 'bounded-latency/unconnected'];
-    expect(clauses(false)).toEqual(expect.arrayContaining(dues));
+    expect(checks(false)).toEqual(expect.arrayContaining(dues));
   });
 
-  it('knows only liveness clauses that are declared', () => {
-    for (const { clauses, livenessClauses = [] } of commonProperties)
-      expect(Object.keys(clauses)).toEqual(expect.arrayContaining([...livenessClauses]));
+  it('knows only liveness checks that are declared', () => {
+    for (const { checks, livenessChecks = [] } of commonProperties)
+      expect(Object.keys(checks)).toEqual(expect.arrayContaining([...livenessChecks]));
   });
 
   it('returns what is still due', () => {
@@ -162,8 +162,8 @@ describe('PropertyChecker', () => {
 
   it('names the place of a contract violation once', () => {
     const checker = checkScript('s1 breaks banned', { properties: commonProperties });
-    checker.contractBroken(0, { clause: 'threw', description: 'layout throws at chat.ts:1:1', where: 'chat.ts:1:1' });
-    checker.contractBroken(1, { clause: 'endless', description: 'c1 runs without end' });
+    checker.contractBroken(0, { check: 'threw', description: 'layout throws at chat.ts:1:1', where: 'chat.ts:1:1' });
+    checker.contractBroken(1, { check: 'limit-exceeded', description: 'c1 runs without end' });
     expect(checker.violations.map(({ description, nodes }) => [description, nodes])).toEqual([
       ['s1 banned (chat.ts:7:3)', [7]],
       ['layout throws at chat.ts:1:1', []],
@@ -259,7 +259,7 @@ describe('PropertyChecker', () => {
     checker.requested(1, { kind: 'connect' });
     checker.healed();
     checker.settled();
-    checker.contractBroken(1, { clause: 'threw', description: 's1 throws' });
+    checker.contractBroken(1, { check: 'threw', description: 's1 throws' });
     expect(heard).toEqual(names);
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { kindOfClause } from '../../../src/checker/findings.ts';
+import { kindOfCheck } from '../../../src/checker/findings.ts';
 import { commonProperties } from '../../../src/checker/index.ts';
 import { checkScript } from '../../support/history-script.ts';
 
@@ -22,7 +22,7 @@ describe.each([
 
   it('dates a message that never comes at the delivery that skipped it', () => {
     expect(findingsOf(`${skipped}; healed; overdue`)).toMatchObject([
-      { kind: 'not-delivered', clause: 'undelivered', messageId: 'a', related: 'b', event: 6 },
+      { kind: 'not-delivered', check: 'undelivered', messageId: 'a', related: 'b', event: 6 },
     ]);
   });
 
@@ -43,14 +43,14 @@ describe.each([
   it('does not name a stale read after a later duplicate', () => {
     const stale = `${shared}; c2 delivers a b at 1; c1 reads 7 from 1; c1 returns 7 from 1 items a head 1 oldest 1`;
     expect(findingsOf(`${stale}; c3 delivers b at 2`)).toMatchObject([
-      { clause: 'stale', messageId: 'b', consequences: ['exactly-once'] },
+      { check: 'stale', messageId: 'b', consequences: ['exactly-once'] },
     ]);
   });
 
   it('ends at an exception, which is a finding of its own', () => {
     const history = `${skipped}; s1 breaks threw`;
     expect(check(history).isDecided).toBe(true);
-    expect(findingsOf(history)).toMatchObject([{ clause: 'gap' }, { clause: 'threw' }]);
+    expect(findingsOf(history)).toMatchObject([{ check: 'gap' }, { check: 'threw' }]);
   });
 
   it('counts all affected messages, although it keeps few violations', () => {
@@ -66,7 +66,7 @@ describe.each([
   });
 });
 
-it("gives no kind to a user's clause with a common name", () => {
-  expect(kindOfClause({ property: 'no-stale-reads', clause: 'stale' })).toBe('not-delivered');
-  expect(kindOfClause({ property: 'cache', clause: 'stale' })).toBeUndefined();
+it("gives no kind to a user's check with a common name", () => {
+  expect(kindOfCheck({ property: 'no-stale-reads', check: 'stale' })).toBe('not-delivered');
+  expect(kindOfCheck({ property: 'cache', check: 'stale' })).toBeUndefined();
 });

@@ -1,15 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { coverageOf, uncoveredSubjects } from '../../../src/explore/summary.ts';
-import { ranAt, subjectWith } from '../../support/exploration-results.ts';
+import { coverageOf, uncoveredTestCases } from '../../../src/explore/summary.ts';
+import { ranAt, testCaseWith } from '../../support/exploration-results.ts';
 
 const saw = (...names: readonly string[]) => ({ sometimes: new Map(names.map((name) => [name, 3])) });
 const reachable = ['b', 'a', 'c'];
 
 describe('coverage', () => {
   it('counts seeds over all scenarios of a protocol, in its order', () => {
-    const subjects = [subjectWith({ reachable }), subjectWith({ reachable }), subjectWith({ reachable, mutant: 'm' })];
+    const testCases = [
+      testCaseWith({ reachable }),
+      testCaseWith({ reachable }),
+      testCaseWith({ reachable, mutant: 'm' }),
+    ];
     const runs = [ranAt(0, saw('a')), ranAt(1, saw('a', 'b')), ranAt(0, saw('a'), 1), ranAt(0, saw('c'), 2)];
-    const { protocols } = coverageOf({ subjects, runs });
+    const { protocols } = coverageOf({ testCases, runs });
     expect(protocols.map(({ mutant, reached, never }) => [mutant, [...reached], never])).toEqual([
       [
         null,
@@ -24,20 +28,23 @@ describe('coverage', () => {
   });
 
   it('has a list for each scenario of its own unreached places', () => {
-    const subjects = [subjectWith({ reachable, sometimes: ['a', 'b'] }), subjectWith({ reachable, sometimes: ['a'] })];
+    const testCases = [
+      testCaseWith({ reachable, sometimes: ['a', 'b'] }),
+      testCaseWith({ reachable, sometimes: ['a'] }),
+    ];
     const runs = [ranAt(0, saw('b')), ranAt(0, saw('a', 'c'), 1)];
-    expect(coverageOf({ subjects, runs }).scenarios).toEqual([{ subject: 0, never: ['a'] }]);
-    expect([...uncoveredSubjects({ subjects, runs })]).toEqual([0]);
+    expect(coverageOf({ testCases, runs }).scenarios).toEqual([{ testCase: 0, never: ['a'] }]);
+    expect([...uncoveredTestCases({ testCases, runs })]).toEqual([0]);
   });
 
   it('is incomplete for all scenarios of a protocol until the protocol is covered', () => {
-    const subjects = [subjectWith({ reachable }), subjectWith({ reachable }), subjectWith({ protocol: 'other' })];
-    expect([...uncoveredSubjects({ subjects, runs: [ranAt(0, saw('a', 'b'))] })]).toEqual([0, 1]);
+    const testCases = [testCaseWith({ reachable }), testCaseWith({ reachable }), testCaseWith({ protocol: 'other' })];
+    expect([...uncoveredTestCases({ testCases, runs: [ranAt(0, saw('a', 'b'))] })]).toEqual([0, 1]);
   });
 
   it('ignores regressions', () => {
-    const subjects = [subjectWith({ reachable, isRegression: true })];
-    expect(coverageOf({ subjects, runs: [ranAt(0, saw('a'))] })).toEqual({ protocols: [], scenarios: [] });
-    expect(uncoveredSubjects({ subjects, runs: [] }).size).toBe(0);
+    const testCases = [testCaseWith({ reachable, isRegression: true })];
+    expect(coverageOf({ testCases, runs: [ranAt(0, saw('a'))] })).toEqual({ protocols: [], scenarios: [] });
+    expect(uncoveredTestCases({ testCases, runs: [] }).size).toBe(0);
   });
 });

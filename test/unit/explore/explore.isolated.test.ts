@@ -33,15 +33,15 @@ async function exploredWith(answer: (task: Task) => TaskResult | undefined, give
 const held = (seed: string): TaskResult => ({ kind: 'ran', result: resultWith({ seed }), selfCheck: undefined });
 
 function seedsRun({ runs }: ExplorationResults): string[] {
-  return runs.map(({ subject, result }) => `${subject}:${result.seed}`);
+  return runs.map(({ testCase, result }) => `${testCase}:${result.seed}`);
 }
 
 describe('an exploration', () => {
   it('runs every scenario with every seed, and reports in this order', async () => {
     const heard: string[] = [];
     const listener = {
-      onRun: ({ subject, seedIndex }: { subject: number; seedIndex: number }) =>
-        heard.push(`${subject}:${seedIndex + 1}`),
+      onRun: ({ testCase, seedIndex }: { testCase: number; seedIndex: number }) =>
+        heard.push(`${testCase}:${seedIndex + 1}`),
     };
     const results = await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), {
       seeds: 2,
@@ -60,7 +60,7 @@ describe('an exploration', () => {
     await exploredWith(
       (task) => {
         if (task.kind !== 'run') return undefined;
-        if (task.hasSelfCheck) twice.push(`${task.subject}:${task.seed}`);
+        if (task.hasSelfCheck) twice.push(`${task.testCase}:${task.seed}`);
         return held(task.seed);
       },
       { seeds: 5, selfCheckPpm: 300_000 },
@@ -94,8 +94,8 @@ describe('an exploration', () => {
       const seed = task.kind === 'run' ? task.seed : '';
       const names = plan.scenarios[0]?.prepared.protocol.sometimes ?? [];
       const sometimes = new Map(seed === '5' ? names.map((name) => [name, 1]) : []);
-      // The second subject is the canary.
-      const violations = task.subject === 1 ? [violationOf('persisted/lost')] : [];
+      // The second test case is the mutation check.
+      const violations = task.testCase === 1 ? [violationOf('persisted/lost')] : [];
       return { kind: 'ran', result: resultWith({ seed, sometimes, violations }), selfCheck: undefined };
     };
     const results = await runExploration(plan, { seeds: 2, untilCovered: true });
@@ -103,24 +103,24 @@ describe('an exploration', () => {
     expect(results.runs).toHaveLength(6);
   });
 
-  it('runs no seeds if the canary is missed', async () => {
+  it('runs no seeds if the mutation check is missed', async () => {
     const heldAll = (task: Task) => (task.kind === 'run' ? held(task.seed) : undefined);
     stand.in = heldAll as (task: Task) => TaskResult;
     const results = await runExploration(planOf({ a: 'protocol: chat-server' }));
     stand.in = undefined;
     expect(results.runs).toEqual([]);
-    expect(results.canaries).toMatchObject([
+    expect(results.mutationChecks).toMatchObject([
       { mutant: 'ack-before-sync', isCaught: false, description: expect.stringContaining('should be violated') },
     ]);
   });
 
-  it('refuses a canary whose scenario is missing', async () => {
+  it('refuses a mutation check whose scenario is missing', async () => {
     const plan = planOf({ board: 'protocol: chat-server' });
     const scenarios = plan.scenarios.map(({ input, prepared }) => {
       const { protocol } = prepared;
       const [[name, mutant] = []] = Object.entries(protocol.mutants ?? {});
       if (name === undefined || mutant === undefined) throw new Error('it has mutants');
-      const mutants = { [name]: { ...mutant, canary: { scenario: 'baord', seed: '1' } } };
+      const mutants = { [name]: { ...mutant, failsIn: { scenario: 'baord', seed: '1' } } };
       return { input, prepared: { ...prepared, protocol: { ...protocol, mutants } } };
     });
     const results = await runExploration({ ...plan, scenarios });
@@ -143,7 +143,7 @@ describe('an exploration', () => {
     const error = { file: 'a.yaml', line: 1, column: 1, message: 'there is no node "x"' };
     const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
-      return task.subject === 0 ? { kind: 'setup-error', error } : held(task.seed);
+      return task.testCase === 0 ? { kind: 'setup-error', error } : held(task.seed);
     });
     expect(results.errors).toEqual([error]);
     expect(seedsRun(results)).toEqual(['1:1', '1:2', '1:3']);
@@ -153,9 +153,9 @@ describe('an exploration', () => {
     const error = { file: 'a.yaml', line: 1, column: 1, message: 'c1 has no listener' };
     const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
-      return task.subject === 0 && task.seed === '3' ? { kind: 'setup-error', error } : held(task.seed);
+      return task.testCase === 0 && task.seed === '3' ? { kind: 'setup-error', error } : held(task.seed);
     });
-    expect(summarize(results).batches.map(({ subject }) => subject)).toEqual([results.subjects[1]]);
+    expect(summarize(results).batches.map(({ testCase }) => testCase)).toEqual([results.testCases[1]]);
   });
 
   it('ends at an interrupt, and records the failures so far', async () => {
@@ -212,7 +212,7 @@ describe('regressions', () => {
   it('run first, once, in the first shard, and get no failure file', async () => {
     const plan = { ...planOf({ a: 'protocol: newsfeed' }), regressions };
     const results = await runExploration(plan, { seeds: 2 });
-    expect(results.runs.map(({ subject, result }) => [subject, result.scenario, result.verdict])).toEqual([
+    expect(results.runs.map(({ testCase, result }) => [testCase, result.scenario, result.verdict])).toEqual([
       [0, 'old', 'violated'],
       [1, 'a', 'held'],
       [1, 'a', 'held'],
@@ -221,7 +221,7 @@ describe('regressions', () => {
     expect(failures).toEqual([]);
     expect(batches.map(({ batch }) => batch.asExpected)).toEqual([false, true]);
     const second = await runExploration(plan, { seeds: 2, shard: { index: 2, of: 2 } });
-    expect(second.runs.map(({ subject }) => subject)).toEqual([1]);
+    expect(second.runs.map(({ testCase }) => testCase)).toEqual([1]);
   });
 
   it('that fail again end an exploration that stops at the first failure', async () => {
@@ -232,9 +232,10 @@ describe('regressions', () => {
 
 describe('parts', () => {
   it('merge to the results of the whole, apart from real time', async () => {
-    // The canary of the chat server runs in the scenario of this name.
-    const canary = 'protocol: chat-server\nfaults: [{ after: { sent: ack }, nth: 3, power-loss: it, restart: 10ms }]';
-    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }', 'chat-server-forgets': canary });
+    // The mutation check of the chat server runs in the scenario of this name.
+    const mutationCheck =
+      'protocol: chat-server\nfaults: [{ after: { sent: ack }, nth: 3, power-loss: it, restart: 10ms }]';
+    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }', 'chat-server-forgets': mutationCheck });
     const given = { seeds: 4, selfCheckPpm: 300_000, shrinkRuns: 40 };
     const parts = [1, 2].map(async (index) => {
       return { file: `${index}`, results: await explore(plan, optionsWith({ ...given, shard: { index, of: 2 } })) };
@@ -250,8 +251,8 @@ describe('parts', () => {
 
 /** All that is concluded, without real time. */
 function told({ results, ...concluded }: ReturnType<typeof summarize>): unknown {
-  const { canaries, errors, ended } = results;
-  const text = JSON.stringify({ ...concluded, canaries, errors, ended }, (key, value: unknown) => {
+  const { mutationChecks, errors, ended } = results;
+  const text = JSON.stringify({ ...concluded, mutationChecks, errors, ended }, (key, value: unknown) => {
     return key === 'wallMs' ? undefined : value instanceof Map ? [...value] : value;
   });
   return JSON.parse(text);

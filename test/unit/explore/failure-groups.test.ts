@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { distinctCounterexamples, groupFailures } from '../../../src/explore/summary.ts';
-import { failingAt, ranAt, recordedAt, subjectWith } from '../../support/exploration-results.ts';
+import { failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 
 describe('groups of failures', () => {
-  it('have one subject and signature, and start with the shortest run', () => {
+  it('have one test case and signature, and start with the shortest run', () => {
     const runs = [
       failingAt(0, 'persisted/lost', 90),
       failingAt(1, 'ordered/gap', 70),
@@ -12,9 +12,9 @@ describe('groups of failures', () => {
       ranAt(4),
       failingAt(0, 'no-stale-reads/stale', 10, 1),
     ];
-    const groups = groupFailures({ subjects: [subjectWith(), subjectWith({ name: 'other' })], runs });
+    const groups = groupFailures({ testCases: [testCaseWith(), testCaseWith({ name: 'other' })], runs });
     expect(
-      groups.map(({ subject, signature, runs }) => [subject, signature, runs.map(({ seedIndex }) => seedIndex)]),
+      groups.map(({ testCase, signature, runs }) => [testCase, signature, runs.map(({ seedIndex }) => seedIndex)]),
     ).toEqual([
       [0, 'ordered/gap', [1]],
       [0, 'persisted/lost', [2, 3, 0]],
@@ -24,9 +24,9 @@ describe('groups of failures', () => {
 
   it('contain no expected failures and no regressions', () => {
     const expect_ = { kind: 'violated', names: ['persisted'] } as const;
-    const subjects = [subjectWith({ expect: expect_ }), subjectWith({ isRegression: true })];
+    const testCases = [testCaseWith({ expect: expect_ }), testCaseWith({ isRegression: true })];
     const runs = [failingAt(0, 'persisted/lost', 9), failingAt(1, 'ordered/gap', 9), failingAt(0, 'ordered/gap', 9, 1)];
-    expect(groupFailures({ subjects, runs }).map(({ signature }) => signature)).toEqual(['ordered/gap']);
+    expect(groupFailures({ testCases, runs }).map(({ signature }) => signature)).toEqual(['ordered/gap']);
   });
 });
 

@@ -8,10 +8,10 @@ import { survivalOf } from '../../../src/explore/survival.ts';
 import type { RunResult } from '../../../src/index.ts';
 import { colorsAt, survivalText } from '../../../src/report/index.ts';
 import { type FaultClass, faultClasses } from '../../../src/scenario/index.ts';
-import { explorationWith, recordedAt, subjectWith } from '../../support/exploration-results.ts';
+import { explorationWith, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
-const subject = subjectWith({ name: 'chat', file: 'chat.yaml', faultClasses });
+const testCase = testCaseWith({ name: 'chat', file: 'chat.yaml', faultClasses });
 
 const faultOf: Record<FaultClass, string> = {
   network: 'partition',
@@ -32,7 +32,7 @@ function runOf(seed: string, system: System, idle?: FaultClass): RunResult {
   return resultWith({ seed, violations, faults: new Map(classes.map((name) => [faultOf[name], 1])) });
 }
 
-function explore(count: number, system: System, given = subject, shard: Shard = unsharded): RunResult[] {
+function explore(count: number, system: System, given = testCase, shard: Shard = unsharded): RunResult[] {
   const order = new SeedOrder(given, 1, shard);
   const results: RunResult[] = [];
   while (results.length < count) {
@@ -61,12 +61,12 @@ describe('the order of seeds', () => {
   });
 
   it('spends little on runs without faults if there is only one class', () => {
-    const results = explore(10, sound, subjectWith({ faultClasses: ['disk-errors'] }));
+    const results = explore(10, sound, testCaseWith({ faultClasses: ['disk-errors'] }));
     expect(classesIn(results).filter((name) => name === '')).toHaveLength(2);
   });
 
   it('gives each shard all classes, and seeds of its own', () => {
-    const shards = [1, 2, 3].map((index) => explore(30, sound, subject, { index, of: 3 }));
+    const shards = [1, 2, 3].map((index) => explore(30, sound, testCase, { index, of: 3 }));
     for (const results of shards) expect(classesIn(results)).toEqual(expect.arrayContaining([...faultClasses]));
     expect(new Set(shards.flat().map(({ seed }) => seed)).size).toBe(90);
   });
@@ -74,7 +74,7 @@ describe('the order of seeds', () => {
 
 describe('the table', () => {
   const tableOf = (results: readonly RunResult[]) =>
-    survivalOf(subject, results, ({ row, column }) => `${column}-${row}.json`);
+    survivalOf(testCase, results, ({ row, column }) => `${column}-${row}.json`);
 
   it('advises nothing for CI if only the runs without faults hold', () => {
     expect(tableOf(explore(8, (classes) => (classes.length > 0 ? 'lost' : undefined))).passing).toBeUndefined();
@@ -112,7 +112,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
   ])('names settings whose runs were all made and have held, if %s fails', (_, system, suspects) => {
     const results = explore(80, system);
     const { chaos, seeds } = tableOf(results).passing!;
-    const again = explore(seeds, system, { ...subject, faultClasses: chaos });
+    const again = explore(seeds, system, { ...testCase, faultClasses: chaos });
     expect([chaos.length, seeds > 10]).toEqual([faultClasses.length - suspects, true]);
     expect(results.filter(({ verdict }) => verdict === 'held')).toEqual(expect.arrayContaining(again));
   });
@@ -121,7 +121,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
   function summaryWith(seed: string, left?: readonly string[]) {
     const runs = explore(10, sound).map((held, seedIndex) => {
       const result = held.seed === seed ? runOf(seed, () => 'lost') : held;
-      return { subject: 0, seedIndex, result, selfCheck: undefined };
+      return { testCase: 0, seedIndex, result, selfCheck: undefined };
     });
     const ran = runs.find(({ result }) => result.seed === seed)!;
     const { failure, ...rest } = recordedAt(ran, left);
@@ -130,7 +130,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
       failure: { ...failure, violation: { ...failure.violation, kind: 'lost' as const } },
       report: { ...ran.result, ...(left && { faults: new Map(left.map((name) => [name, 1])) }) },
     };
-    const { survival, failures } = summarize(explorationWith({ subjects: [subject], runs, recorded: [recorded] }));
+    const { survival, failures } = summarize(explorationWith({ testCases: [testCase], runs, recorded: [recorded] }));
     return { table: survival[0]!, failures, text: survivalText(survival[0]!, 'failures', colorsAt(0)) };
   }
 
@@ -196,7 +196,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
     expect(text).toContain('not counted: deploys (2 runs), crashes (1 run); `tutti run --seed 4` says why');
     const { chaos, seeds } = table.passing!;
     expect(chaos).toEqual(faultClasses.filter((name) => name !== 'deploys'));
-    const again = withVacuous(explore(seeds, sound, { ...subject, faultClasses: chaos }));
+    const again = withVacuous(explore(seeds, sound, { ...testCase, faultClasses: chaos }));
     expect(results).toEqual(expect.arrayContaining(again));
   });
 

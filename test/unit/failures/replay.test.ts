@@ -84,7 +84,7 @@ describe('a replay', () => {
     const also = { ...failure, violation: { ...failure.violation, signature: 'persisted/overwritten' } };
     const replayed = replay(also, prepared);
     expect(replayed).toMatchObject({ outcome: 'reproduced', violation: { signature: 'persisted/overwritten' } });
-    expect(replayed.result.violations[0]).toMatchObject({ property: 'persisted', clause: 'overwritten' });
+    expect(replayed.result.violations[0]).toMatchObject({ property: 'persisted', check: 'overwritten' });
   });
 
   it('says where the run continues if nothing is violated any more', () => {
@@ -180,7 +180,7 @@ describe('a replay', () => {
     const looping = prepare({ file, text: text.replace('relay', protocol.name) }, chosen);
     if ('errors' in looping) throw new Error(looping.errors[0]?.message);
     const endless = failureOf(looping, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;
-    expect(endless).toMatchObject({ violation: { signature: 'contract/endless' } });
+    expect(endless).toMatchObject({ violation: { signature: 'contract/limit-exceeded' } });
     expect(endless.digest).toBeUndefined();
     expect(replay(endless, looping).outcome).toBe('reproduced');
     const elsewhere = { ...endless, violation: { ...endless.violation, description: 'c9 does not return' } };

@@ -102,7 +102,7 @@ export class FakeSimulator implements SimulatorControl {
     clog: (...ends) => ({ kind: 'clog', held: [], ...this.#trouble('clog', ...ends) }),
     grey: (from, to, strength) => ({ kind: 'grey', ...strength, ...this.#trouble('grey', from, to) }),
     end: ({ from, to }) => {
-      this.log.push(`${this.nowUs} mend ${this.#names([...from])} > ${this.#names([...to])}`);
+      this.log.push(`${this.nowUs} restore ${this.#names([...from])} > ${this.#names([...to])}`);
     },
   };
 

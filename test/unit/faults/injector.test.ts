@@ -67,8 +67,8 @@ describe('slowdowns', () => {
 });
 
 describe('a storm', () => {
-  const storm = (sharePpm: number): FaultAction => {
-    return { verb: 'storm', target: clients, sharePpm, jitterUs: { min: 0, max: 20 }, ...lasts(100) };
+  const storm = (fractionPpm: number): FaultAction => {
+    return { verb: 'storm', target: clients, fractionPpm, jitterUs: { min: 0, max: 20 }, ...lasts(100) };
   };
 
   it('disconnects all clients at once, and connects them again within a window', () => {

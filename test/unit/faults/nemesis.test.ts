@@ -234,12 +234,12 @@ describe('partitions', () => {
     return log;
   };
 
-  it('isolate a target in both directions, and mend it', () => {
+  it('isolate a target in both directions, and restore it', () => {
     expect(cutBy('s1 s2 g1 c1', { kind: 'isolate', target: leader }, 2)).toEqual([
       '0 cut s2 > s1 g1 c1',
       '0 cut s1 g1 c1 > s2',
-      '50 mend s2 > s1 g1 c1',
-      '50 mend s1 g1 c1 > s2',
+      '50 restore s2 > s1 g1 c1',
+      '50 restore s1 g1 c1 > s2',
     ]);
   });
 
@@ -250,7 +250,7 @@ describe('partitions', () => {
     ]);
     expect(cutBy('s1 s2 g1 c1', { kind: 'one-way', from: named('c1'), to: all('server') })).toEqual([
       '0 cut c1 > s1 s2 g1',
-      '50 mend c1 > s1 s2 g1',
+      '50 restore c1 > s1 s2 g1',
     ]);
   });
 

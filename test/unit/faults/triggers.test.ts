@@ -186,12 +186,12 @@ describe('a hold', () => {
     world.runUntil(30);
     happens('observe', 2, { name: 'applied' });
     happens('observe', 2, { name: 'applied' });
-    expect(world.runUntil(200)).toEqual(['10 clog s1 > s2', '30 mend s1 > s2']);
+    expect(world.runUntil(200)).toEqual(['10 clog s1 > s2', '30 restore s1 > s2']);
   });
 
   it('ends after its time without the event', () => {
     const { world } = watching(gate);
-    expect(world.runUntil(200)).toEqual(['10 clog s1 > s2', '110 mend s1 > s2']);
+    expect(world.runUntil(200)).toEqual(['10 clog s1 > s2', '110 restore s1 > s2']);
   });
 });
 

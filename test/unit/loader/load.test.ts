@@ -128,7 +128,7 @@ describe('a banned call by module code', () => {
       reload: expect.any(Function),
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),
       contractViolations: [
-        { clause: 'banned', description: 'calls Date.now()', where: `${fixture('date-at-load')}:4:31` },
+        { check: 'banned', description: 'calls Date.now()', where: `${fixture('date-at-load')}:4:31` },
       ],
     });
   });
@@ -137,7 +137,7 @@ describe('a banned call by module code', () => {
     const { protocol, contractViolations } = loadProtocol(fixture('swallowed-date-at-load'));
     expect(protocol?.name).toBe('swallowed-date-at-load');
     expect(contractViolations).toEqual([
-      { clause: 'banned', description: 'calls Date.now()', where: `${fixture('swallowed-date-at-load')}:6:20` },
+      { check: 'banned', description: 'calls Date.now()', where: `${fixture('swallowed-date-at-load')}:6:20` },
     ]);
   });
 
@@ -149,7 +149,7 @@ describe('a banned call by module code', () => {
   ])('is found behind %s', (first, second, description, place) => {
     const file = write('banned.ts', first, second, sound);
     expect(loadProtocol(file).contractViolations).toEqual([
-      { clause: 'banned', description, where: `${file}:${place}` },
+      { check: 'banned', description, where: `${file}:${place}` },
     ]);
   });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ProtocolFileError, validateProtocol } from '../../../src/loader/shape.ts';
 
 const least = { name: 'a-1', summary: 'b', layout: () => [] };
-const property = { name: 'p', summary: 's', clauses: {}, create: () => ({}) };
+const property = { name: 'p', summary: 's', checks: {}, create: () => ({}) };
 const mutant = { summary: 's', breaks: ['ordered'], apply: () => least };
 const setting = { summary: 's', default: 3, min: 1, max: 7 };
 

@@ -18,8 +18,8 @@ export function verdicts(results: readonly RunResult[]): readonly string[] {
   return [...new Set(results.map(({ verdict }) => verdict))].sort();
 }
 
-/** `property/clause` of all violations, each once, sorted. */
+/** `property/check` of all violations, each once, sorted. */
 export function signatures(results: readonly RunResult[]): readonly string[] {
-  const all = results.flatMap(({ violations }) => violations.map(({ property, clause }) => `${property}/${clause}`));
+  const all = results.flatMap(({ violations }) => violations.map(({ property, check }) => `${property}/${check}`));
   return [...new Set(all)].sort();
 }

@@ -12,25 +12,27 @@ import {
   RunProgress,
   reportSchema,
 } from '../../../src/report/index.ts';
-import { explorationWith, failingAt, ranAt, recordedAt, subjectWith } from '../../support/exploration-results.ts';
+import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 import { resultWith } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
-const canary = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
+const mutationCheck = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
 
 const reachable = ['leader-changed', 'torn'];
 
 /** Two scenarios, of which one fails with one of two seeds, and what else may go wrong. */
 const bad: Partial<ExplorationResults> = {
-  subjects: [subjectWith({ reachable }), subjectWith({ name: 'steady', file: 's/steady.yaml', reachable })],
+  testCases: [testCaseWith({ reachable }), testCaseWith({ name: 'steady', file: 's/steady.yaml', reachable })],
   runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
   recorded: [recordedAt(failing, ['crash-leader #1'])],
-  lost: [{ subject: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
-  canaries: [{ ...canary, isCaught: false, description: 'persisted should have been violated, and the run held' }],
+  lost: [{ testCase: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
+  mutationChecks: [
+    { ...mutationCheck, isCaught: false, description: 'persisted should have been violated, and the run held' },
+  ],
 };
 const strange = summarize(explorationWith(bad));
 const fine = summarize(
-  explorationWith({ canaries: [{ ...canary, isCaught: true, description: 'caught by persisted' }] }),
+  explorationWith({ mutationChecks: [{ ...mutationCheck, isCaught: true, description: 'caught by persisted' }] }),
 );
 const errors = [{ file: 'a,b:c.yaml', line: 3, column: 7, message: '100%\nwrong', remedy: null }];
 
@@ -40,8 +42,8 @@ function text(exploration: typeof fine, unwritten: readonly string[] = []): stri
 
 describe('an exploration as text', () => {
   it('says that seeds were skipped, and that parallel runs add up to more than the real time', () => {
-    const subjects = [subjectWith({ faultClasses: ['crashes'] })];
-    const textOf = (...runs: ExplorationResults['runs']) => text(summarize(explorationWith({ subjects, runs })));
+    const testCases = [testCaseWith({ faultClasses: ['crashes'] })];
+    const textOf = (...runs: ExplorationResults['runs']) => text(summarize(explorationWith({ testCases, runs })));
     expect(textOf(ranAt(0), ranAt(4, { wallMs: 60_000 }))).toMatch(/seeds 1 to 5; .* skipped\n.*the runs add up to/);
     expect(textOf(ranAt(0, { wallMs: 1 }), ranAt(1, { wallMs: 1 }))).not.toMatch(/skipped|add up/);
   });
@@ -71,7 +73,7 @@ leader-crash  rooms  fails with 1 seed (2)
   faults      crash 9, drop 636
   sometimes   leader-changed 3
   never       rooms: torn
-  canary      rooms+forgets was NOT caught in steady with seed 1: persisted should have been violated, and the run held
+  mutant      rooms+forgets was NOT caught in steady with seed 1: persisted should have been violated, and the run held
   no result   steady seed 2: out of memory, with 64 MB of heap`.slice(1),
     );
   });
@@ -85,9 +87,9 @@ leader-crash  rooms  fails with 1 seed (2)
     expect(told.match(/tutti replay/g)).toHaveLength(2);
   });
 
-  it('says that no seeds were run if the canary was missed', () => {
-    const { canaries = [] } = bad;
-    expect(text(summarize(explorationWith({ canaries, runs: [] })))).toContain(
+  it('says that no seeds were run if the mutation check was missed', () => {
+    const { mutationChecks = [] } = bad;
+    expect(text(summarize(explorationWith({ mutationChecks, runs: [] })))).toContain(
       '\n              no seed was run, because ',
     );
     expect(text(strange)).not.toContain('no seed was run');
@@ -99,10 +101,10 @@ leader-crash  rooms  fails with 1 seed (2)
     );
   });
 
-  it('names the shard, and says that a shard has no canary', () => {
+  it('names the shard, and says that a shard has no mutation check', () => {
     const part = summarize(explorationWith({ shard: { index: 2, of: 4 } }));
     expect(text(part)).toContain('explored    1 run of 1 scenario: shard 2 of 4');
-    expect(text(part)).toContain('canary      runs with shard 1');
+    expect(text(part)).toContain('mutant      runs with shard 1');
   });
 });
 
@@ -130,7 +132,7 @@ describe('an exploration as JSON', () => {
 });
 
 describe('an exploration for JUnit', () => {
-  it('has a case for each scenario and canary, and escapes what XML must not hold', () => {
+  it('has a case for each scenario and mutation check, and escapes what XML must not hold', () => {
     const description = 'a < b & "c" \u0007\ud800';
     const violated = failingAt(0, 'ordered/gap', 9);
     const [violation] = violated.result.violations;
@@ -159,7 +161,7 @@ checked     atomic broadcast: exactly-once, total order, to all members, persist
     expect(lines.filter((line) => line.includes('<testcase')).map((line) => /name="([^"]*)"/.exec(line)?.[1])).toEqual([
       'leader-crash',
       'steady',
-      'canary in steady',
+      'mutation check in steady',
       'a,b:c.yaml',
     ]);
     expect(lines.filter((line) => line.includes('<error'))).toHaveLength(2);
@@ -179,7 +181,7 @@ describe('an exploration for GitHub', () => {
         '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-2-0c9a1f.json',
     );
     expect(lost).toContain('title=steady%3A no result::seed 2 has no result: out of memory');
-    expect(missed).toContain('::error title=steady%3A canary::the canary was not caught');
+    expect(missed).toContain('::error title=steady%3A mutation check::the mutant was not caught');
     expect(annotations(fine, [], 'f')).toEqual([]);
   });
 

@@ -3,7 +3,7 @@ import { countsLine, findingHeadline, persistenceText } from '../../../src/repor
 import { colorsAt } from '../../../src/report/format.ts';
 
 it('names the client that lacks a message in the headline', () => {
-  const finding = { property: 'all-or-nothing', clause: 'undelivered', description: 'c2 never got c1-4' };
+  const finding = { property: 'all-or-nothing', check: 'undelivered', description: 'c2 never got c1-4' };
   expect(findingHeadline({ ...finding, kind: 'not-delivered', missedBy: 'c2' }, colorsAt(0))).toBe(
     '✗ not delivered to c2  c2 never got c1-4   (all-or-nothing)',
   );

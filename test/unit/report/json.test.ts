@@ -51,7 +51,7 @@ describe('the JSON report', () => {
   it('separates the first violation from the others', () => {
     const violations = [violationOf('ordered/gap'), violationOf('no-stale-reads/stale')];
     const [run] = reportOf({ ...base, batches: [evaluateBatch(held, [resultWith({ violations })])] }).runs;
-    expect(run?.violation).toMatchObject({ property: 'ordered', clause: 'gap', messageId: null });
+    expect(run?.violation).toMatchObject({ property: 'ordered', check: 'gap', messageId: null });
     expect(run?.otherViolations.map(({ property }) => property)).toEqual(['no-stale-reads']);
   });
 

@@ -10,7 +10,7 @@ import type { ExplorationResults } from '../../../src/explore/results.ts';
 import { mergeShards } from '../../../src/explore/shards.ts';
 import { summarize } from '../../../src/explore/summary.ts';
 import { junitText } from '../../../src/report/index.ts';
-import { explorationWith, failingAt, ranAt, recordedAt, subjectWith } from '../../support/exploration-results.ts';
+import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 
 const require = createRequire(import.meta.url);
 const schema = readFileSync(require.resolve('mocha-junit-reporter/test/resources/jenkins-junit.xsd'), 'utf8');
@@ -25,18 +25,20 @@ const hostile = 'a < b & "c" \'d\' ]]> <![CDATA[ <!-- \u0000\u0007\u001b[31m\u00
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
 const told = recordedAt(failing, [`crash-leader ${hostile}`, 'drop #1']);
-const canary = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
+const mutationCheck = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
 
-/** Scenarios that hold, fail, are lost and cannot be run, a canary that was missed, and text that means harm. */
+/**
+ * Scenarios that hold, fail, are lost and cannot be run, a mutation check that was missed, and text that means harm.
+ */
 const everything: Partial<ExplorationResults> = {
-  subjects: [subjectWith({ name: hostile, file: hostile }), subjectWith({ name: 'steady' }), subjectWith()],
+  testCases: [testCaseWith({ name: hostile, file: hostile }), testCaseWith({ name: 'steady' }), testCaseWith()],
   runs: [ranAt(0), failing, ranAt(0, {}, 1), failingAt(1, 'ordered/gap', 7, 1)],
   recorded: [{ ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } }],
   lost: [
-    { subject: 1, seedIndex: 2, seed: '3', why: hostile },
-    { subject: 2, seedIndex: 0, seed: '1', why: 'out of memory' },
+    { testCase: 1, seedIndex: 2, seed: '3', why: hostile },
+    { testCase: 2, seedIndex: 0, seed: '1', why: 'out of memory' },
   ],
-  canaries: [{ ...canary, isCaught: false, description: hostile }],
+  mutationChecks: [{ ...mutationCheck, isCaught: false, description: hostile }],
 };
 const errors = [{ file: hostile, line: 3, column: 7, message: hostile, remedy: null }];
 

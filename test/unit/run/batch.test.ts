@@ -264,9 +264,9 @@ describe('many seeds that must violate', () => {
 });
 
 describe('a seed that is stuck', () => {
-  const undecidedClause = { property: 'liveness', clause: 'probe-unaccepted' };
+  const undecidedCheck = { property: 'liveness', check: 'probe-unaccepted' };
   const stuck = (seed: string) =>
-    resultWith({ seed, verdict: 'stuck', reason: 'dead', undecidedClause, asExpected: false });
+    resultWith({ seed, verdict: 'stuck', reason: 'dead', undecidedCheck, asExpected: false });
 
   it('counts as a violation of the property that is undecided', () => {
     const answered = scenarioWith({ kind: 'violated', names: ['liveness'] });

@@ -64,7 +64,7 @@ describe('packets and link faults', () => {
   it('are described', () => {
     expect(told('clog', ends)).toBe('links are clogged: n1, n2 to n3');
     expect(told('grey', ends)).toBe('links are slow and lossy: n1, n2 to n3');
-    expect(told('mend', ends)).toBe('a link fault ends: n1, n2 to n3');
+    expect(told('link-restored', ends)).toBe('a link fault ends: n1, n2 to n3');
     expect(told('disk', undefined, 'sync')).toBe('n1: the disk completes a sync');
     expect(told('disk', 'io', 'sync')).toBe('n1: the disk fails a sync (io)');
     expect(told('straggler', packet)).toBe('the network delays a copy of say (n 1) from n1 to n3');
@@ -77,7 +77,7 @@ describe('packets and link faults', () => {
 
 it('describes a command with its arguments', () => {
   const asked = (operation: Operation) => {
-    const entry: TraceEntry = { event: 1, cause: 0, atUs: 0, what: 'perform', node: 1, other: 0, detail: operation };
+    const entry: TraceEntry = { event: 1, cause: 0, atUs: 0, what: 'operation', node: 1, other: 0, detail: operation };
     return describeEvent(entry, (node) => `n${node}`);
   };
   expect(asked({ kind: 'command', name: 'grow', arguments: {} })).toBe('n1 is asked to do grow');

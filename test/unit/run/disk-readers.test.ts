@@ -25,7 +25,7 @@ function violationsWith(
   };
   const scenario = { ...few, faults, limits: { ...few.limits, handlerMs } };
   const { violations } = run({ scenario, protocol, schedule: scheduleOfSeed('1'), keepGoing: true });
-  return violations.map(({ property, clause, description }) => `${property}/${clause}: ${description}`);
+  return violations.map(({ property, check, description }) => `${property}/${check}: ${description}`);
 }
 
 function spoiled(reader: DiskReader, answers: Partial<DiskReader>): DiskReader {

@@ -30,7 +30,7 @@ it('explains an endless handler with a shorter limit for handlers, and the same 
       limit.ms < 5_000 ? forever() : protocol.layout(topology).map((node) => ({ ...node, boot: forever })),
   };
   const { violations, timeline } = run({ scenario, protocol: slow, schedule: scheduleOfSeed('1') });
-  expect(violations).toMatchObject([{ property: 'contract', clause: 'endless', event: 1 }]);
+  expect(violations).toMatchObject([{ property: 'contract', check: 'limit-exceeded', event: 1 }]);
   expect(timeline.at(-1)).toMatchObject({ event: 1, text: violations[0]!.description });
 });
 
@@ -45,6 +45,6 @@ it('explains it with the full limit if the shorter one ends an earlier handler',
         }) as typeof node,
     );
   const { violations, timeline } = run({ scenario, protocol: { ...protocol, layout }, schedule: scheduleOfSeed('1') });
-  expect(violations).toMatchObject([{ clause: 'endless', event: 2 }]);
+  expect(violations).toMatchObject([{ check: 'limit-exceeded', event: 2 }]);
   expect(JSON.stringify(timeline)).not.toContain('the check fails');
 });

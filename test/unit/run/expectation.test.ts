@@ -3,7 +3,7 @@ import type { Violation } from '../../../src/contract/index.ts';
 import { decideVerdict } from '../../../src/run/verdict.ts';
 import { expectSchema } from '../../../src/scenario/expect.ts';
 
-const place = { clause: 'any', description: '', nodes: [], event: 1, atUs: 0 };
+const place = { check: 'any', description: '', nodes: [], event: 1, atUs: 0 };
 const lost: Violation = { ...place, kind: 'lost', property: 'persisted', consequences: ['ordered'] };
 const duplicated: Violation = { ...place, kind: 'duplicated', property: 'exactly-once' };
 const stuck: Violation = { ...place, kind: 'stuck', property: 'liveness' };

@@ -81,9 +81,7 @@ describe('layOut', () => {
       topology,
     );
     expect(nodes).toEqual([]);
-    expect(contractViolations).toEqual([
-      expect.objectContaining({ clause: 'banned', description: 'calls Date.now()' }),
-    ]);
+    expect(contractViolations).toEqual([expect.objectContaining({ check: 'banned', description: 'calls Date.now()' })]);
   });
 });
 
@@ -105,7 +103,7 @@ describe('SafeDiskReader', () => {
     expect([...reader.contents()]).toEqual([]);
     expect(contractViolations).toHaveLength(7);
     expect(contractViolations[0]).toMatchObject({
-      clause: 'threw',
+      check: 'threw',
       description: 'throws Error: torn in its disk reader',
     });
   });

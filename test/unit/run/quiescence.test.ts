@@ -16,7 +16,7 @@ function violationsWith(work: Work, declared: Partial<Protocol> = {}): string {
   const { codec: _, ...plain } = protocol;
   const busy: Protocol = { ...plain, ...declared, layout: (topology) => [...protocol.layout(topology), worker] };
   const { violations, reason } = run({ scenario, protocol: busy, schedule: scheduleOfSeed('1') });
-  return reason ?? violations.map(({ clause, description }) => `${clause}: ${description}`).join('\n');
+  return reason ?? violations.map(({ check, description }) => `${check}: ${description}`).join('\n');
 }
 
 function every(gapUs: number, act: (host: Host<AnyPacket>, nth: number) => void): Work {

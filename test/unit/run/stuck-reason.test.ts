@@ -18,12 +18,12 @@ const stuck = (...faults: readonly string[]) =>
 describe('a run whose quorum never returns', () => {
   it('ends stuck within a bound, as expected or not, and names nodes, room and position', () => {
     const loss = '{ at: 200ms, power-loss: [s1r2, s1r3], restart: never }';
-    const { verdict, reason, asExpected, beyondBudget, virtualUs, undecidedClause } = stuck(loss);
-    expect({ verdict, asExpected, beyondBudget, undecidedClause }).toEqual({
+    const { verdict, reason, asExpected, beyondBudget, virtualUs, undecidedCheck } = stuck(loss);
+    expect({ verdict, asExpected, beyondBudget, undecidedCheck }).toEqual({
       verdict: 'stuck',
       asExpected: true,
       beyondBudget: [],
-      undecidedClause: { property: 'liveness', clause: 'probe-unaccepted' },
+      undecidedCheck: { property: 'liveness', check: 'probe-unaccepted' },
     });
     expect(reason).toMatch(
       /^liveness is undecided: general accepts nothing within 2s after heal; s1r2 and s1r3 are down since 200ms; nobody gets general#\d+; /,
@@ -95,16 +95,17 @@ describe('a stuck run without any failure', () => {
   });
 });
 
-describe('in core mode', () => {
+describe('in quorum mode', () => {
   const waitsForEveryone = roomsWith({ ...correctRules, isQuorum: (sets, agrees) => sets.flat().every(agrees) });
   const named = (...faults: readonly string[]) =>
-    outcome(`heal: { mode: core, within: 2s }, faults: [${faults.join(', ')}]`, waitsForEveryone).reason;
+    outcome(`heal: { mode: quorum, within: 2s }, faults: [${faults.join(', ')}]`, waitsForEveryone).reason;
 
   it('excluded replicas stay as they are, and are named if the run gets stuck', () => {
+    // Each fault hits all replicas, so it does not matter which one the seed excludes.
     const cut = (name: string) => `{ at: 200ms, partition: { isolate: ${name} }, for: 1s }`;
-    expect(named(cut('s1r2'), cut('s1r3'))).toMatch(/; s1r[23] is cut off since 200ms; /);
-    expect(named('{ at: 200ms, pause: [s1r2, s1r3], for: 1s }')).toMatch(/; s1r[23] is held up since 200ms; /);
-    expect(named('{ at: 200ms, crash: [s1r2, s1r3], restart: 1s }')).toMatch(/; s1r[23] is down since 200ms; /);
+    expect(named(cut('s1r1'), cut('s1r2'), cut('s1r3'))).toMatch(/; s1r\d is cut off since 200ms; /);
+    expect(named('{ at: 200ms, pause: [s1r1, s1r2, s1r3], for: 1s }')).toMatch(/; s1r\d is held up since 200ms; /);
+    expect(named('{ at: 200ms, crash: [s1r1, s1r2, s1r3], restart: 1s }')).toMatch(/; s1r\d is down since 200ms; /);
   });
 
   it('one that is well crashes, so that something is missing', () => {

@@ -26,7 +26,7 @@ function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, opt
 }
 
 const message = makeMessage('c1-1', 'hi');
-const sent: Entry = { node: 2, what: 'perform', detail: { kind: 'broadcast', room: 'general', message } };
+const sent: Entry = { node: 2, what: 'operation', detail: { kind: 'broadcast', room: 'general', message } };
 const written: Entry = { name: 'write', inputs: ['data/log', 0, message.bytes] };
 const report = (node: number, name: string, ...detail: unknown[]): Entry => ({ node, what: 'observe', name, detail });
 const lost = { kind: 'lost', messageId: 'c1-1', room: 'general', nodes: [3] } as const;
@@ -36,13 +36,13 @@ describe('the timeline', () => {
     const trace: Entry[] = [
       sent,
       { what: 'receive', other: 2, detail: { kind: 'data', bytes: message.bytes } },
-      { what: 'fire', name: 'heartbeat' },
+      { what: 'timer', name: 'heartbeat' },
       written,
       report(2, 'outcome', 'general', 'c1-1', 'accepted'),
       { what: 'power-loss' },
       { name: 'sync', inputs: ['data/log'] },
       { what: 'heal', node: 0 },
-      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: firstReadNumber } },
+      { what: 'operation', node: 3, detail: { kind: 'read', room: 'general', read: firstReadNumber } },
       report(3, 'readReturned', firstReadNumber, 1, [makeMessage('c1-12', 'hi')]),
     ];
     expect(linesOf(trace, lost)).toEqual([
@@ -59,11 +59,11 @@ describe('the timeline', () => {
     const trace: Entry[] = [
       sent,
       { what: 'heal', node: 0 },
-      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: firstReadNumber } },
+      { what: 'operation', node: 3, detail: { kind: 'read', room: 'general', read: firstReadNumber } },
       report(3, 'readReturned', firstReadNumber, 1, [message, message]),
-      { what: 'perform', node: 3, detail: { kind: 'read', room: 'random', read: firstReadNumber + 1 } },
+      { what: 'operation', node: 3, detail: { kind: 'read', room: 'random', read: firstReadNumber + 1 } },
       report(3, 'readReturned', firstReadNumber + 1, 1, []),
-      { what: 'fire', name: 'heartbeat' },
+      { what: 'timer', name: 'heartbeat' },
     ];
     expect(linesOf(trace, { ...lost, kind: 'duplicated' }).at(-1)).toBe(
       '✗ the final read returns 2 messages, including 2 copies of c1-1',
@@ -75,8 +75,8 @@ describe('the timeline', () => {
     const trace: Entry[] = [
       sent,
       { what: 'heal', node: 0 },
-      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: 1 } },
-      { what: 'perform', node: 3, detail: { kind: 'read', room: 'general', read: 2 } },
+      { what: 'operation', node: 3, detail: { kind: 'read', room: 'general', read: 1 } },
+      { what: 'operation', node: 3, detail: { kind: 'read', room: 'general', read: 2 } },
       page(1),
       page(2),
     ];
@@ -107,7 +107,7 @@ describe('the timeline', () => {
 
   it('shows faults before the sending, and both deliveries of a duplicate', () => {
     const got = report(3, 'delivered', 'general', 1, message);
-    const offline: Entry = { node: 3, what: 'perform', detail: { kind: 'disconnect' } };
+    const offline: Entry = { node: 3, what: 'operation', detail: { kind: 'disconnect' } };
     expect(linesOf([offline, sent, got, got], { ...lost, kind: 'duplicated' })).toEqual([
       '! c2 goes offline',
       'c1 sends c1-1',
@@ -118,9 +118,9 @@ describe('the timeline', () => {
 
   it('shows the causes of a finding without a message', () => {
     const trace: Entry[] = [
-      { node: 2, what: 'perform', detail: { kind: 'connect' } },
-      { node: 3, what: 'perform', detail: { kind: 'connect' } },
-      { node: 2, what: 'fire', name: 'retry', cause: 1 },
+      { node: 2, what: 'operation', detail: { kind: 'connect' } },
+      { node: 3, what: 'operation', detail: { kind: 'connect' } },
+      { node: 2, what: 'timer', name: 'retry', cause: 1 },
       { other: 2, what: 'receive', detail: { kind: 'hello' } },
     ];
     expect(linesOf(trace, { nodes: [1] })).toEqual(['c1 is asked to connect', '✗ q1 receives hello from c1']);

@@ -35,11 +35,11 @@ describe('unmet expectations', () => {
     ]);
   });
 
-  it('include retired replicas in core mode, if every replica was in the core', () => {
+  it('include retired replicas in quorum mode, if every replica was in the quorum', () => {
     const held = scenarioWith({ kind: 'held' });
-    const core = { ...held, heal: { ...held.heal, mode: 'core' } as const };
+    const quorum = { ...held, heal: { ...held.heal, mode: 'quorum' } as const };
     const told = (...faults: (readonly [string, number])[]) =>
-      unmetExpectations(core, { ...shown, faults: new Map(faults), broadcasts: 0, refused: 0 }).map(describeUnmet);
+      unmetExpectations(quorum, { ...shown, faults: new Map(faults), broadcasts: 0, refused: 0 }).map(describeUnmet);
     expect(told()).toEqual(['fault "retire" never happened (to allow this, write `atLeast: { retire: 0 }`)']);
     expect(told(['retire', 1])).toEqual([]);
     expect(told(['wipe', 1])).toEqual([]);

@@ -12,7 +12,7 @@ function runWith(given: Partial<PropertyFactory>): ReturnType<typeof run> {
   const factory: PropertyFactory = {
     name: 'mine',
     summary: 'what I want',
-    clauses: { wrong: 'nothing is wrong' },
+    checks: { wrong: 'nothing is wrong' },
     create: () => ({}),
     ...given,
   };
@@ -40,7 +40,7 @@ describe("a user's property", () => {
         })(),
     });
     expect(verdict).toBe('violated');
-    expect(violations).toMatchObject([{ property: 'mine', clause: 'wrong', description: 'that was the third' }]);
+    expect(violations).toMatchObject([{ property: 'mine', check: 'wrong', description: 'that was the third' }]);
   });
 
   it.each([
@@ -81,18 +81,18 @@ describe("a user's property", () => {
       const { violations } = withProperty(property);
       expect(violations).toHaveLength(1);
       const heard = method === 'contractBroken' ? 'booted' : method;
-      expect(violations[0]).toMatchObject({ property: 'contract', clause: 'threw', nodes: [] });
+      expect(violations[0]).toMatchObject({ property: 'contract', check: 'threw', nodes: [] });
       expect(violations[0]?.description).toMatch(
         new RegExp(`^the property mine throws RangeError: nothing here in ${heard} \\(test/unit/run/user-property`),
       );
     },
   );
 
-  it('that reports an undeclared clause breaks the contract', () => {
+  it('that reports an undeclared check breaks the contract', () => {
     const { violations } = runWith({
       create: (context) => ({ healed: () => context.reportViolation('else', { description: 'x', nodes: [] }) }),
     });
-    expect(violations[0]?.description).toContain('reports the clause "else", which it does not declare in healed');
+    expect(violations[0]?.description).toContain('reports the check "else", which it does not declare in healed');
   });
 });
 

@@ -13,8 +13,8 @@ const timed = { costUs: some, durationUs: some };
 const acts: readonly FaultAction[] = [
   { verb: 'slow', target: nobody, ...timed },
   { verb: 'wipe', target: nobody, durationUs: some },
-  { verb: 'storm', target: replica, sharePpm: 1_000_000, jitterUs: some, durationUs: some },
-  { verb: 'storm', target: { kind: 'all', role: 'client' }, sharePpm: 0, jitterUs: some, durationUs: some },
+  { verb: 'storm', target: replica, fractionPpm: 1_000_000, jitterUs: some, durationUs: some },
+  { verb: 'storm', target: { kind: 'all', role: 'client' }, fractionPpm: 0, jitterUs: some, durationUs: some },
   { verb: 'stop-reading', target: replica, durationUs: some },
   { verb: 'slow-reader', target: replica, ...timed },
   { verb: 'clock-step', target: nobody, byUs: some, direction: 'back', durationUs: some },

@@ -9,7 +9,7 @@ const lack: UnmetExpectation = { kind: 'sometimes', name: 'torn-tail', found: 0,
 const ofShare: UnmetExpectation = { kind: 'at-least', name: 'lost-sector', found: 0, wanted: 1, ofPpm: 500_000 };
 
 function by(property: string): Violation {
-  return { property, clause: 'c', description: 's', nodes: [], event: 1, atUs: 1 };
+  return { property, check: 'c', description: 's', nodes: [], event: 1, atUs: 1 };
 }
 
 describe('decideVerdict', () => {
@@ -46,9 +46,9 @@ describe('decideVerdict', () => {
 
   it('counts a stuck run as a violation of the undecided property', () => {
     const stuck = (property: string, ...violations: Violation[]) => {
-      const undecidedClause = { property, clause: 'probe-unaccepted' };
+      const undecidedCheck = { property, check: 'probe-unaccepted' };
       const expect = { kind: 'violated', names: ['liveness'] } as const;
-      return decideVerdict({ violations, stuck: 'nothing is accepted', undecidedClause, unmet: [], expect });
+      return decideVerdict({ violations, stuck: 'nothing is accepted', undecidedCheck, unmet: [], expect });
     };
     expect(stuck('liveness')).toMatchObject({ verdict: 'stuck', asExpected: true });
     expect(stuck('persisted')).toMatchObject({ verdict: 'stuck', asExpected: false });
@@ -64,7 +64,7 @@ describe('decideVerdict', () => {
   it('never expects a run that a limit cut short', () => {
     const limit = 'the bound of 500 events was reached';
     const cut = (expect: Expectation) =>
-      decideVerdict({ violations: [], limit, stuck: undefined, undecidedClause: null, unmet: [], expect });
+      decideVerdict({ violations: [], limit, stuck: undefined, undecidedCheck: null, unmet: [], expect });
     const found = { verdict: 'stuck', reason: limit, asExpected: false };
     expect(cut({ kind: 'stuck' })).toEqual(found);
     expect(cut({ kind: 'violated', names: ['liveness'] })).toEqual(found);

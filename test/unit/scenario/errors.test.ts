@@ -167,7 +167,7 @@ describe('within a section', () => {
     ],
     ['network: { loss: { client-gatway: 1% } }', '3:20: unknown key "client-gatway"; did you mean "client-gateway"?'],
     ['network: { loss: { client-gateway: 1 } }', '3:36: 1 has no unit'],
-    ['network: { loss }', '3:12: expected a share, found nothing'],
+    ['network: { loss }', '3:12: expected a fraction, found nothing'],
     [
       'network: { corrupt: 1% }',
       '3:21: `corrupt` needs an encoded wire: without one, packets are objects and have no bits to flip',
@@ -215,7 +215,7 @@ describe('within a section', () => {
     ['limits: { handler: 1us }', '3:20: expected whole milliseconds, at least 1ms'],
     ['limits: { events: 0 }', '3:19: expected a whole number of at least 1, found 0'],
     ['heal: { within: 0 }', '3:17: expected more than 0s'],
-    ['heal: { mode: cor }', '3:15: expected all or core, found "cor"; did you mean "core"?'],
+    ['heal: { mode: quorom }', '3:15: expected all or quorum, found "quorom"; did you mean "quorum"?'],
     ['settings: { pag: 3 }', '3:13: unknown setting "pag"; did you mean "page"?'],
     ['settings: { page: 101 }', '3:19: expected page from 1 to 100, found 101'],
     ['settings: { page: 2ms }', '3:19: expected a whole number, found "2ms"'],
@@ -225,7 +225,7 @@ describe('within a section', () => {
     ['atLeast: { drp: 3 }', '3:12: unknown counter "drp"; did you mean "drop"?'],
     ['atLeast: { drop: -1 }', '3:18: expected a whole number of at least 0, found -1'],
     ['atLeast: { drop: { count: 1 } }', '3:18: "of" is missing'],
-    ['atLeast: { drop: { of: 0% } }', '3:24: expected a share above 0%'],
+    ['atLeast: { drop: { of: 0% } }', '3:24: expected a fraction above 0%'],
     [
       'expect: hold',
       '3:9: expected held, lost, not-delivered, duplicated, out-of-order, altered, unexpected, not-durable, late or stuck, or { violated: [persisted] }, found "hold"; did you mean "held"?',

@@ -170,7 +170,7 @@ describe('bandwidth', () => {
 });
 
 describe('a network', () => {
-  it('is the same everywhere, or differs by class of links', () => {
+  it('is the same everywhere, or differs by pair of roles', () => {
     const { network } = scenario(
       'network: { latency: lan, loss: 1%, duplicate: { client-gateway: 0.5% }, reorder: { replica-replica: 200ppm } }',
     );
@@ -203,7 +203,7 @@ describe('a network', () => {
 
 it('disks, clocks, limits and heal are read in their units', () => {
   const told = scenario(
-    'disk: { latency: hdd, sector: 4KiB }\nclocks: { skew: 100ms, drift: 50ppm }\nlimits: { events: 9, virtual: 1m, handler: 1.5s }\nheal: { within: 3s, mode: core }\ndeadlines: { response: 2s, delivery: 800ms }',
+    'disk: { latency: hdd, sector: 4KiB }\nclocks: { skew: 100ms, drift: 50ppm }\nlimits: { events: 9, virtual: 1m, handler: 1.5s }\nheal: { within: 3s, mode: quorum }\ndeadlines: { response: 2s, delivery: 800ms }',
   );
   expect(told.disk).toMatchObject({ latency: 'hdd', sectorBytes: 4_096, failSyncPpm: 0 });
   const often = 'failRead: 1%, failWrite: 2%, failSync: 3%, lie: 4%, misdirect: 5%, tear: 6%';
@@ -219,7 +219,7 @@ it('disks, clocks, limits and heal are read in their units', () => {
   });
   expect(told.clocks).toEqual({ skewUs: 100_000, driftPpm: 50 });
   expect(told.limits).toEqual({ events: 9, virtualUs: 60_000_000, handlerMs: 1_500 });
-  expect(told.heal).toEqual({ mode: 'core', withinUs: 3_000_000 });
+  expect(told.heal).toEqual({ mode: 'quorum', withinUs: 3_000_000 });
   expect(told.deadlines).toEqual({ responseUs: 2_000_000, deliveryUs: 800_000, hasDeliveryDeadline: true });
 });
 
@@ -279,10 +279,10 @@ describe('a fault of its own kind', () => {
     ['crash: q1, restart: never', { verb: 'crash', durationUs: atOnce, isPermanent: true }],
     ['power-loss: q1, restart: never', { verb: 'power-loss', durationUs: atOnce, isPermanent: true }],
     [
-      'storm: q1, share: 30%, for: 1ms, jitter: 2ms',
+      'storm: q1, fraction: 30%, for: 1ms, jitter: 2ms',
       {
         verb: 'storm',
-        sharePpm: 300_000,
+        fractionPpm: 300_000,
         durationUs: { min: 1_000, max: 1_000 },
         jitterUs: { min: 2_000, max: 2_000 },
       },

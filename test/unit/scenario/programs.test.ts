@@ -84,7 +84,7 @@ describe('of programs it is an error', () => {
     ['network: { regions: { eu: { nodes: [shp] } } }', '6:37: there is no program "shp"; did you mean "shop"?'],
     ['topology: { clients: 4 }', '6:22: expected at most 3 clients, found 4'],
     ['topology: { shards: 2 }', '6:13: programs have no shards'],
-    ['heal: { mode: core }', '6:15: programs have no shards, so there is no core to heal'],
+    ['heal: { mode: quorum }', '6:15: programs have no shards, so there is no quorum to heal'],
     ['settings: { page: 5 }', '6:13: unknown setting "page"'],
     ['mutant: forgets', '6:9: unknown mutant "forgets"'],
   ])('%s', (line, error) => {

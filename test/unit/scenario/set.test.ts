@@ -50,7 +50,7 @@ describe('--set', () => {
   });
 
   it.each([
-    ['network.loss=5', '5 has no unit\n  shares are written 1%, 0.05% or 200ppm'],
+    ['network.loss=5', '5 has no unit\n  fractions are written 1%, 0.05% or 200ppm'],
     ['topology.clients=x', 'expected a whole number, found "x"'],
     ['topology.rooms=[a, B]', 'expected a room name of the form [a-z][a-z0-9-]*, found "B"'],
     ['faults.0.crash={ leader: { shard: 2 } }', 'there is no shard 2\n  topology.shards is 1'],

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import {
   duration,
   formatDuration,
-  formatShare,
+  formatFraction,
   formatSize,
+  fraction,
   readCountRange,
   readQuantity,
   readRange,
-  share,
   size,
 } from '../../../src/scenario/units.ts';
 
@@ -60,7 +60,7 @@ describe('a duration', () => {
   });
 });
 
-describe('a share', () => {
+describe('a fraction', () => {
   it.each([
     ['1%', 10_000],
     ['0.05%', 500],
@@ -69,7 +69,7 @@ describe('a share', () => {
     ['0.0001%', 1],
     [0, 0],
   ])('%s is %d ppm', (text, ppm) => {
-    expect(readQuantity(share, text)).toEqual({ value: ppm });
+    expect(readQuantity(fraction, text)).toEqual({ value: ppm });
   });
 
   it.each([
@@ -78,9 +78,9 @@ describe('a share', () => {
     [5, '5 has no unit'],
     ['0.00001%', '"0.00001%" is finer than 1ppm'],
     ['101%', '"101%" is more than 100%, the limit'],
-    ['5‰', 'expected a share, found "5‰"'],
+    ['5‰', 'expected a fraction, found "5‰"'],
   ])('cannot be %j', (text, problem) => {
-    expect(readQuantity(share, text)).toMatchObject({ problem });
+    expect(readQuantity(fraction, text)).toMatchObject({ problem });
   });
 
   it.each([
@@ -91,7 +91,7 @@ describe('a share', () => {
     [10_000, '1%'],
     [123_456, '12.3456%'],
   ])('of %d ppm is written %s', (ppm, text) => {
-    expect(formatShare(ppm)).toBe(text);
+    expect(formatFraction(ppm)).toBe(text);
   });
 });
 

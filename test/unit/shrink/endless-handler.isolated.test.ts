@@ -13,7 +13,7 @@ vi.mock('../../../src/simulator/sandbox/time-limit.ts', async (original) => {
   const actual = await original<typeof import('../../../src/simulator/sandbox/time-limit.ts')>();
   const runWithTimeLimit: typeof actual.runWithTimeLimit = (batch, ms) => {
     const ended = actual.runWithTimeLimit(batch, ms / 10);
-    if (ended === 'endless') limitsMs.push(ms);
+    if (ended === 'timed-out') limitsMs.push(ms);
     return ended;
   };
   return { ...actual, runWithTimeLimit };
@@ -36,7 +36,7 @@ limits: { handler: 1500ms }
   expect(limitsMs.splice(0)).toEqual([1_500]);
   const small = failure && shrink(prepared, failure, { runs: 20 });
   expect(small?.violation).toMatchObject({
-    signature: 'contract/endless',
+    signature: 'contract/limit-exceeded',
     description: expect.stringContaining('1500 ms'),
   });
   expect(small?.scenario).toMatchObject({ limits: { handler: '1500ms' } });

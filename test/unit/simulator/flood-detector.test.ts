@@ -20,7 +20,7 @@ it('packets that lead to more and more packets end the run, and are named', () =
   expect(simulator.run()).toBe('violation');
   expect(notes.contractViolations).toEqual([
     {
-      clause: 'flood',
+      check: 'flood',
       description: expect.stringMatching(
         /^events lead to more events without end: \d+ within 1 ms of virtual time, for 0 reports of processes; still to come are \d+ × ping from n1 to n2, \d+ × ping from n2 to n1$/,
       ),
@@ -41,7 +41,7 @@ it('timers that each set two more end the run', () => {
   const { simulator, notes } = testSimulator([doubling], { limits });
   expect(simulator.run()).toBe('violation');
   expect(notes.contractViolations).toMatchObject([
-    { clause: 'flood', description: expect.stringContaining('timer timer-') },
+    { check: 'flood', description: expect.stringContaining('timer timer-') },
   ]);
 });
 

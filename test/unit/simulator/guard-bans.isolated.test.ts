@@ -170,7 +170,7 @@ describe('a watching guard', () => {
     expect(() => runGuarded(call)).toThrow(BannedCall);
     expect(guard.contractViolations).toEqual([
       {
-        clause: 'banned',
+        check: 'banned',
         description,
         where: expect.stringMatching(/^test\/unit\/simulator\/guard-bans\.isolated\.test\.ts:\d+:\d+$/),
       },

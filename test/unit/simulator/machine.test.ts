@@ -14,7 +14,7 @@ function timesOf(fault: (nodes: NodeControl) => void, recovery: (nodes: NodeCont
   const node: SimNodeSpec = {
     name: 'server',
     role: 'server',
-    isFinalReader: false,
+    isOnlyForFinalRead: false,
     after: [],
     program: {} as ProgramStatus,
     powerOn(host) {

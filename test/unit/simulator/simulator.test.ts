@@ -247,7 +247,7 @@ describe('contractViolations', () => {
     const { simulator, notes } = testSimulator([boot, () => ({ receive: () => undefined })]);
     simulator.schedule(100, () => void simulator.perform(1, { kind: 'connect' }));
     simulator.run();
-    return notes.contractViolations.map(({ clause, description }) => `${clause}: ${description}`);
+    return notes.contractViolations.map(({ check, description }) => `${check}: ${description}`);
   };
   const onPerform = (act: (host: Host<AnyPacket>) => unknown): Boot => {
     return (host) => ({ receive: () => undefined, perform: () => act(host) as undefined });
@@ -271,9 +271,9 @@ describe('contractViolations', () => {
     for (const id of [1, 2, 3]) simulator.schedule(100 * id, () => void simulator.perform(id, { kind: 'connect' }));
     simulator.run();
     expect(notes.contractViolations).toEqual([
-      { clause: 'threw', description: 'n1 throws undefined', error: 'undefined' },
-      { clause: 'threw', description: 'n2 throws null', error: 'null' },
-      { clause: 'threw', description: 'n3 throws "no luck"', error: '"no luck"' },
+      { check: 'threw', description: 'n1 throws undefined', error: 'undefined' },
+      { check: 'threw', description: 'n2 throws null', error: 'null' },
+      { check: 'threw', description: 'n3 throws "no luck"', error: '"no luck"' },
     ]);
   });
 
@@ -323,7 +323,7 @@ describe('contractViolations', () => {
     simulator.schedule(100, () => void simulator.perform(2, { kind: 'connect' }));
     simulator.run();
     expect(notes.contractViolations).toEqual([
-      expect.objectContaining({ clause: 'misused', description: 'n2 calls host.send outside its own handlers' }),
+      expect.objectContaining({ check: 'misused', description: 'n2 calls host.send outside its own handlers' }),
     ]);
   });
 
@@ -344,7 +344,10 @@ describe('contractViolations', () => {
     });
     expect(end).toBe('violation');
     expect(notes.contractViolations).toEqual([
-      { clause: 'endless', description: 'n2 does not return from handling packet ping; it was ended after 50 ms' },
+      {
+        check: 'limit-exceeded',
+        description: 'n2 does not return from handling packet ping; it was ended after 50 ms',
+      },
     ]);
   });
 
@@ -363,7 +366,7 @@ describe('contractViolations', () => {
     const limits = { events: 1000, virtualUs: 1_000_000_000, handlerMs: 1_000 };
     const { simulator, notes } = testSimulator([starter, spoiler], { limits });
     simulator.run();
-    expect(notes.contractViolations[0]?.clause).toBe('impure');
+    expect(notes.contractViolations[0]?.check).toBe('impure');
   });
 });
 

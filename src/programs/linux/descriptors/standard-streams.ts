@@ -5,7 +5,7 @@ import { ProgramViolation } from '../kernel/errno.ts';
 import { O_RDONLY, O_WRONLY, OpenDescription, POLLOUT } from './description.ts';
 
 const maxLineLength = 16_384;
-/** More output fails the run, with the violation `endless`. */
+/** More output fails the run, with the violation `limit-exceeded`. */
 const maxOutputMb = 64;
 
 export class StandardInput extends OpenDescription {
@@ -40,7 +40,7 @@ export class StandardOutput extends OpenDescription {
   override write(_call: Call, bytes: Uint8Array): number {
     this.#writtenBytes += bytes.length;
     if (this.#writtenBytes > maxOutputMb * 2 ** 20)
-      throw new ProgramViolation('endless', `prints more than ${maxOutputMb} MB`);
+      throw new ProgramViolation('limit-exceeded', `prints more than ${maxOutputMb} MB`);
     this.#unprinted += this.#decoder.write(bytes);
     const { length } = this.#unprinted;
     const linesEnd = this.#unprinted.lastIndexOf('\n') + 1;

@@ -42,7 +42,7 @@ export class TotalFileSizeLimit {
     if (this.#uncheckedBytes < bytesPerCheck) return;
     this.#uncheckedBytes = 0;
     if (this.#kernel.machine.inodes.writtenBytes() + length <= maxFilesMb * 2 ** 20) return;
-    throw new ProgramViolation('endless', `writes more than ${maxFilesMb} MB of files`);
+    throw new ProgramViolation('limit-exceeded', `writes more than ${maxFilesMb} MB of files`);
   }
 }
 

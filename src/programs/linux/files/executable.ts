@@ -38,7 +38,7 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
 /** Copies the binary into a memfd of the real process. Returns the real descriptor, which execveat(2) closes. */
 export function copyIntoMemfd({ tracee, process }: Thread, file: Inode): number {
   if (file.status.size > MAX_RW_COUNT) fail('ENOMEM');
-  const descriptor = tracee.inject('memfd_create', file.name, MFD_CLOEXEC);
+  const descriptor = tracee.injectSyscall('memfd_create', file.name, MFD_CLOEXEC);
   writeFileSync(`/proc/${tracee.realTid}/fd/${descriptor}`, process.kernel.machine.inodes.read(file, 0, Infinity));
   return descriptor;
 }

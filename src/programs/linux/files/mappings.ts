@@ -47,8 +47,8 @@ export class PageCache implements Subsystem {
 
   onExec({ tracee }: Thread): void {
     if (this.#descriptor !== undefined) return;
-    // `inject` makes the traced thread run a system call in the real kernel.
-    this.programDescriptor = tracee.inject('memfd_create', memoryName, 0);
+    // `injectSyscall` makes the traced thread run a system call in the real kernel.
+    this.programDescriptor = tracee.injectSyscall('memfd_create', memoryName, 0);
     this.#descriptor = openSync(`/proc/${tracee.realTid}/fd/${this.programDescriptor}`, 'r+');
     ftruncateSync(this.#descriptor, memoryBytes);
   }
@@ -94,7 +94,7 @@ function mmap(call: Call): Result {
   const { kernel } = call;
   const [protection, flags, offset] = [call.int(2), call.int(3), call.long(5)];
   const map = (descriptor: number, from: number, moreFlags = 0) =>
-    call.inject(
+    call.injectSyscall(
       'mmap',
       call.bigint(0),
       call.bigint(1),
@@ -120,10 +120,10 @@ function mmap(call: Call): Result {
 }
 
 function withRealFile(call: Call, path: string, use: (descriptor: number) => Result): Result {
-  const descriptor = call.inject('open', path, O_RDONLY);
+  const descriptor = call.injectSyscall('open', path, O_RDONLY);
   if (descriptor < 0) return descriptor;
   const result = use(descriptor);
-  call.inject('close', descriptor);
+  call.injectSyscall('close', descriptor);
   return result;
 }
 

@@ -21,8 +21,8 @@ const shmInfo = struct({ segments: i32, totalPages: i64, residentPages: i64, res
 const sembuf = struct({ index: u16, change: u16, flags: u16 });
 
 /**
- * `passed`: the real kernel runs the call. With an errno name, the call fails. With `inject`, a handler makes the
- * calling thread run another call in the real kernel.
+ * `passed`: the real kernel runs the call. With an errno name, the call fails. With `injectSyscall`, a handler makes
+ * the calling thread run another call in the real kernel.
  */
 export const systemVCalls: CallTable = {
   shmget,
@@ -52,14 +52,14 @@ export class SystemV implements Subsystem {
 
 /**
  * shmget(2). A detached segment belongs to no process, so the periodic check of the processes' memory misses it.
- * Exceeding this or any other limit fails the run as `endless`.
+ * Exceeding this or any other limit fails the run as `limit-exceeded`.
  */
 function shmget(call: Call): Result {
   const id = call.runInRealKernel();
   const info = Buffer.alloc(shmInfo.size);
-  call.inject('shmctl', 0, SHM_INFO, info);
+  call.injectSyscall('shmctl', 0, SHM_INFO, info);
   if (shmInfo.decode(info).residentPages * pageBytes <= maxMemoryMb * 2 ** 20) return id;
-  throw new ProgramViolation('endless', `needs more than ${maxMemoryMb} MB of memory`);
+  throw new ProgramViolation('limit-exceeded', `needs more than ${maxMemoryMb} MB of memory`);
 }
 
 /** shmctl(2), semctl(2) and msgctl(2). The buffer follows the command. */
@@ -81,7 +81,8 @@ function control(
 /** semop(2) */
 function semop(call: Call, deadlineNs: number | undefined): Blocking<Result> {
   const operations = call.memory.get(call.pointer(1), array(sembuf, call.uint(2)));
-  const attempt = () => call.inject('semtimedop', call.int(0), call.pointer(1), call.uint(2), encode(timespec, {}));
+  const attempt = () =>
+    call.injectSyscall('semtimedop', call.int(0), call.pointer(1), call.uint(2), encode(timespec, {}));
   return retry(call, attempt, operations.some(({ flags }) => flags & IPC_NOWAIT) ? 0 : deadlineNs);
 }
 
@@ -90,7 +91,11 @@ function msgop(flagsIndex: number): Handler {
   return (call) => {
     const flags = call.int(flagsIndex);
     const others = Array.from({ length: flagsIndex }, (_, index) => call.bigint(index));
-    return retry(call, () => call.inject(call.name, ...others, flags | IPC_NOWAIT), flags & IPC_NOWAIT ? 0 : undefined);
+    return retry(
+      call,
+      () => call.injectSyscall(call.name, ...others, flags | IPC_NOWAIT),
+      flags & IPC_NOWAIT ? 0 : undefined,
+    );
   };
 }
 

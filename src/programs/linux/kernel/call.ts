@@ -43,5 +43,5 @@ export interface Call {
   /** Runs this call in the real kernel. It must not block. */
   runInRealKernel(): Result;
   /** Runs another call in the real kernel, on this thread. It must not block. */
-  inject(name: string, ...args: readonly Argument[]): Result;
+  injectSyscall(name: string, ...args: readonly Argument[]): Result;
 }

@@ -108,11 +108,11 @@ export function orFail<Value>(result: Value | Failure): Value {
 }
 
 /**
- * The program did something unsupported (`banned`), or exceeded a limit (`endless`). This fails the run. The message
- * is printed after the program's name: "calls ioctl with request 0x5412".
+ * The program did something unsupported (`banned`), or exceeded a limit (`limit-exceeded`). This fails the run. The
+ * message is printed after the program's name: "calls ioctl with request 0x5412".
  */
 export class ProgramViolation extends Error {
-  readonly kind: 'banned' | 'endless';
+  readonly kind: 'banned' | 'limit-exceeded';
 
   constructor(kind: ProgramViolation['kind'], message: string) {
     super(message);

@@ -45,7 +45,7 @@ function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
   const { thread, process } = call;
   const isThread = (flags & CLONE_THREAD) !== 0;
   // The real kernel runs the injected call. The other arguments stay in their registers.
-  const id = call.inject('clone', (flags & ~(CLONE_VFORK | CLONE_CHILD_CLEARTID)) | CLONE_PARENT, stack);
+  const id = call.injectSyscall('clone', (flags & ~(CLONE_VFORK | CLONE_CHILD_CLEARTID)) | CLONE_PARENT, stack);
   if (id < 0) return id;
   const table = call.kernel.get(ProcessTable);
   const tracee = thread.tracee.takeChild(isThread);

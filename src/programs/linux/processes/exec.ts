@@ -49,11 +49,11 @@ function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStri
   const args = firstArgs.length === 0 ? givenArgs : [...firstArgs, ...givenArgs.slice(1)];
   const texts = args.map((arg) => (typeof arg === 'string' ? arg : memory.string(arg, MAX_ARG_STRLEN)));
   const realPath = sandboxPathOf(kernel, file);
-  // `inject` makes the thread run a call in the real kernel, which cannot see files on the simulated disk.
+  // `injectSyscall` makes the thread run a call in the real kernel, which cannot see files on the simulated disk.
   const result =
     realPath === undefined
       ? executeCopy(call, copyIntoMemfd(thread, file), args, env)
-      : call.inject('execve', realPath, args, env);
+      : call.injectSyscall('execve', realPath, args, env);
   if (result < 0) return result;
   prepareProgram(thread.tracee, kernel.randomBytes(auxvRandomBytes));
   process.executable = file.path;
@@ -63,8 +63,8 @@ function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStri
 }
 
 function executeCopy(call: Call, descriptor: number, args: ExecStrings, env: ExecStrings): Result {
-  const result = call.inject('execveat', descriptor, '', args, env, AT_EMPTY_PATH);
-  if (result < 0) call.inject('close', descriptor);
+  const result = call.injectSyscall('execveat', descriptor, '', args, env, AT_EMPTY_PATH);
+  if (result < 0) call.injectSyscall('close', descriptor);
   return result;
 }
 

@@ -6,7 +6,7 @@ import type { Tracee } from '../tracer/tracee.ts';
 import { startWatchdogTimer } from '../tracer/watchdog.ts';
 import { Hooks } from './hooks.ts';
 
-/** More processes or threads fail the run, with the violation `endless`. */
+/** More processes or threads fail the run, with the violation `limit-exceeded`. */
 const maxProcesses = 256;
 const maxThreads = 2048;
 
@@ -25,7 +25,7 @@ export class ProcessTable {
 
   addProcess(pid: number, tracee: Tracee, creator?: Thread, sharesMemory = false): Thread {
     if (this.processes.size >= maxProcesses)
-      throw new ProgramViolation('endless', `has more than ${maxProcesses} processes`);
+      throw new ProgramViolation('limit-exceeded', `has more than ${maxProcesses} processes`);
     const process = new Process(this.#kernel, pid, creator?.process);
     if (sharesMemory) process.addressSpace = creator!.process.addressSpace;
     this.processes.set(pid, process);
@@ -35,7 +35,8 @@ export class ProcessTable {
   }
 
   addThread(process: Process, tid: number, tracee: Tracee, creator: Thread | undefined): Thread {
-    if (++this.#threadCount > maxThreads) throw new ProgramViolation('endless', `has more than ${maxThreads} threads`);
+    if (++this.#threadCount > maxThreads)
+      throw new ProgramViolation('limit-exceeded', `has more than ${maxThreads} threads`);
     const thread = new Thread(process, tid, tracee);
     process.threads.add(thread);
     this.hooks.each((hook) => hook.onThreadStart?.(thread, creator));

@@ -8,7 +8,7 @@ import { signalsOf } from '../signals/signals.ts';
 /** The init process of the simulated machine. It adopts orphans, and leads the first group and session. */
 export const initPid = 1;
 
-/** More zombies fail the run, with the violation `endless`, which stands for any exceeded limit. */
+/** More zombies fail the run, with the violation `limit-exceeded`. */
 const maxZombies = 1024;
 
 export const CLD_EXITED = 1;
@@ -64,7 +64,7 @@ export class ProcessTree implements Subsystem {
   onProcessStart(process: Process): void {
     if (this.#processes.size - process.kernel.processes.size >= maxZombies)
       throw new ProgramViolation(
-        'endless',
+        'limit-exceeded',
         `has more than ${maxZombies} zombies: it does not wait for its child processes`,
       );
     const parent = process.parent && this.of(process.parent);

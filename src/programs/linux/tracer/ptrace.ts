@@ -40,9 +40,9 @@ const waitOptions = 0x4000_0000 | 0x2000_0000;
 const stoppedStatus = 0x7f;
 const status = new Int32Array(new ArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
-/** A traced thread has vanished, perhaps through the OOM killer. This counts as an exceeded limit (`endless`). */
+/** A traced thread has vanished, perhaps through the OOM killer. This counts as `limit-exceeded`. */
 export function killedFromOutside(): ProgramViolation {
-  return new ProgramViolation('endless', 'is killed by the real machine, which may be out of memory');
+  return new ProgramViolation('limit-exceeded', 'is killed by the real machine, which may be out of memory');
 }
 
 export function request(type: number, realTid: number, address: number, data: number | Uint8Array): void {

@@ -64,13 +64,13 @@ export class Sandbox {
     const init = new Tracee(context, this.#initId!, this.#initId!);
     // Maps the shared pages, which injected calls need, and zeroes the bytes of `AT_RANDOM`.
     prepareProgram(init, Buffer.alloc(auxvRandomBytes));
-    const call: Tracee['inject'] = (name, ...args) => {
-      const result = init.inject(name, ...args);
+    const call: Tracee['injectSyscall'] = (name, ...args) => {
+      const result = init.injectSyscall(name, ...args);
       if (result < 0) throw new SandboxError('namespaces', `${name} fails with error ${-result}`);
       return result;
     };
     // bubblewrap passes on the descriptors that tutti has inherited. Linux has this call since 5.9.
-    init.inject('close_range', sharedDescriptor + 1, -1, 0);
+    init.injectSyscall('close_range', sharedDescriptor + 1, -1, 0);
     call('personality', ADDR_NO_RANDOMIZE);
     call('prctl', PR_SET_TSC, PR_TSC_SIGSEGV);
     call('setrlimit', RLIMIT_STACK, encode(array(i64, 2), [stackBytes, stackBytes]));

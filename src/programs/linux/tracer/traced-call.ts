@@ -58,8 +58,8 @@ export class TracedCall implements Call {
   }
 
   /** Makes this thread run another system call, in the real kernel. */
-  inject(name: string, ...args: readonly Argument[]): Result {
-    return this.thread.tracee.inject(name, ...args);
+  injectSyscall(name: string, ...args: readonly Argument[]): Result {
+    return this.thread.tracee.injectSyscall(name, ...args);
   }
 
   /** `result` is undefined if the call blocks. */

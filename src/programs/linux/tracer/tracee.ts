@@ -1,8 +1,8 @@
 /**
  * A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. To
  * inject a call is to make the thread run a system call of the tracer's choice; `injection` has the addresses of the
- * code that does so. A `ProgramViolation` fails the run: `banned` for something unsupported, `endless` for an exceeded
- * limit.
+ * code that does so. A `ProgramViolation` fails the run: `banned` for something unsupported, `limit-exceeded` for an
+ * exceeded limit.
  */
 
 import { ProgramViolation } from '../kernel/errno.ts';
@@ -102,7 +102,7 @@ export class Tracee {
     return this.get(registers.result);
   }
 
-  inject(name: string, ...args: readonly Argument[]): number {
+  injectSyscall(name: string, ...args: readonly Argument[]): number {
     return this.#context.pages.withArguments(args, (values) =>
       this.callAt(injection.start, callNumbers.get(name)!, values),
     );
@@ -156,7 +156,7 @@ export class Tracee {
     request(PTRACE.SETSIGINFO, this.realTid, 0, Buffer.concat([siginfo], siginfoBytes));
     this.signalMask = 0n;
     if (this.#resume(PTRACE.SINGLESTEP, signal) !== SIGTRAP) {
-      throw new ProgramViolation('endless', `has no room on its stack for the handler of signal ${signal}`);
+      throw new ProgramViolation('limit-exceeded', `has no room on its stack for the handler of signal ${signal}`);
     }
     this.#loadRegisters();
     this.memory.set(this.get(registers.arguments[2]) + savedMaskOffset, u64, savedMask);

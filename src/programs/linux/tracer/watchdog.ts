@@ -1,7 +1,7 @@
 /**
- * Ends a program that computes or allocates without end, with the violation `endless`. The tracer (tutti's thread that
- * calls ptrace(2)) is blocked while a thread of the program runs, so each process has a real timer on its CPU time. At
- * each tick the timer sends SIGSTOP, which no program can block, and the tracer discards it.
+ * Ends a program that computes or allocates without end, with the violation `limit-exceeded`. The tracer (tutti's
+ * thread that calls ptrace(2)) is blocked while a thread of the program runs, so each process has a real timer on its
+ * CPU time. At each tick the timer sends SIGSTOP, which no program can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
 import { processorClock } from '../../../simulator/sandbox/processor-time.ts';
@@ -24,9 +24,14 @@ const tracerClock = processorClock();
 export function startWatchdogTimer(thread: Tracee): void {
   const timer = Buffer.alloc(i32.size);
   const period = { nanoseconds: tickMs * 1e6 };
-  const result = thread.inject('timer_create', CLOCK_PROCESS_CPUTIME_ID, encode(sigevent, { signal: SIGSTOP }), timer);
+  const result = thread.injectSyscall(
+    'timer_create',
+    CLOCK_PROCESS_CPUTIME_ID,
+    encode(sigevent, { signal: SIGSTOP }),
+    timer,
+  );
   if (result < 0) throw new Error(`the watchdog's timer_create fails with error ${-result}`);
-  thread.inject('timer_settime', i32.decode(timer), 0, encode(array(timespec, 2), [period, period]), 0);
+  thread.injectSyscall('timer_settime', i32.decode(timer), 0, encode(array(timespec, 2), [period, period]), 0);
 }
 
 export class Watchdog {
@@ -84,7 +89,7 @@ export class Watchdog {
     // RSS counts shared pages once for each process. PSS is exact, but slow to read.
     if (this.#sumMb('status', /^Rss(?:Anon|Shmem):\s*(\d+)/gm) <= maxMemoryMb) return;
     if (this.memoryMb <= maxMemoryMb) return;
-    throw new ProgramViolation('endless', `needs more than ${maxMemoryMb} MB of memory`);
+    throw new ProgramViolation('limit-exceeded', `needs more than ${maxMemoryMb} MB of memory`);
   }
 
   #sumMb(file: string, kilobytes: RegExp): number {
@@ -104,7 +109,7 @@ export class Watchdog {
     // The scenario's limit for one event handler also bounds a program's time without a wait.
     if (this.#busyMs <= handlerLimitMs()) return;
     throw new ProgramViolation(
-      'endless',
+      'limit-exceeded',
       `does not become idle within ${handlerLimitMs() / 1_000} s of processor time (limits.handler)`,
     );
   }

@@ -171,7 +171,7 @@ export class GatewayClients implements ConnectionStamp {
 
   /** Limits new connections per heartbeat, so that a reconnect storm does not block connected clients. */
   #mayAcceptConnection(): boolean {
-    const { arrivals: maxNewConnections, heartbeatUs } = this.#settings;
+    const { maxNewConnections, heartbeatUs } = this.#settings;
     const nowUs = this.#host.monotonicUs();
     if (nowUs - this.#windowStartUs >= heartbeatUs) {
       this.#windowStartUs = nowUs;

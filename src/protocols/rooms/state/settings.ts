@@ -47,7 +47,7 @@ export const settingDefinitions = {
     min: 1,
     max: 1 << 20,
   },
-  arrivals: {
+  maxNewConnections: {
     summary: 'New connections that a gateway accepts within one heartbeat; others retry.',
     default: 1_000,
     min: 1,

@@ -6,7 +6,7 @@ describeProperty(
   [
     rejects('contract/asserted', 'a program whose own assertion fails', 's1 breaks asserted'),
     rejects('contract/threw', 'a handler that throws', 's1 breaks threw'),
-    rejects('contract/endless', 'a handler without end', 's1 breaks endless'),
+    rejects('contract/limit-exceeded', 'a handler without end', 's1 breaks limit-exceeded'),
     rejects('contract/flood', 'packets that lead to more and more of them', 's1 breaks flood'),
     rejects('contract/not-quiescent', 'a system that never becomes quiescent', 's1 breaks not-quiescent'),
     rejects('contract/asynchronous', 'a handler that returns a thenable', 'c1 breaks asynchronous'),

@@ -272,10 +272,7 @@ describe('tutti run', () => {
   });
 
   it.each([
-    [
-      'its property',
-      "properties: [{ name: 'p', summary: 's', clauses: {}, create() { throw new RangeError('no'); } }]",
-    ],
+    ['its property', "properties: [{ name: 'p', summary: 's', checks: {}, create() { throw new RangeError('no'); } }]"],
     ['its layout', "layout() { throw new RangeError('no'); }"],
   ])('blames the protocol when %s throws, and says where', async (_, member) => {
     const lines = [`import { relay } from '${resolve('test/fixtures/protocols/relay.ts')}';`, 'export default {'];

@@ -60,7 +60,7 @@ describe('a bridge', () => {
       expect(deaf).toContain('s2<s3');
       for (const pair of deaf) expect(deaf).toContain(pair.split('<').reverse().join('<'));
       expect([...deaf].filter((pair) => /^c.<c.$/.test(pair))).toHaveLength(8);
-      expect(log.filter((line) => line.startsWith('50 mend'))).toHaveLength(2);
+      expect(log.filter((line) => line.startsWith('50 restore'))).toHaveLength(2);
       return log[0];
     });
     expect(new Set(sides).size).toBeGreaterThan(8);
@@ -110,9 +110,9 @@ describe('a ring', () => {
       '0 cut s2 > s1',
       '0 cut s3 > s2',
       '0 cut s1 > s3',
-      '50 mend s2 > s1',
-      '50 mend s3 > s2',
-      '50 mend s1 > s3',
+      '50 restore s2 > s1',
+      '50 restore s3 > s2',
+      '50 restore s1 > s3',
     ]);
   });
 });
@@ -144,7 +144,7 @@ describe('a clog', () => {
     const cut: CutShape = { kind: 'one-way', from: named('s1'), to: all('client') };
     expect(acted('s1 s2 c1', { verb: 'clog', cut, durationUs: exactly(70) }).log).toEqual([
       '0 clog s1 > c1',
-      '70 mend s1 > c1',
+      '70 restore s1 > c1',
     ]);
   });
 });
@@ -156,11 +156,11 @@ describe('a flapping link', () => {
   it('goes down and up until the fault ends, and is then up', () => {
     expect(acted('s1 s2', flap).log.map((line) => line.split(' ').slice(0, 2).join(' '))).toEqual([
       '0 cut',
-      '10 mend',
+      '10 restore',
       '30 cut',
-      '40 mend',
+      '40 restore',
       '60 cut',
-      '66 mend',
+      '66 restore',
     ]);
   });
 
@@ -186,8 +186,8 @@ describe('a grey link', () => {
     expect(acted('s1 s2 c1', act).log).toEqual([
       '0 grey s1 > s2 c1',
       '0 grey s2 c1 > s1',
-      '40 mend s1 > s2 c1',
-      '40 mend s2 c1 > s1',
+      '40 restore s1 > s2 c1',
+      '40 restore s2 c1 > s1',
     ]);
     expect(acted('s1', act).acts).toBe(0);
   });
@@ -208,7 +208,7 @@ describe('a swizzle', () => {
       const nodes = [...timesOf(log, 'clog').keys()];
       const alone = log.filter((line) => / s\d >/.test(line));
       const begun = timesOf(alone, 'clog');
-      const ended = timesOf(alone, 'mend');
+      const ended = timesOf(alone, 'restore');
       for (const us of begun.values()) expect(us).toBeLessThanOrEqual(300);
       for (const us of ended.values()) expect(us).toBeGreaterThanOrEqual(600);
       expect([...ended.keys()].sort()).toEqual([...begun.keys()].sort());
@@ -227,7 +227,7 @@ describe('a swizzle', () => {
     const someone = whole[0]?.split(' ')[2] ?? '';
     const overrides = [{ decision: `fault swizzle-servers #1 clogs ${someone}`, value: 0 }];
     const less = acted('s1 s2 s3 s4 s5 s6', swizzle, { schedule: { ...schedule, overrides } }).log;
-    const isTheirs = (line: string) => new RegExp(`^\\d+ (clog|mend) (${someone} > |.* > ${someone}$)`).test(line);
+    const isTheirs = (line: string) => new RegExp(`^\\d+ (clog|restore) (${someone} > |.* > ${someone}$)`).test(line);
     expect(whole.filter(isTheirs)).toHaveLength(4);
     // Who clogs alone is named on one side; every other line names it among the rest.
     expect(less).toEqual(whole.filter((line) => !isTheirs(line)));
@@ -256,7 +256,7 @@ describe('a half-open link', () => {
   it('loses packets in one random direction', () => {
     const cuts = seeds.map((schedule) => acted('s1 g1 c1', act, { schedule }).log.join());
     expect(new Set(cuts)).toEqual(
-      new Set(['0 cut c1 > s1 g1,30 mend c1 > s1 g1', '0 cut s1 g1 > c1,30 mend s1 g1 > c1']),
+      new Set(['0 cut c1 > s1 g1,30 restore c1 > s1 g1', '0 cut s1 g1 > c1,30 restore s1 g1 > c1']),
     );
   });
 

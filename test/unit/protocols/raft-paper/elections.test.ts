@@ -1,6 +1,6 @@
 /** Elections: what figure 2 and sections 5.1, 5.2 and 5.4.1 of the Raft paper demand, sentence by sentence. */
 import { describe, expect, it } from 'vitest';
-import { electionUs, heartbeatUs, Subject } from './subject.ts';
+import { electionUs, heartbeatUs, ReplicaUnderTest } from './replica-under-test.ts';
 
 const heartbeat = {
   kind: 'appendEntries',
@@ -22,20 +22,20 @@ const asked = {
 
 describe('terms (section 5.1)', () => {
   it('if one server’s current term is smaller than the other’s, it updates its current term to the larger', () => {
-    const subject = new Subject({ log: '1' }).hears(2, { ...heartbeat, term: 5 });
-    expect(subject.says('appendEntriesResponse')).toMatchObject([{ to: 2, term: 5, rejected: false }]);
+    const replica = new ReplicaUnderTest({ log: '1' }).hears(2, { ...heartbeat, term: 5 });
+    expect(replica.says('appendEntriesResponse')).toMatchObject([{ to: 2, term: 5, rejected: false }]);
   });
 
   it('a leader that discovers that its term is out of date immediately reverts to follower state', () => {
-    const subject = new Subject().stands(2);
-    subject.hears(3, { ...heartbeat, term: 7 }).says('appendEntries');
-    expect(subject.wait(heartbeatUs).says('appendEntries')).toEqual([]);
+    const replica = new ReplicaUnderTest().stands(2);
+    replica.hears(3, { ...heartbeat, term: 7 }).says('appendEntries');
+    expect(replica.wait(heartbeatUs).says('appendEntries')).toEqual([]);
   });
 
   it('a request with a stale term is rejected', () => {
-    const subject = new Subject({ log: '13' });
-    subject.hears(2, { ...heartbeat, entries: [] }, asked);
-    expect(subject.host.sent.map(({ packet }) => packet)).toMatchObject([
+    const replica = new ReplicaUnderTest({ log: '13' });
+    replica.hears(2, { ...heartbeat, entries: [] }, asked);
+    expect(replica.host.sent.map(({ packet }) => packet)).toMatchObject([
       { kind: 'appendEntriesResponse', term: 3, rejected: true },
       { kind: 'requestVoteResponse', term: 3, granted: false },
     ]);
@@ -44,22 +44,22 @@ describe('terms (section 5.1)', () => {
 
 describe('a follower (section 5.2)', () => {
   it('remains in follower state as long as it receives valid RPCs from a leader', () => {
-    const subject = new Subject();
-    for (let beat = 0; beat < 20; beat++) subject.hears(2, heartbeat).wait(heartbeatUs);
-    expect(subject.says('requestVote')).toEqual([]);
+    const replica = new ReplicaUnderTest();
+    for (let beat = 0; beat < 20; beat++) replica.hears(2, heartbeat).wait(heartbeatUs);
+    expect(replica.says('requestVote')).toEqual([]);
   });
 
   it('begins an election when it receives no communication over the election timeout', () => {
-    const subject = new Subject().hears(2, heartbeat);
-    expect(subject.wait(electionUs - 1).says('requestVote')).toEqual([]);
-    expect(subject.wait(electionUs).says('requestVote').length).toBeGreaterThan(0);
+    const replica = new ReplicaUnderTest().hears(2, heartbeat);
+    expect(replica.wait(electionUs - 1).says('requestVote')).toEqual([]);
+    expect(replica.wait(electionUs).says('requestVote').length).toBeGreaterThan(0);
   });
 
   it('first asks whether it would be elected, and increments its term only then (thesis, section 9.6)', () => {
-    const subject = new Subject({ log: '1' }).wait(electionUs);
-    expect(subject.says('requestVote').every(({ isPreVote, term }) => isPreVote && term === 2)).toBe(true);
-    subject.hears(2, { kind: 'requestVoteResponse', term: 2, isPreVote: true, granted: true });
-    expect(subject.says('requestVote')).toMatchObject([
+    const replica = new ReplicaUnderTest({ log: '1' }).wait(electionUs);
+    expect(replica.says('requestVote').every(({ isPreVote, term }) => isPreVote && term === 2)).toBe(true);
+    replica.hears(2, { kind: 'requestVoteResponse', term: 2, isPreVote: true, granted: true });
+    expect(replica.says('requestVote')).toMatchObject([
       { to: 2, isPreVote: false, term: 2 },
       { to: 3, isPreVote: false, term: 2 },
     ]);
@@ -69,45 +69,45 @@ describe('a follower (section 5.2)', () => {
 describe('a candidate (section 5.2)', () => {
   it('wins if it receives votes from a majority in the same term', () => {
     const voters = [1, 2, 3, 4, 5];
-    expect(new Subject({ voters }).stands(2).led).toEqual([]);
-    expect(new Subject({ voters }).stands(2, 3).led).toEqual([1]);
+    expect(new ReplicaUnderTest({ voters }).stands(2).led).toEqual([]);
+    expect(new ReplicaUnderTest({ voters }).stands(2, 3).led).toEqual([1]);
   });
 
   it('counts each voter once', () => {
-    expect(new Subject({ voters: [1, 2, 3, 4, 5] }).stands(2, 2, 2).led).toEqual([]);
+    expect(new ReplicaUnderTest({ voters: [1, 2, 3, 4, 5] }).stands(2, 2, 2).led).toEqual([]);
   });
 
   it('returns to follower state when it hears a leader whose term is at least as large', () => {
-    const subject = new Subject()
+    const replica = new ReplicaUnderTest()
       .wait(electionUs)
       .hears(2, { kind: 'requestVoteResponse', term: 1, isPreVote: true, granted: true });
-    subject
+    replica
       .hears(3, { ...heartbeat, term: 1 })
       .hears(2, { kind: 'requestVoteResponse', term: 1, isPreVote: false, granted: true });
-    expect(subject.led).toEqual([]);
+    expect(replica.led).toEqual([]);
   });
 
   it('rejects a leader whose term is smaller, and continues', () => {
-    const subject = new Subject({ log: '3' }).wait(electionUs);
-    subject.hears(2, { kind: 'requestVoteResponse', term: 4, isPreVote: true, granted: true }).hears(3, heartbeat);
-    expect(subject.hears(2, { kind: 'requestVoteResponse', term: 4, isPreVote: false, granted: true }).led).toEqual([
+    const replica = new ReplicaUnderTest({ log: '3' }).wait(electionUs);
+    replica.hears(2, { kind: 'requestVoteResponse', term: 4, isPreVote: true, granted: true }).hears(3, heartbeat);
+    expect(replica.hears(2, { kind: 'requestVoteResponse', term: 4, isPreVote: false, granted: true }).led).toEqual([
       4,
     ]);
   });
 
   it('starts a new election when it neither wins nor loses', () => {
-    const subject = new Subject()
+    const replica = new ReplicaUnderTest()
       .wait(electionUs)
       .hears(2, { kind: 'requestVoteResponse', term: 1, isPreVote: true, granted: true });
-    subject.says('requestVote');
-    expect(subject.wait(2 * electionUs).says('requestVote')[0]).toMatchObject({ term: 2 });
+    replica.says('requestVote');
+    expect(replica.wait(2 * electionUs).says('requestVote')[0]).toMatchObject({ term: 2 });
   });
 
   it('establishes its authority at once when it has won, and keeps it by heartbeats', () => {
-    const subject = new Subject().stands(2);
-    expect(subject.says('appendEntries').map(({ to }) => to)).toEqual([2, 3]);
+    const replica = new ReplicaUnderTest().stands(2);
+    expect(replica.says('appendEntries').map(({ to }) => to)).toEqual([2, 3]);
     expect(
-      subject
+      replica
         .wait(heartbeatUs)
         .says('appendEntries')
         .map(({ to }) => to),
@@ -117,8 +117,8 @@ describe('a candidate (section 5.2)', () => {
 
 describe('a vote', () => {
   it('is given to at most one candidate in a term, first come first served (section 5.2)', () => {
-    const subject = new Subject({ log: '1' }).hears(2, asked).hears(3, asked).hears(2, asked);
-    expect(subject.says('requestVoteResponse').map(({ to, granted }) => `${to} ${granted}`)).toEqual([
+    const replica = new ReplicaUnderTest({ log: '1' }).hears(2, asked).hears(3, asked).hears(2, asked);
+    expect(replica.says('requestVoteResponse').map(({ to, granted }) => `${to} ${granted}`)).toEqual([
       '2 true',
       '3 false',
       '2 true',
@@ -126,13 +126,13 @@ describe('a vote', () => {
   });
 
   it('is remembered over a restart: it is on stable storage before it is answered (figure 2)', () => {
-    const subject = new Subject({ log: '1' });
-    subject.isDiskHeld = true;
-    expect(subject.hears(2, asked).says('requestVoteResponse')).toEqual([]);
-    subject.isDiskHeld = false;
-    subject.runDisk();
-    expect(subject.says('requestVoteResponse')).toMatchObject([{ to: 2, granted: true }]);
-    const again = new Subject({ log: '1', term: 2, vote: 2 });
+    const replica = new ReplicaUnderTest({ log: '1' });
+    replica.isDiskHeld = true;
+    expect(replica.hears(2, asked).says('requestVoteResponse')).toEqual([]);
+    replica.isDiskHeld = false;
+    replica.runDisk();
+    expect(replica.says('requestVoteResponse')).toMatchObject([{ to: 2, granted: true }]);
+    const again = new ReplicaUnderTest({ log: '1', term: 2, vote: 2 });
     expect(again.hears(3, asked).says('requestVoteResponse')).toMatchObject([{ granted: false }]);
   });
 
@@ -152,23 +152,23 @@ describe('a vote', () => {
     ],
     ['is given if the logs end alike', '112', { lastLogIndex: 3, lastLogTerm: 2 }, true],
   ])('%s (section 5.4.1)', (_, log, ends, granted) => {
-    const subject = new Subject({ log }).hears(2, { ...asked, term: 4, ...ends });
-    expect(subject.says('requestVoteResponse')).toMatchObject([{ to: 2, term: 4, granted }]);
+    const replica = new ReplicaUnderTest({ log }).hears(2, { ...asked, term: 4, ...ends });
+    expect(replica.says('requestVoteResponse')).toMatchObject([{ to: 2, term: 4, granted }]);
   });
 
   it('would not be given while a leader is heard, so that nobody disturbs it (section 6; thesis, section 4.2.3)', () => {
-    const subject = new Subject({ log: '1' }).hears(2, { ...heartbeat, prevLogIndex: 1, prevLogTerm: 1 });
+    const replica = new ReplicaUnderTest({ log: '1' }).hears(2, { ...heartbeat, prevLogIndex: 1, prevLogTerm: 1 });
     const wouldBe = { ...asked, term: 3, isPreVote: true };
-    subject.says('appendEntriesResponse');
-    expect(subject.hears(3, wouldBe).says('requestVoteResponse')).toMatchObject([{ granted: false, term: 2 }]);
-    expect(subject.wait(electionUs).hears(3, wouldBe).says('requestVoteResponse')).toMatchObject([
+    replica.says('appendEntriesResponse');
+    expect(replica.hears(3, wouldBe).says('requestVoteResponse')).toMatchObject([{ granted: false, term: 2 }]);
+    expect(replica.wait(electionUs).hears(3, wouldBe).says('requestVoteResponse')).toMatchObject([
       { granted: true, term: 3 },
     ]);
   });
 });
 
 it('packets of another group are ignored, also those of an earlier group on the same node', () => {
-  const subject = new Subject({ log: '1' });
-  subject.receive(2, { ...asked, group: 1 + 2 ** 16 });
-  expect(subject.host.sent).toEqual([]);
+  const replica = new ReplicaUnderTest({ log: '1' });
+  replica.receive(2, { ...asked, group: 1 + 2 ** 16 });
+  expect(replica.host.sent).toEqual([]);
 });

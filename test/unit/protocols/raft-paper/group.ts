@@ -1,27 +1,27 @@
 /** All replicas of a shard, on wires that lose nothing but what a test cuts; packets take no time. */
 import type { NodeId } from '../../../../src/contract/index.ts';
-import { type Given, Subject } from './subject.ts';
+import { type Given, ReplicaUnderTest } from './replica-under-test.ts';
 
 const stepUs = 1_000;
 
 export class Group {
-  readonly #subjects: ReadonlyMap<NodeId, Subject>;
+  readonly #byId: ReadonlyMap<NodeId, ReplicaUnderTest>;
   /** Nobody hears these, and they hear nobody. */
   readonly isolated = new Set<NodeId>();
 
   /** The replicas 1 to `count`; `voters` are some of them. */
   constructor(count: number, given: Omit<Given, 'id'>) {
     const replicas = Array.from({ length: count }, (_, nth) => nth + 1);
-    this.#subjects = new Map(replicas.map((id) => [id, new Subject({ ...given, id, replicas })]));
+    this.#byId = new Map(replicas.map((id) => [id, new ReplicaUnderTest({ ...given, id, replicas })]));
   }
 
-  at(id: NodeId): Subject {
-    return this.#subjects.get(id)!;
+  at(id: NodeId): ReplicaUnderTest {
+    return this.#byId.get(id)!;
   }
 
   run(us: number): this {
     for (let left = us; left > 0; left -= stepUs) {
-      for (const subject of this.#subjects.values()) subject.wait(stepUs);
+      for (const replica of this.#byId.values()) replica.wait(stepUs);
       this.#deliver();
     }
     return this;
@@ -47,7 +47,7 @@ export class Group {
   get leader(): NodeId {
     let leader = 0;
     let highest = 0;
-    for (const [id, { led }] of this.#subjects) {
+    for (const [id, { led }] of this.#byId) {
       const term = led.at(-1) ?? 0;
       if (term <= highest) continue;
       leader = id;
@@ -59,11 +59,11 @@ export class Group {
   #deliver(): void {
     for (let isQuiet = false; !isQuiet; ) {
       isQuiet = true;
-      for (const [from, subject] of this.#subjects) {
-        for (const { to, packet } of subject.host.sent.splice(0)) {
+      for (const [from, replica] of this.#byId) {
+        for (const { to, packet } of replica.host.sent.splice(0)) {
           isQuiet = false;
           if (from === to || !(this.isolated.has(from) || this.isolated.has(to))) {
-            this.#subjects.get(to)?.receive(from, packet);
+            this.#byId.get(to)?.receive(from, packet);
           }
         }
       }

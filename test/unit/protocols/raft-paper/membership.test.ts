@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { VoterSets } from '../../../../src/protocols/rooms/state/configuration.ts';
 import { Group } from './group.ts';
-import { electionUs, entries, Subject } from './subject.ts';
+import { electionUs, entries, ReplicaUnderTest } from './replica-under-test.ts';
 
 const secondUs = 1_000_000;
 
@@ -17,13 +17,13 @@ const joint = config([
 
 describe('a configuration (section 6)', () => {
   it('is used as soon as it stands in the log, whether it is committed or not', () => {
-    const subject = new Subject({ log: '11', bodies: { 2: joint } }).wait(electionUs);
-    expect(new Set(subject.says('requestVote').map(({ to }) => to))).toEqual(new Set([2, 3, 4, 5]));
+    const replica = new ReplicaUnderTest({ log: '11', bodies: { 2: joint } }).wait(electionUs);
+    expect(new Set(replica.says('requestVote').map(({ to }) => to))).toEqual(new Set([2, 3, 4, 5]));
   });
 
   it('is the former again when its entry is removed', () => {
-    const subject = new Subject({ log: '11', bodies: { 2: joint } });
-    subject.hears(2, {
+    const replica = new ReplicaUnderTest({ log: '11', bodies: { 2: joint } });
+    replica.hears(2, {
       kind: 'appendEntries',
       term: 2,
       round: 1,
@@ -34,7 +34,7 @@ describe('a configuration (section 6)', () => {
     });
     expect(
       new Set(
-        subject
+        replica
           .wait(2 * electionUs)
           .says('requestVote')
           .map(({ to }) => to),
@@ -47,14 +47,14 @@ describe('a configuration (section 6)', () => {
     ['not by the new majority alone', [4, 5], false],
     ['by both', [2, 4], true],
   ])('while it is joint, elections are won %s', (_, voters, isWon) => {
-    const subject = new Subject({ log: '11', bodies: { 2: joint } }).stands(...voters);
-    expect(subject.led).toEqual(isWon ? [2] : []);
+    const replica = new ReplicaUnderTest({ log: '11', bodies: { 2: joint } }).stands(...voters);
+    expect(replica.led).toEqual(isWon ? [2] : []);
   });
 
   it('while it is joint, entries are committed by both majorities', () => {
-    const subject = new Subject({ log: '11', bodies: { 2: joint } }).stands(2, 4).isFollowedBy(2, 3);
-    expect(subject.commit).toBe(0);
-    expect(subject.isFollowedBy(4).commit).toBeGreaterThanOrEqual(3);
+    const replica = new ReplicaUnderTest({ log: '11', bodies: { 2: joint } }).stands(2, 4).isFollowedBy(2, 3);
+    expect(replica.commit).toBe(0);
+    expect(replica.isFollowedBy(4).commit).toBeGreaterThanOrEqual(3);
   });
 });
 
@@ -71,31 +71,33 @@ describe('a change of voters', () => {
       leaderCommit: 2,
       entries: [],
     } as const;
-    const subject = new Subject(wanted).hears(2, earlier);
-    subject.stands(2).isFollowedBy(4);
-    expect(subject.voters).toEqual([[1, 2, 3]]);
-    expect(subject.isFollowedBy(2, 4).voters).not.toEqual([[1, 2, 3]]);
+    const replica = new ReplicaUnderTest(wanted).hears(2, earlier);
+    replica.stands(2).isFollowedBy(4);
+    expect(replica.voters).toEqual([[1, 2, 3]]);
+    expect(replica.isFollowedBy(2, 4).voters).not.toEqual([[1, 2, 3]]);
   });
 
   it('waits until the new servers have caught up; they do not vote before (thesis, section 4.2.1)', () => {
-    const subject = new Subject(wanted).stands(2).isFollowedBy(2, 3);
-    expect([subject.commit, subject.voters]).toEqual([3, [[1, 2, 3]]]);
-    subject.isFollowedBy(4);
-    expect(subject.voters).toEqual([
+    const replica = new ReplicaUnderTest(wanted).stands(2).isFollowedBy(2, 3);
+    expect([replica.commit, replica.voters]).toEqual([3, [[1, 2, 3]]]);
+    replica.isFollowedBy(4);
+    expect(replica.voters).toEqual([
       [1, 2, 3],
       [1, 2, 4],
     ]);
   });
 
   it('waits while a majority of the new voters is down, so that the shard goes on', () => {
-    const subject = new Subject({ log: '11', bodies: { 2: config([[1, 2, 3]], [3]) } }).stands(2).isFollowedBy(2);
-    expect([subject.commit, subject.voters]).toEqual([3, [[1, 2, 3]]]);
-    expect(subject.isFollowedBy(3).voters.at(-1)).toEqual([3]);
+    const replica = new ReplicaUnderTest({ log: '11', bodies: { 2: config([[1, 2, 3]], [3]) } })
+      .stands(2)
+      .isFollowedBy(2);
+    expect([replica.commit, replica.voters]).toEqual([3, [[1, 2, 3]]]);
+    expect(replica.isFollowedBy(3).voters.at(-1)).toEqual([3]);
   });
 
   it('ends with the new configuration alone, once the joint one is committed', () => {
-    const subject = new Subject(wanted).stands(2).isFollowedBy(2, 3, 4).isFollowedBy(3);
-    expect(subject.isFollowedBy(2).voters).toEqual([[1, 2, 4]]);
+    const replica = new ReplicaUnderTest(wanted).stands(2).isFollowedBy(2, 3, 4).isFollowedBy(3);
+    expect(replica.isFollowedBy(2).voters).toEqual([[1, 2, 4]]);
   });
 
   it('is completed by the next leader', () => {
@@ -132,12 +134,12 @@ describe('a change of voters', () => {
 describe('a leader that is not part of the new configuration', () => {
   it('does not count itself, and steps down once that is committed (section 6; thesis, section 4.2.2)', () => {
     const bodies = { 2: config([[2, 3, 4]]) };
-    const subject = new Subject({ log: '11', bodies, replicas: [1, 2, 3, 4] }).stands(2, 3);
-    subject.isFollowedBy(2);
-    expect([subject.led, subject.commit]).toEqual([[2], 0]);
-    subject.isFollowedBy(2, 3);
-    expect(subject.commit).toBe(3);
-    expect(subject.wait(electionUs).says('appendEntries')).toEqual([]);
+    const replica = new ReplicaUnderTest({ log: '11', bodies, replicas: [1, 2, 3, 4] }).stands(2, 3);
+    replica.isFollowedBy(2);
+    expect([replica.led, replica.commit]).toEqual([[2], 0]);
+    replica.isFollowedBy(2, 3);
+    expect(replica.commit).toBe(3);
+    expect(replica.wait(electionUs).says('appendEntries')).toEqual([]);
   });
 
   it('leaves the others a leader at once', () => {
@@ -160,7 +162,7 @@ describe('a removed server', () => {
 
   it('may still be needed as a leader until the new configuration is committed (thesis, section 4.2.2)', () => {
     const bodies = { 2: config([[2, 3, 4]]) };
-    const uncommitted = new Subject({ log: '11', bodies, replicas: [1, 2, 3, 4] });
+    const uncommitted = new ReplicaUnderTest({ log: '11', bodies, replicas: [1, 2, 3, 4] });
     expect(uncommitted.wait(2 * electionUs).says('requestVote').length).toBeGreaterThan(0);
     const append = {
       kind: 'appendEntries',
@@ -171,7 +173,7 @@ describe('a removed server', () => {
       leaderCommit: 2,
       entries: [],
     } as const;
-    const committed = new Subject({ log: '11', bodies, replicas: [1, 2, 3, 4] }).hears(2, append);
+    const committed = new ReplicaUnderTest({ log: '11', bodies, replicas: [1, 2, 3, 4] }).hears(2, append);
     expect(committed.wait(5 * electionUs).says('requestVote')).toEqual([]);
   });
 });
@@ -183,14 +185,14 @@ it('a candidate whose voters are in every majority says so to those that wait fo
       [1, 2],
     ]),
   };
-  const subject = new Subject({ log: '11', bodies, replicas: [1, 2, 3] }).wait(2 * electionUs);
-  expect(subject.says('requestVote')).toContainEqual(expect.objectContaining({ to: 2, isLogComplete: false }));
-  subject.hears(3, { kind: 'requestVoteResponse', term: 2, isPreVote: true, granted: true });
-  expect(subject.says('requestVote')).toMatchObject([{ to: 2, isPreVote: true, isLogComplete: true }]);
+  const replica = new ReplicaUnderTest({ log: '11', bodies, replicas: [1, 2, 3] }).wait(2 * electionUs);
+  expect(replica.says('requestVote')).toContainEqual(expect.objectContaining({ to: 2, isLogComplete: false }));
+  replica.hears(3, { kind: 'requestVoteResponse', term: 2, isPreVote: true, granted: true });
+  expect(replica.says('requestVote')).toMatchObject([{ to: 2, isPreVote: true, isLogComplete: true }]);
 });
 
 it('a server that votes nowhere never stands, but gives its vote (thesis, section 4.2.1)', () => {
-  const spare = new Subject({ id: 4, replicas: [1, 2, 3, 4] }).wait(5 * electionUs);
+  const spare = new ReplicaUnderTest({ id: 4, replicas: [1, 2, 3, 4] }).wait(5 * electionUs);
   expect(spare.says('requestVote')).toEqual([]);
   spare.hears(1, {
     kind: 'requestVote',

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { runningDigests } from '../../../../src/protocols/rooms/state/room.ts';
 import type { PacketOf } from '../../../../src/protocols/rooms/wire/packets.ts';
-import { electionUs, entries, gateway, Subject } from './subject.ts';
+import { electionUs, entries, gateway, ReplicaUnderTest } from './replica-under-test.ts';
 
 const read: PacketOf<'read'> = { kind: 'read', client: 7, nonce: 5, readId: 1, room: 'general', from: 1, limit: 9 };
 const heartbeat = {
@@ -17,10 +17,10 @@ const heartbeat = {
 
 describe('a leader that is asked to read', () => {
   it('commits a no-op of its term first: until then it does not know which entries are committed', () => {
-    const subject = new Subject({ log: '11' }).stands(2);
-    subject.receive(gateway, read);
-    const { term, round } = subject.says('appendEntries').at(-1)!;
-    subject.hears(2, {
+    const replica = new ReplicaUnderTest({ log: '11' }).stands(2);
+    replica.receive(gateway, read);
+    const { term, round } = replica.says('appendEntries').at(-1)!;
+    replica.hears(2, {
       kind: 'appendEntriesResponse',
       term,
       round: round + 1,
@@ -28,8 +28,8 @@ describe('a leader that is asked to read', () => {
       comparedIndex: 2,
       index: 2,
     });
-    expect(subject.says('readResponse')).toEqual([]);
-    subject.hears(2, {
+    expect(replica.says('readResponse')).toEqual([]);
+    replica.hears(2, {
       kind: 'appendEntriesResponse',
       term,
       round: round + 1,
@@ -37,87 +37,87 @@ describe('a leader that is asked to read', () => {
       comparedIndex: 3,
       index: 3,
     });
-    expect(subject.says('readResponse')).toHaveLength(1);
+    expect(replica.says('readResponse')).toHaveLength(1);
   });
 
   it('exchanges heartbeats with a majority before it responds, that began after the request', () => {
-    const subject = new Subject().stands(2).isFollowedBy(2, 3);
+    const replica = new ReplicaUnderTest().stands(2).isFollowedBy(2, 3);
     const answer = (round: number) => {
-      subject.hears(3, { kind: 'appendEntriesResponse', term: 1, round, rejected: false, comparedIndex: 1, index: 1 });
+      replica.hears(3, { kind: 'appendEntriesResponse', term: 1, round, rejected: false, comparedIndex: 1, index: 1 });
     };
-    subject.receive(gateway, read);
-    const { round } = subject.says('appendEntries').at(-1)!;
+    replica.receive(gateway, read);
+    const { round } = replica.says('appendEntries').at(-1)!;
     answer(round - 1);
-    expect(subject.says('readResponse')).toEqual([]);
+    expect(replica.says('readResponse')).toEqual([]);
     answer(round);
-    expect(subject.says('readResponse')).toMatchObject([{ to: gateway, readId: 1, head: 0 }]);
+    expect(replica.says('readResponse')).toMatchObject([{ to: gateway, readId: 1, head: 0 }]);
   });
 
   it('steps down if an election timeout elapses without a round of heartbeats to a majority (thesis, section 6.2)', () => {
-    const subject = new Subject()
+    const replica = new ReplicaUnderTest()
       .stands(2)
       .isFollowedBy(2, 3)
       .wait(electionUs + 100_000);
-    expect(subject.host.log).toContain('observe sometimes stepped-down');
-    subject.says('appendEntries');
-    subject.receive(gateway, read);
-    expect(subject.host.sent.map(({ packet }) => packet.kind)).toEqual(['leaderHint']);
+    expect(replica.host.log).toContain('observe sometimes stepped-down');
+    replica.says('appendEntries');
+    replica.receive(gateway, read);
+    expect(replica.host.sent.map(({ packet }) => packet.kind)).toEqual(['leaderHint']);
   });
 });
 
 it('a leader whose own disk stands still does not count itself among those that follow it', () => {
-  const subject = new Subject().stands(2).isFollowedBy(2);
-  subject.isDiskHeld = true;
-  subject.receive(gateway, { kind: 'openSession', client: 7, nonce: 5, room: 'general', previousSession: 0 });
-  for (let beat = 0; beat < 10; beat++) subject.isFollowedBy(2);
-  expect(subject.host.log).toContain('observe sometimes stepped-down');
+  const replica = new ReplicaUnderTest().stands(2).isFollowedBy(2);
+  replica.isDiskHeld = true;
+  replica.receive(gateway, { kind: 'openSession', client: 7, nonce: 5, room: 'general', previousSession: 0 });
+  for (let beat = 0; beat < 10; beat++) replica.isFollowedBy(2);
+  expect(replica.host.log).toContain('observe sometimes stepped-down');
 });
 
 describe('a follower', () => {
   it('asks the leader for a read index, and waits until it has applied that far', () => {
-    const subject = new Subject().hears(2, heartbeat);
-    subject.receive(gateway, read);
-    const { requestId, to } = subject.says('readIndex')[0]!;
+    const replica = new ReplicaUnderTest().hears(2, heartbeat);
+    replica.receive(gateway, read);
+    const { requestId, to } = replica.says('readIndex')[0]!;
     expect(to).toBe(2);
-    subject.hears(2, { kind: 'readIndexResponse', term: 1, requestId, index: 2 });
-    expect(subject.says('readResponse')).toEqual([]);
-    subject.hears(2, { ...heartbeat, leaderCommit: 2, entries: entries(0, '11') });
-    expect(subject.says('readResponse')).toMatchObject([{ to: gateway, readId: 1 }]);
+    replica.hears(2, { kind: 'readIndexResponse', term: 1, requestId, index: 2 });
+    expect(replica.says('readResponse')).toEqual([]);
+    replica.hears(2, { ...heartbeat, leaderCommit: 2, entries: entries(0, '11') });
+    expect(replica.says('readResponse')).toMatchObject([{ to: gateway, readId: 1 }]);
   });
 
   it('takes no answer for one to another question', () => {
-    const subject = new Subject().hears(2, heartbeat);
-    subject.receive(gateway, read);
-    const { requestId } = subject.says('readIndex')[0]!;
-    subject.hears(2, { kind: 'readIndexResponse', term: 1, requestId: requestId - 1, index: 0 });
-    expect(subject.says('readResponse')).toEqual([]);
+    const replica = new ReplicaUnderTest().hears(2, heartbeat);
+    replica.receive(gateway, read);
+    const { requestId } = replica.says('readIndex')[0]!;
+    replica.hears(2, { kind: 'readIndexResponse', term: 1, requestId: requestId - 1, index: 0 });
+    expect(replica.says('readResponse')).toEqual([]);
   });
 
   it('does not take the word of a later leader for what only a former one had', () => {
-    const subject = new Subject().hears(2, { ...heartbeat, entries: entries(0, '11') });
-    subject.receive(gateway, read);
-    const { requestId } = subject.says('readIndex')[0]!;
+    const replica = new ReplicaUnderTest().hears(2, { ...heartbeat, entries: entries(0, '11') });
+    replica.receive(gateway, read);
+    const { requestId } = replica.says('readIndex')[0]!;
     // Meanwhile, node 2 was elected again, without these entries, and has committed others.
-    subject.hears(2, { kind: 'readIndexResponse', term: 2, requestId, index: 2 });
-    expect([subject.commit, subject.says('readResponse')]).toEqual([0, []]);
-    subject.hears(2, { ...heartbeat, term: 2, leaderCommit: 2, entries: entries(0, '22') });
-    expect([subject.log, subject.commit]).toEqual(['22', 2]);
+    replica.hears(2, { kind: 'readIndexResponse', term: 2, requestId, index: 2 });
+    expect([replica.commit, replica.says('readResponse')]).toEqual([0, []]);
+    replica.hears(2, { ...heartbeat, term: 2, leaderCommit: 2, entries: entries(0, '22') });
+    expect([replica.log, replica.commit]).toEqual(['22', 2]);
   });
 
   it('hands on to the leader what is to stand in the log', () => {
     const open = { kind: 'openSession', client: 7, nonce: 5, room: 'general', previousSession: 0 } as const;
-    const subject = new Subject().hears(2, heartbeat);
-    subject.receive(gateway, open);
-    expect(subject.says('relay')).toMatchObject([{ to: 2, origin: gateway, packet: open }]);
-    const leader = new Subject({ id: 2 }).stands(1).isFollowedBy(1);
+    const replica = new ReplicaUnderTest().hears(2, heartbeat);
+    replica.receive(gateway, open);
+    expect(replica.says('relay')).toMatchObject([{ to: 2, origin: gateway, packet: open }]);
+    const leader = new ReplicaUnderTest({ id: 2 }).stands(1).isFollowedBy(1);
     leader.receive(1, { kind: 'relay', group: 1, origin: gateway, packet: open });
     expect(leader.isFollowedBy(1).commit).toBe(2);
   });
 
   it('says so when it knows no leader', () => {
-    const subject = new Subject();
-    subject.receive(gateway, read);
-    expect(subject.says('leaderHint')).toMatchObject([{ to: gateway, leader: 0 }]);
+    const replica = new ReplicaUnderTest();
+    replica.receive(gateway, read);
+    expect(replica.says('leaderHint')).toMatchObject([{ to: gateway, leader: 0 }]);
   });
 });
 
@@ -131,31 +131,31 @@ function submit(...messageIds: readonly string[]) {
 }
 
 it('a command that comes twice is executed once: its serial number says that it was (section 8)', () => {
-  const subject = new Subject().stands(2);
-  subject.receive(gateway, { kind: 'openSession', client: 7, nonce: 5, room: 'general', previousSession: 0 });
-  subject.isFollowedBy(2);
+  const replica = new ReplicaUnderTest().stands(2);
+  replica.receive(gateway, { kind: 'openSession', client: 7, nonce: 5, room: 'general', previousSession: 0 });
+  replica.isFollowedBy(2);
   for (let time = 0; time < 3; time++) {
-    subject.receive(gateway, submit('t1'));
-    subject.isFollowedBy(2);
+    replica.receive(gateway, submit('t1'));
+    replica.isFollowedBy(2);
   }
-  expect(subject.host.log.filter((line) => line.startsWith('observe applied'))).toEqual([
+  expect(replica.host.log.filter((line) => line.startsWith('observe applied'))).toEqual([
     'observe applied general 1 t1',
   ]);
 });
 
 it('another command under a serial number that is taken is not executed, nor is what follows it, and hears whose it is', () => {
-  const subject = new Subject().stands(2);
-  subject.receive(gateway, { kind: 'openSession', client: 7, nonce: 5, room: 'general', previousSession: 0 });
-  subject.isFollowedBy(2);
-  subject.receive(gateway, submit('t1', 't2'));
+  const replica = new ReplicaUnderTest().stands(2);
+  replica.receive(gateway, { kind: 'openSession', client: 7, nonce: 5, room: 'general', previousSession: 0 });
+  replica.isFollowedBy(2);
+  replica.receive(gateway, submit('t1', 't2'));
   // Taken, but not committed yet.
-  subject.receive(gateway, submit('t3', 't4', 't5'));
-  subject.isFollowedBy(2);
-  subject.receive(gateway, submit('t3', 't4', 't5'));
+  replica.receive(gateway, submit('t3', 't4', 't5'));
+  replica.isFollowedBy(2);
+  replica.receive(gateway, submit('t3', 't4', 't5'));
   const digest = runningDigests(0, submit('t1', 't2').requests)[2];
-  expect(subject.says('submitResponse')).toMatchObject([{ to: gateway, progress: { session: 1, through: 2, digest } }]);
-  subject.isFollowedBy(2);
-  expect(subject.host.log.filter((line) => line.startsWith('observe applied'))).toEqual([
+  expect(replica.says('submitResponse')).toMatchObject([{ to: gateway, progress: { session: 1, through: 2, digest } }]);
+  replica.isFollowedBy(2);
+  expect(replica.host.log.filter((line) => line.startsWith('observe applied'))).toEqual([
     'observe applied general 1 t1',
     'observe applied general 2 t2',
   ]);

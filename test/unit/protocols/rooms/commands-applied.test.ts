@@ -14,8 +14,8 @@ const move = (ms: number, node: string, to: number) => command(ms, node, 'move',
 const remove = (ms: number, node: string) => command(ms, node, 'delete', 'room: general');
 const cutOff = (node: string) => `{ at: 90ms, partition: { isolate: ${node} }, for: 1500ms }`;
 
-/** The violated clauses. `gw2` and `s1r2` take each command for one with the name `mistakenFor`, if that is given. */
-function clausesOf(operations: readonly string[], faults = '', mistakenFor?: Command['name']): readonly string[] {
+/** The violated checks. `gw2` and `s1r2` take each command for one with the name `mistakenFor`, if that is given. */
+function checksOf(operations: readonly string[], faults = '', mistakenFor?: Command['name']): readonly string[] {
   const { scenario, protocol } = inlineScenario(`protocol: rooms, heal: { within: 3s },
     topology: { shards: 2, gateways: 2, clients: 2, rooms: 1 }, workload: { broadcasts: 5, every: 10ms, refused: 50% },
     operations: [${operations.join(', ')}], faults: [${faults}]`);
@@ -33,7 +33,7 @@ function clausesOf(operations: readonly string[], faults = '', mistakenFor?: Com
   const layout: Protocol['layout'] = (topology) =>
     protocol.layout(topology).map((spec) => (['gw2', 's1r2'].includes(spec.name) ? mistaken(spec) : spec));
   const { violations, reason } = run({ scenario, protocol: { ...protocol, layout }, schedule: scheduleOfSeed('1') });
-  return reason === null ? violations.map(({ property, clause }) => `${property}/${clause}`) : [reason];
+  return reason === null ? violations.map(({ property, check }) => `${property}/${check}`) : [reason];
 }
 
 describe('commands-applied', () => {
@@ -42,19 +42,19 @@ describe('commands-applied', () => {
     ['voters', [voters(100, 's1r1', '1 2'), voters(1000, 's1r2', '1 2 3')]],
     ['placement', [move(100, 'gw1', 1), move(1000, 'gw2', 2)]],
     ['undeleted', [remove(100, 'gw2')]],
-  ])('reports %s if the last command is ignored: %j', (clause, operations) => {
-    expect(clausesOf(operations, '', 'nothing')).toEqual([`commands-applied/${clause}`]);
-    expect(clausesOf(operations)).toEqual([]);
+  ])('reports %s if the last command is ignored: %j', (check, operations) => {
+    expect(checksOf(operations, '', 'nothing')).toEqual([`commands-applied/${check}`]);
+    expect(checksOf(operations)).toEqual([]);
   });
 
   it('reports a move that deletes', () => {
-    expect(clausesOf([move(100, 'gw2', 1)], '', 'delete')).toEqual(['commands-applied/deleted-unasked']);
+    expect(checksOf([move(100, 'gw2', 1)], '', 'delete')).toEqual(['commands-applied/deleted-unasked']);
   });
 
   it('lets a command be lost in a crash or a race, but not in a cut', () => {
-    expect(clausesOf([move(100, 'gw2', 1)], '{ at: 101ms, crash: gw2, restart: 10ms }', 'nothing')).toEqual([]);
-    expect(clausesOf([move(100, 'gw1', 1), move(101, 'gw2', 2)], '', 'nothing')).toEqual([]);
-    expect(clausesOf([move(100, 'gw2', 1)], cutOff('gw2'), 'nothing')).toEqual(['commands-applied/placement']);
+    expect(checksOf([move(100, 'gw2', 1)], '{ at: 101ms, crash: gw2, restart: 10ms }', 'nothing')).toEqual([]);
+    expect(checksOf([move(100, 'gw1', 1), move(101, 'gw2', 2)], '', 'nothing')).toEqual([]);
+    expect(checksOf([move(100, 'gw2', 1)], cutOff('gw2'), 'nothing')).toEqual(['commands-applied/placement']);
   });
 });
 
@@ -83,5 +83,5 @@ it.each([
     '{ at: 800ms, wipe: s1r3 }',
   ],
 ])('rooms holds after %s', (_, operations, faults) => {
-  expect(clausesOf(operations, faults)).toEqual([]);
+  expect(checksOf(operations, faults)).toEqual([]);
 });

@@ -106,7 +106,7 @@ function deliveries(workload: string): readonly string[] {
       {
         name: 'listed',
         summary: 'Lists deliveries.',
-        clauses: {},
+        checks: {},
         create: (context) => ({
           delivered: (node, room, position, { id: messageId }) => {
             delivered.push(`${context.nowUs()} ${node} ${room}#${position} ${messageId}`);

@@ -4,7 +4,7 @@ import { scheduleOfSeed } from '../../../../src/index.ts';
 import type { EntryBody } from '../../../../src/protocols/rooms/state/entry.ts';
 import { run } from '../../../../src/run/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
-import { entries, gateway, heartbeatUs, Subject } from '../raft-paper/subject.ts';
+import { entries, gateway, heartbeatUs, ReplicaUnderTest } from '../raft-paper/replica-under-test.ts';
 import { said } from './entries.ts';
 
 const open = { kind: 'openSession', room: 'general', client: 7, nonce: 5, previousSession: 0 } as const;
@@ -32,26 +32,26 @@ function poll(lastLogIndex: number) {
   } as const;
 }
 
-function fetchFrom(subject: Subject, index: number): void {
-  subject.receive(gateway, { kind: 'fetch', room: 'general', from: index - 1, limit: 1 });
+function fetchFrom(replica: ReplicaUnderTest, index: number): void {
+  replica.receive(gateway, { kind: 'fetch', room: 'general', from: index - 1, limit: 1 });
 }
 
 /** Damages the entry where it was first written, and reads it. */
-function lose(subject: Subject, index: number): void {
-  const bytes = subject.host.files.get('log-000001')!;
+function lose(replica: ReplicaUnderTest, index: number): void {
+  const bytes = replica.host.files.get('log-000001')!;
   const { frame } = entries(index - 1, '1', bodies)[0]!;
   bytes[Buffer.from(bytes).indexOf(frame) + frame.length - 1]! ^= 1;
-  fetchFrom(subject, index);
+  fetchFrom(replica, index);
 }
 
-function hasSnapshot({ host }: Subject, index: number): boolean {
+function hasSnapshot({ host }: ReplicaUnderTest, index: number): boolean {
   return host.files.has(`snapshot-00000${index}`);
 }
 
 /** Completes all pending disk operations. */
-function catchUp(subject: Subject): void {
-  subject.slow = undefined;
-  subject.runDisk();
+function catchUp(replica: ReplicaUnderTest): void {
+  replica.slow = undefined;
+  replica.runDisk();
 }
 
 describe('a replica whose disk is slow', () => {
@@ -59,80 +59,80 @@ describe('a replica whose disk is slow', () => {
 
   it('keeps its own snapshot when an older one from the leader is complete', () => {
     const often = { snapshotBytes: 1 };
-    const other = new Subject({ id: 2, log: '111', bodies, settings: often }).hears(3, append(3, 0, 3));
+    const other = new ReplicaUnderTest({ id: 2, log: '111', bodies, settings: often }).hears(3, append(3, 0, 3));
     const bytes = other.host.files.get('snapshot-000003')!;
-    const subject = new Subject({ log: '11', bodies, settings: often });
-    subject.slow = /received/;
-    subject.hears(2, { kind: 'snapshotChunk', index: 3, sizeBytes: bytes.length, from: 0, bytes });
+    const replica = new ReplicaUnderTest({ log: '11', bodies, settings: often });
+    replica.slow = /received/;
+    replica.hears(2, { kind: 'snapshotChunk', index: 3, sizeBytes: bytes.length, from: 0, bytes });
     // A leader that still has all entries continues.
-    subject.hears(3, append(2, 4, 0), append(6, 0, 6, 2));
-    expect(hasSnapshot(subject, 6)).toBe(true);
-    catchUp(subject);
-    expect([hasSnapshot(subject, 3), hasSnapshot(subject, 6)]).toEqual([false, true]);
-    subject.says('appendEntriesResponse');
-    expect(subject.hears(2, poll(3)).says('requestVoteResponse')).toMatchObject([{ granted: false }]);
+    replica.hears(3, append(2, 4, 0), append(6, 0, 6, 2));
+    expect(hasSnapshot(replica, 6)).toBe(true);
+    catchUp(replica);
+    expect([hasSnapshot(replica, 3), hasSnapshot(replica, 6)]).toEqual([false, true]);
+    replica.says('appendEntriesResponse');
+    expect(replica.hears(2, poll(3)).says('requestVoteResponse')).toMatchObject([{ granted: false }]);
   });
 
   it('votes by its lost entries until the repair is durable', () => {
-    const subject = new Subject({ log: '1111111111', bodies, settings }).hears(2, append(10, 0, 10));
-    lose(subject, 6);
-    subject.hears(2, append(10, 0, 10, 2));
-    expect(subject.says('appendEntriesResponse').at(-1)).toMatchObject({ rejected: true, index: 5 });
-    subject.slow = /^write log/;
-    subject.hears(2, append(5, 5, 10, 3));
-    lose(subject, 3);
+    const replica = new ReplicaUnderTest({ log: '1111111111', bodies, settings }).hears(2, append(10, 0, 10));
+    lose(replica, 6);
+    replica.hears(2, append(10, 0, 10, 2));
+    expect(replica.says('appendEntriesResponse').at(-1)).toMatchObject({ rejected: true, index: 5 });
+    replica.slow = /^write log/;
+    replica.hears(2, append(5, 5, 10, 3));
+    lose(replica, 3);
     // Node 3 lacks entries that this node and node 2 have committed.
-    expect(subject.hears(3, poll(6)).says('requestVoteResponse')).toMatchObject([{ granted: false }]);
+    expect(replica.hears(3, poll(6)).says('requestVoteResponse')).toMatchObject([{ granted: false }]);
   });
 
   it('does not count entries as durable that were truncated and appended again during a write', () => {
-    const subject = new Subject({ log: '111111', bodies, settings }).hears(2, append(6, 0, 6));
-    subject.slow = /^write log/;
-    subject.hears(2, append(6, 2, 6, 2));
-    lose(subject, 4);
-    subject.hears(2, append(3, 5, 6, 3));
-    catchUp(subject);
-    subject.hears(2, append(8, 2, 10, 4), append(10, 0, 10, 5));
-    subject.says('appendEntriesResponse');
-    fetchFrom(subject, 4);
-    expect(subject.says('fetchResponse')).toHaveLength(1);
+    const replica = new ReplicaUnderTest({ log: '111111', bodies, settings }).hears(2, append(6, 0, 6));
+    replica.slow = /^write log/;
+    replica.hears(2, append(6, 2, 6, 2));
+    lose(replica, 4);
+    replica.hears(2, append(3, 5, 6, 3));
+    catchUp(replica);
+    replica.hears(2, append(8, 2, 10, 4), append(10, 0, 10, 5));
+    replica.says('appendEntriesResponse');
+    fetchFrom(replica, 4);
+    expect(replica.says('fetchResponse')).toHaveLength(1);
   });
 
   it('continues when a newer snapshot replaces the one that it checks for damage', () => {
-    const subject = new Subject({ log: '1111', settings: { snapshotBytes: 1 } }).stands(2).isFollowedBy(2);
-    const { term, round } = subject.wait(heartbeatUs).says('appendEntries').at(-1)!;
-    subject.hears(3, { kind: 'appendEntriesResponse', term, round, rejected: true, comparedIndex: 5, index: 0 });
-    expect(subject.says('snapshotChunk')).toMatchObject([{ to: 3, index: 5 }]);
+    const replica = new ReplicaUnderTest({ log: '1111', settings: { snapshotBytes: 1 } }).stands(2).isFollowedBy(2);
+    const { term, round } = replica.wait(heartbeatUs).says('appendEntries').at(-1)!;
+    replica.hears(3, { kind: 'appendEntriesResponse', term, round, rejected: true, comparedIndex: 5, index: 0 });
+    expect(replica.says('snapshotChunk')).toMatchObject([{ to: 3, index: 5 }]);
     // Node 3 reports the snapshot as damaged, so the leader checks it.
-    subject.slow = /^(size|read) snapshot-000005/;
-    subject.hears(3, { kind: 'snapshotChunkResponse', index: 5, nextOffset: 0, isValid: false });
+    replica.slow = /^(size|read) snapshot-000005/;
+    replica.hears(3, { kind: 'snapshotChunkResponse', index: 5, nextOffset: 0, isValid: false });
     for (let client = 10; client < 30; client++) {
-      subject.receive(gateway, { ...open, client });
-      subject.isFollowedBy(2);
+      replica.receive(gateway, { ...open, client });
+      replica.isFollowedBy(2);
     }
-    expect(hasSnapshot(subject, 5)).toBe(false);
-    catchUp(subject);
-    subject.receive(gateway, { kind: 'memberships', clients: [] });
-    expect(subject.says('membershipsResponse')).toHaveLength(1);
+    expect(hasSnapshot(replica, 5)).toBe(false);
+    catchUp(replica);
+    replica.receive(gateway, { kind: 'memberships', clients: [] });
+    expect(replica.says('membershipsResponse')).toHaveLength(1);
   });
 });
 
 describe('a replica that loses power after a snapshot, while a new segment begins', () => {
   /** The disk afterwards. Entries 1 to 3 were acknowledged. */
   function left(): Map<string, Uint8Array> {
-    const subject = new Subject({ log: '111', bodies, settings: { snapshotBytes: 1, segmentBytes: 1 } });
+    const replica = new ReplicaUnderTest({ log: '111', bodies, settings: { snapshotBytes: 1, segmentBytes: 1 } });
     // The snapshot and the entry for the new segment are being written at the same time.
-    subject.isDiskHeld = true;
-    subject.hears(2, append(3, 0, 3), append(3, 1, 3, 2));
-    subject.isDiskHeld = false;
-    subject.slow = /^write log-000002/;
-    subject.runDisk();
-    expect(hasSnapshot(subject, 3)).toBe(true);
-    return subject.host.files;
+    replica.isDiskHeld = true;
+    replica.hears(2, append(3, 0, 3), append(3, 1, 3, 2));
+    replica.isDiskHeld = false;
+    replica.slow = /^write log-000002/;
+    replica.runDisk();
+    expect(hasSnapshot(replica, 3)).toBe(true);
+    return replica.host.files;
   }
 
   it('recovers', () => {
-    expect(new Subject({ files: left() }).commit).toBe(3);
+    expect(new ReplicaUnderTest({ files: left() }).commit).toBe(3);
   });
 
   it('votes by its acknowledged entries, even if the snapshot is damaged', () => {
@@ -140,7 +140,9 @@ describe('a replica that loses power after a snapshot, while a new segment begin
     // Only the name of the new segment has become durable.
     files.set('log-000002', new Uint8Array(0));
     files.get('snapshot-000003')![20]! ^= 1;
-    expect(new Subject({ files }).hears(3, poll(1)).says('requestVoteResponse')).toMatchObject([{ granted: false }]);
+    expect(new ReplicaUnderTest({ files }).hears(3, poll(1)).says('requestVoteResponse')).toMatchObject([
+      { granted: false },
+    ]);
   });
 });
 

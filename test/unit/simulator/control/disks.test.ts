@@ -65,7 +65,7 @@ describe('disks', () => {
     expect(answers).toEqual(['1 0 done', 'over', '1 1 done', '1 2 done', '1 3 done']);
     expect(world.told()).toEqual([
       ['stall', undefined],
-      ['go-on', undefined],
+      ['stall-end', undefined],
     ]);
     expect(world.notes.lines.filter((line) => /degraded|recovered/.test(line))).toEqual(['degraded 1', 'recovered 1']);
   });

@@ -86,7 +86,7 @@ describe('regions', () => {
     corruptPpm: 0,
     bandwidth: undefined,
   });
-  const byClass = {
+  const byRolePair = {
     'client-gateway': model(1),
     'gateway-replica': model(2),
     'replica-replica': model(3),
@@ -94,7 +94,7 @@ describe('regions', () => {
   };
 
   it('do not affect links without regions', () => {
-    const table = new LinkTable(roles, byClass);
+    const table = new LinkTable(roles, byRolePair);
     expect(
       [table.modelOf(3, 2), table.modelOf(1, 3), table.modelOf(2, 1), table.modelOf(1, 1)].map(
         ({ lossPpm }) => lossPpm,
@@ -109,7 +109,7 @@ describe('regions', () => {
     ];
     // The replica and c1 stand in the first, c2 in the second, the gateway in none.
     const table = new LinkTable(roles, {
-      ...byClass,
+      ...byRolePair,
       regions: { regionOf: [undefined, 0, undefined, 0, 1] as const, between },
     });
     const seen = [

@@ -61,7 +61,7 @@ describe('an encoded wire', () => {
     expect(run(naked, 0).notes.contractViolations).toEqual([]);
     const { notes } = run(naked, 300_000);
     expect(notes.contractViolations[0]).toEqual({
-      clause: 'misread',
+      check: 'misread',
       description: 'n2 accepts a corrupted say as valid',
     });
   });
@@ -69,7 +69,7 @@ describe('an encoded wire', () => {
   it('reports a codec that cannot decode its own bytes', () => {
     const { notes, heard } = run({ ...framed, decode: () => undefined }, 0, 1);
     expect(notes.contractViolations).toEqual([
-      { clause: 'misread', description: 'n2 cannot read the say that its codec wrote' },
+      { check: 'misread', description: 'n2 cannot read the say that its codec wrote' },
     ]);
     expect(heard).toEqual([]);
     const forgetful = { ...framed, decode: () => ({ kind: 'say' }) };
@@ -81,13 +81,13 @@ describe('an encoded wire', () => {
       throw new Error(what);
     };
     const reader = run({ ...framed, decode: fails('torn') }, 0, 1).notes.contractViolations;
-    expect(reader).toMatchObject([{ clause: 'threw', description: 'n2 throws Error: torn' }]);
+    expect(reader).toMatchObject([{ check: 'threw', description: 'n2 throws Error: torn' }]);
     const writer = run({ ...framed, encode: fails('full') }, 0, 1).notes.contractViolations;
-    expect(writer).toMatchObject([{ clause: 'threw', description: 'n1 throws Error: full encoding say' }]);
+    expect(writer).toMatchObject([{ check: 'threw', description: 'n1 throws Error: full encoding say' }]);
     const mute = run({ ...framed, encode: (() => 'text') as unknown as Codec<AnyPacket>['encode'] }, 0, 1).notes
       .contractViolations;
     expect(mute).toMatchObject([
-      { clause: 'misread', description: 'n1 encodes say as something other than a Uint8Array' },
+      { check: 'misread', description: 'n1 encodes say as something other than a Uint8Array' },
     ]);
   });
 

@@ -5,7 +5,9 @@ import { testSimulator } from '../../../support/test-simulator.ts';
 
 const hello = makeMessage('a', 'hello');
 
-/** The contract violations of a process `n1` with this role, and what the observer receives. Node 2 has the same role. */
+/**
+ * The contract violations of a process `n1` with this role, and what the observer receives. Node 2 has the same role.
+ */
 function reporting(
   role: NodeSpec['role'],
   report: (observe: Observer) => void,
@@ -17,7 +19,7 @@ function reporting(
   };
   const { simulator, notes } = testSimulator([boot, boot], { role, ...declared });
   simulator.run();
-  const contractViolations = notes.contractViolations.map(({ clause, description }) => `${clause}: ${description}`);
+  const contractViolations = notes.contractViolations.map(({ check, description }) => `${check}: ${description}`);
   return { contractViolations, reported: notes.lines.filter((line) => !/^(booted|violation)/.test(line)), notes };
 }
 

@@ -14,7 +14,7 @@ describe('the run observer', () => {
       },
     });
 
-  it('receives each cut, and its end once, by `mend` or by heal', () => {
+  it('receives each cut, and its end once, by `link-restored` or by heal', () => {
     const told: string[] = [];
     const { simulator } = testSimulator([silent, silent], { observer: cutsOf(ObserverLog.create().observer, told) });
     simulator.schedule(1, () => {

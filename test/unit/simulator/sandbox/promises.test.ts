@@ -13,7 +13,7 @@ function violationsOf(act: (host: Host<AnyPacket>) => void) {
 }
 
 const here = expect.stringMatching(/promises\.test\.ts:\d+:\d+$/);
-const violation = { clause: 'asynchronous', description: 'n1 begins a promise; handlers are synchronous', where: here };
+const violation = { check: 'asynchronous', description: 'n1 begins a promise; handlers are synchronous', where: here };
 
 /** Everything that was left for later has happened. */
 const later = () => new Promise((resolve) => setTimeout(resolve, 0));
@@ -38,7 +38,7 @@ describe('a promise that a handler leaves behind', () => {
     };
     const [first, ...rest] = violationsOf((host) => void onTheSide(host));
     expect(first).toEqual(violation);
-    expect(rest.every(({ clause }) => clause === 'asynchronous')).toBe(true);
+    expect(rest.every(({ check }) => check === 'asynchronous')).toBe(true);
     await later();
     expect(wentOn).toBe(1);
     expect(violationsOf(() => undefined)).toEqual([]);

@@ -37,7 +37,7 @@ describe('runWithTimeLimit', () => {
         }
       }
     };
-    expect(runToEnd(batch, 30)).toBe('endless');
+    expect(runToEnd(batch, 30)).toBe('timed-out');
     expect(caught).toBe(0);
   });
 
@@ -86,7 +86,7 @@ describe('runWithTimeLimit', () => {
       guard.isGuarding = true;
       for (;;);
     };
-    expect(runToEnd(endless, 20)).toBe('endless');
+    expect(runToEnd(endless, 20)).toBe('timed-out');
     expect(guard.isGuarding).toBe(false);
   });
 
@@ -141,7 +141,7 @@ describe('runWithSharedTimeLimit', () => {
       for (;;);
     };
     expect(runWithSharedTimeLimit(() => void runToEnd(endless, ampleMs), 30)).toBe(false);
-    expect(runToEnd(endless, 20)).toBe('endless');
+    expect(runToEnd(endless, 20)).toBe('timed-out');
     expect([guard.isGuarding, guard.isRecording]).toEqual([false, false]);
   });
 

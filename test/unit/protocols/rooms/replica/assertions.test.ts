@@ -1,6 +1,6 @@
 /** A replica stops if another one sends what no correct replica would. */
 import { expect, it } from 'vitest';
-import { entries, Subject } from '../../raft-paper/subject.ts';
+import { entries, ReplicaUnderTest } from '../../raft-paper/replica-under-test.ts';
 
 const append = (term: number, terms = '') =>
   ({
@@ -14,20 +14,22 @@ const append = (term: number, terms = '') =>
   }) as const;
 
 it('a follower asserts one leader per term', () => {
-  const follower = new Subject().hears(2, append(1));
+  const follower = new ReplicaUnderTest().hears(2, append(1));
   expect(() => follower.hears(3, append(1))).toThrow('assertion failed: one leader per term');
 });
 
 it('a leader asserts one leader per term', () => {
-  expect(() => new Subject().stands(2).hears(3, append(1))).toThrow('one leader per term');
+  expect(() => new ReplicaUnderTest().stands(2).hears(3, append(1))).toThrow('one leader per term');
 });
 
 it('a follower asserts the terms of new entries', () => {
-  expect(() => new Subject().hears(2, append(2, '21'))).toThrow('terms in the log never decrease');
-  expect(() => new Subject().hears(2, append(2, '3'))).toThrow('no entry is newer');
+  expect(() => new ReplicaUnderTest().hears(2, append(2, '21'))).toThrow('terms in the log never decrease');
+  expect(() => new ReplicaUnderTest().hears(2, append(2, '3'))).toThrow('no entry is newer');
 });
 
 it('a leader asserts that a follower acknowledges only its entries', () => {
   const response = { kind: 'appendEntriesResponse', term: 1, round: 1, rejected: false, comparedIndex: 9 } as const;
-  expect(() => new Subject().stands(2).hears(2, { ...response, index: 9 })).toThrow('only entries that the leader has');
+  expect(() => new ReplicaUnderTest().stands(2).hears(2, { ...response, index: 9 })).toThrow(
+    'only entries that the leader has',
+  );
 });

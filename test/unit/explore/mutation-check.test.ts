@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { evaluateCanary, isMissed, planCanaries } from '../../../src/explore/canary.ts';
+import { evaluateMutationCheck, isMissed, planMutationChecks } from '../../../src/explore/mutation-check.ts';
 import { registry } from '../../../src/index.ts';
 import { planOf } from '../../support/exploration.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 function planned(texts: Readonly<Record<string, string>>) {
   const scenarios = planOf(texts).scenarios;
-  return planCanaries(
+  return planMutationChecks(
     scenarios.map(({ input, prepared }) => ({
       source: { kind: 'scenario', input, protocolSpecifier: prepared.protocolSpecifier },
       prepared,
@@ -15,36 +15,44 @@ function planned(texts: Readonly<Record<string, string>>) {
 }
 
 /** Where the mistake of the chat server is known to be caught. */
-const canary = registry.get('chat-server')?.mutants?.['ack-before-sync']?.canary?.scenario ?? '';
+const mutationCheck = registry.get('chat-server')?.mutants?.['ack-before-sync']?.failsIn?.scenario ?? '';
 
-describe('a canary', () => {
+describe('a mutation check', () => {
   it('is the first mutant of each protocol that names a scenario', () => {
-    const canaries = planned({ a: 'protocol: chat-server', b: 'protocol: chat-server', c: 'protocol: newsfeed' });
-    expect(canaries.map(({ canary: { protocol, mutant, description } }) => [protocol, mutant, description])).toEqual([
+    const mutationChecks = planned({ a: 'protocol: chat-server', b: 'protocol: chat-server', c: 'protocol: newsfeed' });
+    expect(
+      mutationChecks.map(({ mutationCheck: { protocol, mutant, description } }) => [protocol, mutant, description]),
+    ).toEqual([
       ['chat-server', 'ack-before-sync', 'it was not run'],
       ['newsfeed', null, 'it has no mutants'],
     ]);
-    expect(canaries[0]?.source?.input).toMatchObject({ file: `${canary}.yaml`, mutant: 'ack-before-sync' });
-    expect(isMissed(canaries[1]?.canary ?? { ...never })).toBe(false);
+    expect(mutationChecks[0]?.source?.input).toMatchObject({
+      file: `${mutationCheck}.yaml`,
+      mutant: 'ack-before-sync',
+    });
+    expect(isMissed(mutationChecks[1]?.mutationCheck ?? { ...never })).toBe(false);
   });
 
   it('runs in the explored scenario of that name', () => {
-    const [first] = planned({ [canary]: 'protocol: chat-server' });
+    const [first] = planned({ [mutationCheck]: 'protocol: chat-server' });
     expect(first?.source?.input.text).toContain('A few words.');
   });
 
   it('exists for every shipped protocol with mutants', () => {
     const without = [...registry.values()].filter(({ mutants = {} }) => {
-      return Object.keys(mutants).length > 0 && Object.values(mutants).every(({ canary }) => canary === undefined);
+      return Object.keys(mutants).length > 0 && Object.values(mutants).every(({ failsIn }) => failsIn === undefined);
     });
     expect(without.map(({ name }) => name)).toEqual([]);
   });
 
   it('is caught if one of the properties that it breaks is violated', () => {
-    const [canary] = planned({ a: 'protocol: chat-server' });
-    if (canary === undefined) throw new Error('there is one');
+    const [mutationCheck] = planned({ a: 'protocol: chat-server' });
+    if (mutationCheck === undefined) throw new Error('there is one');
     const judged = (...signatures: readonly string[]) =>
-      evaluateCanary(canary, resultWith({ violations: signatures.map((signature) => violationOf(signature)) }));
+      evaluateMutationCheck(
+        mutationCheck,
+        resultWith({ violations: signatures.map((signature) => violationOf(signature)) }),
+      );
     expect(judged('ordered/gap', 'persisted/lost')).toMatchObject({
       isCaught: true,
       description: 'caught by persisted',

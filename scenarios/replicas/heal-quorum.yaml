@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-name: core
+name: heal-quorum
 summary: At the end only a majority of the replicas is healed, and the others stay broken for good; all messages still arrive.
 protocol: rooms
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 8, rooms: 2 }
@@ -18,5 +18,5 @@ faults:
   - { every: 500ms..1500ms, disk-stall: replica, for: 100ms..2s }
   - { every: 500ms..1500ms, pause: replica, for: 100ms..2s }
 
-heal: { mode: core }
+heal: { mode: quorum }
 atLeast: { retire: 1 }

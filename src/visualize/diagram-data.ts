@@ -1,6 +1,6 @@
 /** A run as plain data, ready to be drawn or exported. Browsers load this shape, so the file imports nothing. */
 
-export interface Timeline {
+export interface DiagramData {
   /** Names. Rows and spans refer to nodes by their index here. */
   readonly nodes: readonly string[];
   /** In order of events. A violation is the last row. */

@@ -1,13 +1,13 @@
-/** Clauses that no random history violates, each with the reason. */
+/** Checks that no random history violates, each with the reason. */
 
 const ofContract = 'contract: histories have no contractViolations; its unit test has one of each';
 const timed = 'timed: histories have no deadlines; its unit test has them';
 
-export const unreachableClauses: ReadonlyMap<string, string> = new Map([
+export const unreachableChecks: ReadonlyMap<string, string> = new Map([
   ...[
     'threw',
     'asserted',
-    'endless',
+    'limit-exceeded',
     'flood',
     'not-quiescent',
     'asynchronous',
@@ -15,11 +15,11 @@ export const unreachableClauses: ReadonlyMap<string, string> = new Map([
     'misused',
     'impure',
     'misread',
-  ].map((clause) => [`contract/${clause}`, ofContract] as const),
+  ].map((check) => [`contract/${check}`, ofContract] as const),
   ...['ordered/total-order', 'all-or-nothing/validity'].map(
-    (clause) => [clause, 'only the message checker reports it'] as const,
+    (check) => [check, 'only the message checker reports it'] as const,
   ),
   ...['liveness/late', 'bounded-latency/late', 'bounded-latency/connected-late'].map(
-    (clause) => [clause, timed] as const,
+    (check) => [check, timed] as const,
   ),
 ]);

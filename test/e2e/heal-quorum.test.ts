@@ -1,4 +1,4 @@
-/** With `heal.mode: core`, a replica that stays broken may still be the leader. */
+/** With `heal.mode: quorum`, a replica that stays broken may still be the leader. */
 import { expect, it } from 'vitest';
 import { scheduleOfSeed } from '../../src/index.ts';
 import { rooms } from '../../src/protocols/rooms/index.ts';
@@ -8,7 +8,7 @@ import { shipped } from '../support/shipped.ts';
 /** The faults hit the first leader, last beyond heal, and stay with it. */
 function failureWith(...acts: readonly string[]): string | undefined {
   const faults = acts.map((act) => `{ every: 1s, until: 1500ms, ${act} }`);
-  const scenario = shipped('core', [
+  const scenario = shipped('heal-quorum', [
     'topology={ replicas: 3, gateways: 1, clients: 2, rooms: 1 }',
     'settings={ cache: 1 }',
     'network={ latency: zone }',
@@ -17,7 +17,7 @@ function failureWith(...acts: readonly string[]): string | undefined {
     'heal.within=20s',
     `faults=[${faults.join(', ')}]`,
   ]);
-  const schedule = { ...scheduleOfSeed('1'), overrides: [{ decision: 'heal core of 1 without', value: 's1r1' }] };
+  const schedule = { ...scheduleOfSeed('1'), overrides: [{ decision: 'heal quorum of 1 without', value: 's1r1' }] };
   const result = run({ scenario, protocol: rooms, schedule });
   expect(result.unmet).toEqual([]);
   return signatureOf(result);
@@ -33,15 +33,15 @@ it('a leader of rooms whose disk stays stuck steps down', () => {
 });
 
 it('spare replicas are no quorum, also before the first entry is on a disk', () => {
-  const scenario = shipped('core', [
+  const scenario = shipped('heal-quorum', [
     'topology={ replicas: 3, gateways: 1, clients: 2, rooms: 1 }',
     'settings={ spares: 2 }',
     'workload={ broadcasts: 2, every: 1ms }',
     'faults=[]',
   ]);
   const overrides = [
-    { decision: 'heal core of 1 without', value: 's1r2' },
-    { decision: 'heal core of 1 without 2', value: 's1r3' },
+    { decision: 'heal quorum of 1 without', value: 's1r2' },
+    { decision: 'heal quorum of 1 without 2', value: 's1r3' },
   ];
   const schedule = { base: 'defaults', overrides, healAtUs: 0 } as const;
   expect(signatureOf(run({ scenario, protocol: rooms, schedule }))).toBeUndefined();

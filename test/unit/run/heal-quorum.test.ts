@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../src/contract/index.ts';
 import { Decisions, type Schedule, scheduleOfSeed } from '../../../src/random/index.ts';
-import { type CoreOptions, excludedFromCore } from '../../../src/run/run-phases.ts';
+import { excludedFromQuorum, type HealQuorumOptions } from '../../../src/run/run-phases.ts';
 import { byHand } from '../faults/fake-simulator.ts';
 
 interface Case {
@@ -40,11 +40,11 @@ function leftBehind({ shards, ill = [], full = [], retired = [], bad = [], leads
     },
     budget: { hasDamagedDisk: (id: NodeId) => bad.includes(id) },
   };
-  const outside = excludedFromCore(options as unknown as CoreOptions);
+  const outside = excludedFromQuorum(options as unknown as HealQuorumOptions);
   return { outside, asked: decisions.recorded?.map(({ decisionId }) => decisionId) };
 }
 
-describe('the replicas outside the core', () => {
+describe('the replicas outside the quorum', () => {
   it('are by default the unhealthy ones, then the last of the layout', () => {
     expect(leftBehind({ shards: [3] }).outside).toEqual([3]);
     expect(leftBehind({ shards: [3], ill: [1] }).outside).toEqual([1]);
@@ -59,7 +59,7 @@ describe('the replicas outside the core', () => {
 
   it('never include a fixed leader', () => {
     expect(leftBehind({ shards: [3], ill: [1], leads: 1 }).outside).toEqual([3]);
-    const schedule = byHand([['heal core of 1 without', 1]]);
+    const schedule = byHand([['heal quorum of 1 without', 1]]);
     expect(leftBehind({ shards: [3], leads: 1, schedule }).outside).toEqual([2]);
   });
 
@@ -83,12 +83,12 @@ describe('the replicas outside the core', () => {
       leftBehind({ shards: [5], schedule: scheduleOfSeed(String(seed)) }),
     );
     expect(new Set(seeds.map(({ outside }) => outside.join())).size).toBe(10);
-    expect(seeds[0]?.asked).toEqual(['heal core of 1 without', 'heal core of 1 without 2']);
+    expect(seeds[0]?.asked).toEqual(['heal quorum of 1 without', 'heal quorum of 1 without 2']);
     const schedule = byHand([
-      ['heal core of 1 without', 2],
-      ['heal core of 1 without 2', 2],
+      ['heal quorum of 1 without', 2],
+      ['heal quorum of 1 without 2', 2],
     ]);
     expect(leftBehind({ shards: [5], schedule }).outside).toEqual([2, 3]);
-    expect(leftBehind({ shards: [3], schedule: byHand([['heal core of 1 without', 77]]) }).outside).toEqual([3]);
+    expect(leftBehind({ shards: [3], schedule: byHand([['heal quorum of 1 without', 77]]) }).outside).toEqual([3]);
   });
 });

@@ -1,13 +1,13 @@
 /**
- * The focus of a seed: one role of nodes, and a few features that are all made frequent for that role. A bug that needs
- * three features is rarely hit if each is drawn independently, and other faults mask it (swarm testing: Groce et al.,
- * ISSTA 2012).
+ * The swarm configuration of a seed: one role of nodes, and a few features that are all made frequent for that role. A
+ * bug that needs three features is rarely hit if each is drawn independently, and other faults mask it (swarm testing:
+ * Groce et al., ISSTA 2012).
  */
 import { type CommandSpec, roles } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { RandomStream } from '../random-stream.ts';
 
-export type FocusRole = (typeof roles)[number];
+export type TargetRole = (typeof roles)[number];
 
 /** The weight of each feature if the role is replica, gateway (a server that clients connect to) or client. */
 const weights = {
@@ -43,7 +43,9 @@ const weights = {
 
 export type Feature = keyof typeof weights;
 
-/** These features find nothing alone. Each adds one feature of its list, unless the focus already has one. */
+/**
+ * These features find nothing alone. Each adds one feature of its list, unless the swarm configuration already has one.
+ */
 const needs: Partial<Record<Feature, readonly Feature[]>> = {
   'disk-errors': ['restarts'],
   clocks: ['restarts', 'cuts'],
@@ -56,15 +58,15 @@ const needs: Partial<Record<Feature, readonly Feature[]>> = {
 /** Each of these often makes a cluster unavailable. Two of them seldom leave it the time to accept a message. */
 const disruptive: readonly Feature[] = ['restarts', 'cuts', 'stalls', 'failovers', 'short-terms'];
 
-export interface Focus {
-  readonly role: FocusRole;
+export interface SwarmConfig {
+  readonly role: TargetRole;
   readonly features: ReadonlySet<Feature>;
   /** The commands that are given often. */
   readonly commands: readonly CommandSpec[];
 }
 
-export function drawFocus(random: RandomStream, protocol: SystemUnderTest): Focus {
-  const role = random.weighted<FocusRole>([
+export function drawSwarmConfig(random: RandomStream, protocol: SystemUnderTest): SwarmConfig {
+  const role = random.weighted<TargetRole>([
     [13, 'replica'],
     [protocol.topologyOptions?.includes('gateways') === false ? 0 : 3, 'gateway'],
     [4, 'client'],
@@ -108,7 +110,7 @@ function isPossible(feature: Feature, protocol: SystemUnderTest): boolean {
 }
 
 /** One or two commands, mostly for the role. Commands with arguments are preferred, because they can conflict. */
-function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: FocusRole): readonly CommandSpec[] {
+function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: TargetRole): readonly CommandSpec[] {
   const weighted = roles.flatMap((owner) =>
     commandsOf(protocol, owner).map((spec) => {
       const mayConflict = spec.arguments !== undefined && spec.followedBy === undefined;
@@ -119,7 +121,7 @@ function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: Foc
 }
 
 /** The commands that may be given at any time, without those that only follow another command. */
-export function commandsOf({ commands }: SystemUnderTest, role: FocusRole): readonly CommandSpec[] {
+export function commandsOf({ commands }: SystemUnderTest, role: TargetRole): readonly CommandSpec[] {
   const specs = (commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
   return specs.filter(({ name }) => specs.every(({ followedBy }) => followedBy !== name));
 }

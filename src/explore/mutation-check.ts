@@ -1,7 +1,6 @@
 /**
- * Canaries: before the exploration, one mutant (a variant with a known bug) of each protocol runs in a scenario where
- * it is known to fail. If the checks do not catch this known bug, they would miss others too. A protocol is a system
- * under test that is written against tutti's own API.
+ * Mutation testing of the checker. Before the exploration, one mutant of each protocol runs in a scenario where it is
+ * known to fail. If the checker does not catch this deliberate bug, it would miss others too.
  */
 import { readFileSync } from 'node:fs';
 import type { PreparedScenario } from '../loader/prepare.ts';
@@ -11,74 +10,76 @@ import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { didYouMean } from '../scenario/wording.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
-import type { Canary } from './results.ts';
-import type { SubjectSource } from './workers/tasks.ts';
+import type { MutationCheck } from './results.ts';
+import type { TestCaseSource } from './workers/tasks.ts';
 
-/** A subject is what an exploration runs: a scenario, or a saved failure. */
-type ScenarioSubjectSource = Extract<SubjectSource, { kind: 'scenario' }>;
+type ScenarioTestCaseSource = Extract<TestCaseSource, { kind: 'scenario' }>;
 
 export interface ExploredScenario {
-  readonly source: ScenarioSubjectSource;
+  readonly source: ScenarioTestCaseSource;
   readonly prepared: PreparedScenario;
 }
 
-/** `source` is the scenario as a worker loads it. Without it, the canary cannot run. */
-export interface PlannedCanary {
-  readonly canary: Canary;
-  readonly source: ScenarioSubjectSource | undefined;
+/** `source` is the scenario as a worker loads it. Without it, the mutation check cannot run. */
+export interface PlannedMutationCheck {
+  readonly mutationCheck: MutationCheck;
+  readonly source: ScenarioTestCaseSource | undefined;
   /** At least one of these properties must be violated. */
   readonly breaks: readonly string[];
   /** Set if the scenario does not exist. */
   readonly error?: ScenarioError;
 }
 
-/** One for each protocol: its first mutant with a `canary`. */
-export function planCanaries(explored: readonly ExploredScenario[]): readonly PlannedCanary[] {
+/** One for each protocol: its first mutant with `failsIn`. */
+export function planMutationChecks(explored: readonly ExploredScenario[]): readonly PlannedMutationCheck[] {
   const protocols = new Map(explored.map(({ prepared, source }) => [prepared.protocol.name, { prepared, source }]));
-  return [...protocols.values()].map(({ prepared, source }) => planCanary(prepared.protocol, source, explored));
+  return [...protocols.values()].map(({ prepared, source }) => planMutationCheck(prepared.protocol, source, explored));
 }
 
-function planCanary(
+function planMutationCheck(
   protocol: SystemUnderTest,
-  { protocolSpecifier }: ScenarioSubjectSource,
+  { protocolSpecifier }: ScenarioTestCaseSource,
   explored: readonly ExploredScenario[],
-): PlannedCanary {
+): PlannedMutationCheck {
   const mutants = Object.entries(protocol.mutants ?? {});
-  const [name, mutant] = mutants.find(([, { canary }]) => canary !== undefined) ?? [];
-  if (name === undefined || mutant?.canary === undefined) {
-    const description = mutants.length === 0 ? 'it has no mutants' : 'none of its mutants has a `canary`';
+  const [name, mutant] = mutants.find(([, { failsIn }]) => failsIn !== undefined) ?? [];
+  if (name === undefined || mutant?.failsIn === undefined) {
+    const description = mutants.length === 0 ? 'it has no mutants' : 'none of its mutants has `failsIn`';
     const none = { protocol: protocol.name, mutant: null, scenario: null, seed: null, isCaught: false, description };
-    return { canary: none, source: undefined, breaks: [] };
+    return { mutationCheck: none, source: undefined, breaks: [] };
   }
-  const { scenario, seed } = mutant.canary;
+  const { scenario, seed } = mutant.failsIn;
   const text = scenarioText(scenario, explored);
-  const canary = { protocol: protocol.name, mutant: name, scenario, seed, isCaught: false };
+  const mutationCheck = { protocol: protocol.name, mutant: name, scenario, seed, isCaught: false };
   const { breaks } = mutant;
   if (text === undefined) {
     const description = `there is no scenario "${scenario}"${didYouMean(scenario, scenarioNames(explored))}`;
     const location = { file: protocolSpecifier ?? protocol.name, line: 0, column: 0 };
     const remedy = 'use a scenario that is explored now, or one that comes with tutti';
-    const error = errorAt(location, `the canary "${name}" cannot be run: ${description}`, remedy);
-    return { canary: { ...canary, description }, source: undefined, breaks, error };
+    const error = errorAt(location, `the mutation check "${name}" cannot be run: ${description}`, remedy);
+    return { mutationCheck: { ...mutationCheck, description }, source: undefined, breaks, error };
   }
   const source = { kind: 'scenario', input: { ...text, mutant: name }, protocolSpecifier } as const;
-  return { canary: { ...canary, description: 'it was not run' }, source, breaks };
+  return { mutationCheck: { ...mutationCheck, description: 'it was not run' }, source, breaks };
 }
 
 function scenarioNames(explored: readonly ExploredScenario[]): readonly string[] {
   return [...explored.map(({ prepared }) => prepared.scenario.name), ...shippedScenarios().keys()];
 }
 
-export function evaluateCanary({ canary, breaks }: PlannedCanary, result: RunResult): Canary {
+export function evaluateMutationCheck(
+  { mutationCheck, breaks }: PlannedMutationCheck,
+  result: RunResult,
+): MutationCheck {
   const violated = [...new Set(violatedPropertiesOf(result))];
   const caughtBy = violated.find((property) => breaks.includes(property));
-  if (caughtBy !== undefined) return { ...canary, isCaught: true, description: `caught by ${caughtBy}` };
+  if (caughtBy !== undefined) return { ...mutationCheck, isCaught: true, description: `caught by ${caughtBy}` };
   const found = violated.length === 0 ? `the run is ${result.verdict}` : `only ${violated.join(', ')} was violated`;
-  return { ...canary, description: `${breaks.join(' or ')} should be violated, but ${found}` };
+  return { ...mutationCheck, description: `${breaks.join(' or ')} should be violated, but ${found}` };
 }
 
-/** False for protocols without a canary. */
-export function isMissed({ mutant, isCaught }: Canary): boolean {
+/** False for protocols without a mutation check. */
+export function isMissed({ mutant, isCaught }: MutationCheck): boolean {
   return mutant !== null && !isCaught;
 }
 

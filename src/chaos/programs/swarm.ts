@@ -1,7 +1,7 @@
 /**
- * The focus of a seed: a few features, each made frequent for the whole run (swarm testing: Groce et al., ISSTA 2012).
- * A bug that needs three independent features is rarely hit, so related features form sets, and seeds cycle through the
- * sets.
+ * The swarm configuration of a seed: a few features, each made frequent for the whole run (swarm testing: Groce et al.,
+ * ISSTA 2012). A bug that needs three independent features is rarely hit, so related features form sets, and seeds
+ * cycle through the sets.
  */
 import type { RandomStream } from '../random-stream.ts';
 
@@ -38,7 +38,7 @@ const extraPercent = {
 
 export type Feature = keyof typeof extraPercent;
 
-export type Focus = ReadonlySet<Feature>;
+export type SwarmConfig = ReadonlySet<Feature>;
 
 const withFaults: readonly (readonly Feature[])[] = [
   ['in-flight', 'during'],
@@ -60,7 +60,7 @@ const withoutFaults: readonly (readonly Feature[])[] = [
 ];
 
 /** `seedsBefore` counts the earlier seeds of the same fault class, so the seeds of a class cycle through all sets. */
-export function drawFocus(random: RandomStream, seedsBefore: number, hasFaults: boolean): Focus {
+export function drawSwarmConfig(random: RandomStream, seedsBefore: number, hasFaults: boolean): SwarmConfig {
   const sets = hasFaults ? withFaults : withoutFaults;
   const features = Object.keys(extraPercent).sort() as Feature[];
   const set = sets[seedsBefore % sets.length]!;

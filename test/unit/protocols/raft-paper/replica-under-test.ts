@@ -61,7 +61,7 @@ function filesOf({ log = '', bodies, term = Number(log.at(-1) ?? 0), vote = 0 }:
   return files;
 }
 
-export class Subject {
+export class ReplicaUnderTest {
   readonly id: NodeId;
   readonly host: FakeHost<Packet>;
   /** While it is held, nothing becomes durable. */
