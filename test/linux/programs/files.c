@@ -64,6 +64,9 @@ static void content(void) {
   SHOW(lseek(file, -6, SEEK_CUR));
   SHOW(lseek(file, -4, SEEK_END));
   SHOW(lseek(file, 5, SEEK_DATA));
+  SHOW(lseek(file, -1, SEEK_DATA));
+  SHOW(lseek(file, -1, SEEK_HOLE));
+  SHOW(lseek(file, 0, SEEK_CUR));
   fcntl(file, F_SETFL, O_APPEND);
   SHOW(write(file, "!", 1));
   SHOW(fallocate(file, FALLOC_FL_KEEP_SIZE, 0, 9000));

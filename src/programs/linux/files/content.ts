@@ -44,7 +44,7 @@ function lseek(call: Call): Result {
   if (!(file instanceof PathDescription)) fail('ESPIPE');
   const [offset, whence] = [call.long(1), call.int(2)];
   const { size } = file.node.status;
-  if ((whence === SEEK_DATA || whence === SEEK_HOLE) && offset >= size) fail('ENXIO');
+  if ((whence === SEEK_DATA || whence === SEEK_HOLE) && (offset < 0 || offset >= size)) fail('ENXIO');
   const positions: Record<number, number> = {
     [SEEK_SET]: offset,
     [SEEK_CUR]: file.position + offset,
