@@ -109,6 +109,10 @@ static void buffer_size(int which) {
   int largest = option(descriptor, SOL_SOCKET, which);
   SHOW(setsockopt(descriptor, SOL_SOCKET, which, &(int){-1}, sizeof(int)));
   SHOW(option(descriptor, SOL_SOCKET, which) == largest);
+  for (int size = 0; size <= 3000; size += 500) {
+    setsockopt(descriptor, SOL_SOCKET, which, &size, sizeof size);
+    SHOW(option(descriptor, SOL_SOCKET, which));
+  }
 }
 
 static void wildcard_after_loopback(void) {

@@ -10,7 +10,9 @@ import { SOCK_STREAM, type Socket, socketOf } from './socket.ts';
 const linger = struct({ isOn: i32, seconds: i32 });
 const ucred = struct({ pid: i32, uid: i32, gid: i32 });
 /** `net.core.wmem_max` and `rmem_max`. Linux doubles the size that a program asks for. */
-const bufferBytes = { min: 2304, max: 212_992 };
+const maxBufferBytes = 212_992;
+/** `SOCK_MIN_SNDBUF` and `SOCK_MIN_RCVBUF`. They apply to the doubled size. */
+const minBufferBytes = { SO_SNDBUF: 4608, SO_RCVBUF: 2304 };
 const timeoutDirections = { SO_RCVTIMEO: 'read', SO_SNDTIMEO: 'write' } as const;
 
 const computed: Partial<Record<OptionName, (socket: Socket) => number>> = {
@@ -84,7 +86,7 @@ function checkedValue(name: OptionName, value: number): number {
   if (name in computed) fail('ENOPROTOOPT');
   // Linux reads a buffer size as unsigned.
   if (name === 'SO_SNDBUF' || name === 'SO_RCVBUF')
-    return 2 * Math.max(bufferBytes.min, Math.min(bufferBytes.max, value >>> 0));
+    return Math.max(minBufferBytes[name], 2 * Math.min(maxBufferBytes, value >>> 0));
   const isTooSmall = name.startsWith('TCP_KEEP') ? value < 1 : name === 'TCP_USER_TIMEOUT' && value < 0;
   return isTooSmall ? fail('EINVAL') : value;
 }
