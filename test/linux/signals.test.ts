@@ -3,7 +3,7 @@ import { runAlone } from '../support/single-program.ts';
 import { compile, describeLinux, expectSameOutput } from './compare.ts';
 
 describeLinux('signals, time and process state behave as on Linux', ['gcc'], () => {
-  it.each(['signals.c', 'children.c', 'timers.c', 'ipc.c', 'system.c'])('%s', (file) => {
+  it.each(['signals.c', 'children.c', 'timers.c', 'ipc.c', 'robust-futexes.c', 'system.c'])('%s', (file) => {
     expectSameOutput(file, { seeds: [1, 2] });
   });
 

@@ -95,7 +95,7 @@ function waitIfUnchanged(call: Call, bitset: number, deadline: Deadline): Result
 
 function* wait(call: Call, bitset: number, deadline: Deadline, interruption: Wait['interruption']): Blocking<Result> {
   const { waiters } = call.kernel.get(Futexes);
-  const waiter = { futex: futexAt(call, 0), bitset, queue: new WaitQueue() };
+  const waiter = { thread: call.thread, futex: futexAt(call, 0), bitset, queue: new WaitQueue() };
   const queues = [waiter.queue, call.kernel.get(ClockJumps).queue];
   waiters.add(waiter);
   try {

@@ -1,6 +1,8 @@
-/** The waiters of all futexes, and the futexes that the kernel releases when a thread ends. See futex(2). */
-import { CallFailure } from '../kernel/errno.ts';
+/** The waiters of all futexes, and the futexes that the kernel releases at exit and execve(2). See futex(2). */
+import type { Result } from '../kernel/call.ts';
+import { CallFailure, fail } from '../kernel/errno.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
+import type { Memory } from '../kernel/memory.ts';
 import { i32, i64, struct } from '../kernel/struct.ts';
 import type { WaitQueue } from '../kernel/wait.ts';
 import { memoryMap } from '../system/memory-map.ts';
@@ -54,9 +56,16 @@ export class Futex {
 }
 
 interface Waiter {
+  readonly thread: Thread;
   futex: Futex;
   readonly bitset: number;
   readonly queue: WaitQueue;
+}
+
+interface RobustEntry {
+  readonly futex: Futex;
+  /** The futex word before the release. */
+  readonly oldValue: number;
 }
 
 export class Futexes implements Subsystem {
@@ -71,25 +80,46 @@ export class Futexes implements Subsystem {
 
   wake(futex: Futex, limit: number, bitset?: number): number {
     const woken = this.waitersOf(futex, limit, bitset);
-    for (const waiter of woken) {
-      this.waiters.delete(waiter);
-      waiter.queue.wake();
-    }
+    for (const waiter of woken) this.#wakeWaiter(waiter);
     return woken.length;
+  }
+
+  /**
+   * Runs the real execve(2), and releases the robust futexes of all threads if it succeeds. The old memory is gone by
+   * then, so the futex words change before the call, and are restored if it fails. No other thread runs in between.
+   */
+  releaseAtExec(thread: Thread, execve: () => Result): Result {
+    const { process } = thread;
+    // Linux gives the calling thread the id of the process before it reads that thread's list.
+    const entries = [...process.threads].flatMap((owner) =>
+      this.#markOwnerDied(owner, owner === thread ? process.pid : owner.tid),
+    );
+    const waiters = entries.flatMap(
+      ({ futex }) => this.waitersOf(futex, Infinity).find((waiter) => waiter.thread.process !== process) ?? [],
+    );
+    let hasSucceeded = false;
+    try {
+      const result = execve();
+      hasSucceeded = result >= 0;
+      return result;
+    } finally {
+      if (hasSucceeded) for (const waiter of waiters) this.#wakeWaiter(waiter);
+      else for (const { futex, oldValue } of entries.reverse()) ignoreBadAddress(() => (futex.value = oldValue));
+    }
   }
 
   onExec(thread: Thread): void {
     this.robustLists.delete(thread);
   }
 
-  /** Linux ignores bad addresses here. */
   onThreadExit(thread: Thread): void {
-    try {
-      this.#clearTid(thread);
-      this.#releaseRobustList(thread);
-    } catch (error) {
-      if (!(error instanceof CallFailure)) throw error;
-    }
+    ignoreBadAddress(() => this.#clearTid(thread));
+    for (const { futex } of this.#markOwnerDied(thread, thread.tid)) this.wake(futex, 1);
+  }
+
+  #wakeWaiter(waiter: Waiter): void {
+    this.waiters.delete(waiter);
+    waiter.queue.wake();
   }
 
   /** set_tid_address(2) */
@@ -100,24 +130,41 @@ export class Futexes implements Subsystem {
     this.wake(futex, 1);
   }
 
-  /** get_robust_list(2). The lowest bit of a link marks priority inheritance. */
-  #releaseRobustList(thread: Thread): void {
+  /** Marks the futexes that `tid` owns on the thread's robust list. Returns all entries before the first bad one. */
+  #markOwnerDied(thread: Thread, tid: number): RobustEntry[] {
     const head = this.robustLists.get(thread);
-    if (!head) return;
-    const { first, futexOffset, inProgress } = thread.memory.get(head, robustListHead);
-    const entryOf = (link: number) => link - (link % 2);
-    const links = inProgress === 0 ? [] : [inProgress];
-    for (
-      let link = first;
-      link !== head && links.length < ROBUST_LIST_LIMIT;
-      link = thread.memory.get(entryOf(link), i64)
-    ) {
-      links.push(link);
-    }
-    for (const link of links) {
-      const futex = new Futex(thread, entryOf(link) + futexOffset, false);
-      if ((futex.value & FUTEX_TID_MASK) === thread.tid) futex.value = (futex.value & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
-      this.wake(futex, 1);
-    }
+    if (!head) return [];
+    const entries: RobustEntry[] = [];
+    ignoreBadAddress(() => {
+      for (const address of robustFutexAddresses(thread.memory, head)) {
+        if (address % i32.alignment !== 0) fail('EINVAL');
+        const futex = new Futex(thread, address, false);
+        const oldValue = futex.value;
+        if ((oldValue & FUTEX_TID_MASK) === tid) futex.value = (oldValue & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
+        entries.push({ futex, oldValue });
+      }
+    });
+    return entries;
+  }
+}
+
+/** get_robust_list(2). The lowest bit of a link marks priority inheritance. The entry in progress comes last. */
+function* robustFutexAddresses(memory: Memory, head: number): Generator<number> {
+  const { first, futexOffset, inProgress } = memory.get(head, robustListHead);
+  const entryOf = (link: number) => link - (link % 2);
+  let entry = entryOf(first);
+  for (let count = 0; entry !== head && count < ROBUST_LIST_LIMIT; count++) {
+    if (entry !== entryOf(inProgress)) yield entry + futexOffset;
+    entry = entryOf(memory.get(entry, i64));
+  }
+  if (inProgress !== 0) yield entryOf(inProgress) + futexOffset;
+}
+
+/** Linux stops silently at a bad address when it cleans up after a thread. */
+function ignoreBadAddress(access: () => void): void {
+  try {
+    access();
+  } catch (error) {
+    if (!(error instanceof CallFailure)) throw error;
   }
 }

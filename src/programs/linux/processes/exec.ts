@@ -1,6 +1,7 @@
 /** execve(2). The simulator finds the file and follows `#!` lines; the real kernel loads the binary. */
 import { copyIntoMemfd, findExecutable } from '../files/executable.ts';
 import { sandboxPathOf } from '../files/mappings.ts';
+import { Futexes } from '../ipc/futexes.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
@@ -50,10 +51,11 @@ function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStri
   const texts = args.map((arg) => (typeof arg === 'string' ? arg : memory.string(arg, MAX_ARG_STRLEN)));
   const realPath = sandboxPathOf(kernel, file);
   // `injectSyscall` makes the thread run a call in the real kernel, which cannot see files on the simulated disk.
-  const result =
+  const execve = () =>
     realPath === undefined
       ? executeCopy(call, copyIntoMemfd(thread, file), args, env)
       : call.injectSyscall('execve', realPath, args, env);
+  const result = kernel.get(Futexes).releaseAtExec(thread, execve);
   if (result < 0) return result;
   prepareProgram(thread.tracee, kernel.randomBytes(auxvRandomBytes));
   process.executable = file.path;
