@@ -32,12 +32,12 @@ export const flag: Format<boolean> = {
  * A format from two functions; `read` returns undefined for invalid bytes.
  *
  * @example
- * const port = format.checked<number>(
+ * const port = format.validating<number>(
  *   (writer, value) => writer.u16(value),
  *   (reader) => reader.u16() || undefined,
  * );
  */
-export function checked<Value>(
+export function validating<Value>(
   write: (writer: ByteWriter, value: Value) => void,
   read: (reader: ByteReader) => Value | undefined,
 ): Format<Value> {

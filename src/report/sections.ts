@@ -121,6 +121,7 @@ function missedFaults(runs: readonly RunResult[]): string[] {
   return names.length === 0 ? [] : [`with this seed these faults never happened: ${names.join(', ')}`];
 }
 
+/** `operations` are the requests of clients and operators that are listed one by one; `workload` generates more. */
 const generatedSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'workload', 'operations', 'faults'];
 
 /** The main sections of a scenario that `chaos` generated, as YAML. */

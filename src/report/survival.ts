@@ -1,7 +1,7 @@
 /**
- * The survival table (runs and findings for each class of faults) as a grid, as text and as Markdown. Its `testCase` is
- * the explored scenario. Each seed *draws* (picks) the faults of its run. A run is *vacuous* if it proves nothing,
- * for example because a planned fault never happened.
+ * The survival table of a scenario (runs and findings for each class of faults) as a grid, as text and as Markdown.
+ * Each seed draws the faults of its run at random. A run is vacuous if it proves nothing, for example because a planned
+ * fault never happened.
  */
 import type { Guarantees } from '../contract/index.ts';
 import type { Survival } from '../explore/survival.ts';

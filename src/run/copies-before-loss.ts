@@ -1,7 +1,7 @@
 /**
  * Finds out which replicas had a message on disk when it was lost. Needs the disk readers of the
- * protocol, which parse the synced files of a node. In a trace, `perform` is a request of the workload to a node, and
- * `observe` is a *report* of a node to the checker. A *position* is the sequence number of a message in its room.
+ * protocol, which parse the synced files of a node. In a trace, `observe` is a report of a node to the checker.
+ * A *position* is the sequence number of a message in its room.
  */
 import type { DiskReader, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';

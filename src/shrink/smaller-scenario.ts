@@ -35,7 +35,7 @@ export function fewerMessages(prepared: PreparedScenario, broadcasts: number): P
   return prepareWith(prepared, { ...prepared.data, workload: { ...workloadData, ...part, every } });
 }
 
-/** Multiplies all settings but times by `share`, so that fewer messages fill windows and logs. */
+/** Multiplies all settings but times by `fraction`, so that fewer messages fill windows and logs. */
 export function smallerWindows(prepared: PreparedScenario, fraction: number): PreparedScenario | undefined {
   const { protocol, scenario, data } = prepared;
   const settings = Object.entries(protocol.settings ?? {}).flatMap(([name, { default: defaultValue, min }]) => {

@@ -116,7 +116,6 @@ class Recorder {
 
   record(entry: TraceEntry): void {
     const { what, node, other } = entry;
-    // `perform`: a process gets an operation of the workload.
     const operation = what === 'operation' ? (entry.detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.id);
     // The id 0 stands for no single node.

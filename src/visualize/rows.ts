@@ -45,7 +45,6 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       if (what !== 'send') copied.set(`${event} ${other} ${contentOf(entry)}`, false);
       continue;
     }
-    // `perform`: the process gets an operation of the workload.
     const request = what === 'operation' ? (entry.detail as { kind: string }).kind : undefined;
     if (request === 'disconnect') offline.add(node);
     if (request === 'connect' || what === 'boot') offline.delete(node);

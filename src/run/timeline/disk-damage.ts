@@ -31,7 +31,6 @@ export class DiskDamage {
   }
 
   record({ what, event, node, detail }: TraceEntry): void {
-    // `perform` is a request of the workload to a client.
     const operation = what === 'operation' ? (detail as Operation) : undefined;
     if (operation?.kind === 'broadcast' && operation.message.id === this.#messageId) this.#message = operation.message;
     if (event !== this.#powerLoss?.event) this.flush();

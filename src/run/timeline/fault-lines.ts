@@ -1,7 +1,4 @@
-/**
- * The lines of a failure's timeline that show faults and recoveries. In a trace, `perform` is a request of the
- * workload, and a `command` is the request of an operator.
- */
+/** The lines of a failure's timeline that show faults, recoveries, and the commands of operators. */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { type ClockChange, eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from '../describe.ts';

@@ -54,7 +54,7 @@ export function isSegment(value: unknown): value is Segment {
 export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Array) => readonly Message[] {
   const messages = new Map<MessageId, Message>();
   for (const { what, detail } of entries) {
-    // `perform`: a node gets an operation of the workload. A `broadcast` sends a message to a room.
+    // A `broadcast` sends a message to a room.
     const operation = what === 'operation' ? (detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') messages.set(operation.message.id, operation.message);
   }

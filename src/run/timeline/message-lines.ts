@@ -1,6 +1,6 @@
 /**
  * Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads.
- * In a trace, `perform` is a request of the workload to a client, and `observe` is a *report* of a node to the checker.
+ * In a trace, `observe` is a report of a node to the checker.
  * An `event` is the number of a simulation step, which may have several entries. The `finding` is the violation.
  * *Probes* are test messages after all faults have ended (`heal`).
  */

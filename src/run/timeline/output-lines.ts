@@ -54,7 +54,6 @@ export function exitReasons(entries: readonly TraceEntry[]): ReadonlyMap<TraceEn
  */
 function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntry[] {
   const kindOf = ({ detail }: TraceEntry) => (detail as { readonly kind?: string }).kind;
-  // `perform`: a client starts an operation of the workload.
   const firstSent = entries.find((entry) => entry.what === 'operation' && kindOf(entry) === 'broadcast')?.event ?? 0;
   const known = new Set<string>();
   const starting = new Set<NodeId>();

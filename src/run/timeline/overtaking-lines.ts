@@ -63,7 +63,7 @@ function precedenceOf(missing: Trail, later: Trail, failure: TracedFailure): Pre
   const since = missing.entries[0]?.event ?? 0;
   const delivery = firstOfBoth(isDelivery);
   if (delivery !== undefined) return { since, reason: `, which ${nameOf(delivery.node)} got first` };
-  // `perform`: the workload asks a client to send (`broadcast`) the message.
+  // The workload asks a client to send (`broadcast`) the message.
   const sending = firstOfBoth(({ what, detail }) => what === 'operation' && (detail as Operation).kind === 'broadcast');
   if (sending !== undefined) return { since, reason: ', which was sent first' };
   // `related` is the message that, according to the checker, overtook or replaced the missing one.

@@ -1,8 +1,7 @@
 /**
  * The timeline of a failure. It follows the message of the finding (the reported violation) from its sender to its last
  * node, and shows the faults in between, and the requests of the affected client. A finding without a message gets the
- * causes of its event instead. In a trace, `perform` is a request of the workload, `observe` is a report of a node, and
- * `fire` is a timer.
+ * causes of its event instead. In a trace, `observe` is a report of a node to the checker.
  */
 import type { Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';

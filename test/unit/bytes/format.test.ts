@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
   byteString,
-  checked,
   type Format,
   flag,
   framed,
@@ -14,6 +13,7 @@ import {
   u32,
   u53,
   type VariantsOf,
+  validating,
   variants,
 } from '../../../src/bytes/format.ts';
 import { ByteReader, ByteWriter } from '../../../src/bytes/index.ts';
@@ -53,7 +53,7 @@ describe('a format', () => {
     expect(read(shape, new Uint8Array([2]))).toBeUndefined();
     expect(read(flag, new Uint8Array([2]))).toBeUndefined();
     expect(read(list(u32), written(u32, 5))).toBeUndefined();
-    const even = checked<number>(u32.write, (reader) => {
+    const even = validating<number>(u32.write, (reader) => {
       const value = reader.u32();
       return value % 2 === 0 ? value : undefined;
     });

@@ -47,7 +47,6 @@ export class PageCache implements Subsystem {
 
   onExec({ tracee }: Thread): void {
     if (this.#descriptor !== undefined) return;
-    // `injectSyscall` makes the traced thread run a system call in the real kernel.
     this.programDescriptor = tracee.injectSyscall('memfd_create', memoryName, 0);
     this.#descriptor = openSync(`/proc/${tracee.realTid}/fd/${this.programDescriptor}`, 'r+');
     ftruncateSync(this.#descriptor, memoryBytes);

@@ -50,7 +50,7 @@ function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStri
   const args = firstArgs.length === 0 ? givenArgs : [...firstArgs, ...givenArgs.slice(1)];
   const texts = args.map((arg) => (typeof arg === 'string' ? arg : memory.string(arg, MAX_ARG_STRLEN)));
   const realPath = sandboxPathOf(kernel, file);
-  // `injectSyscall` makes the thread run a call in the real kernel, which cannot see files on the simulated disk.
+  // The real kernel cannot see files on the simulated disk.
   const execve = () =>
     realPath === undefined
       ? executeCopy(call, copyIntoMemfd(thread, file), args, env)

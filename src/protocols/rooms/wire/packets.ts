@@ -8,7 +8,6 @@
  */
 import {
   byteString,
-  checked,
   type Format,
   flag,
   list,
@@ -19,13 +18,14 @@ import {
   u53,
   type ValueOf,
   type VariantsOf,
+  validating,
   variants,
 } from '../../../bytes/format.ts';
 import { messageOf } from '../../../bytes/index.ts';
 import type { Message } from '../../../contract/index.ts';
 import { type Entry, effectFormat, memberFormat, readEntry, requestFormat, senderFormat } from '../state/entry.ts';
 
-const entry = checked<Entry>(
+const entry = validating<Entry>(
   (writer, { frame: encoded }) => writer.bytes(encoded),
   (reader) => readEntry(reader.bytes(), 0),
 );
