@@ -2,10 +2,13 @@
  * An exclusive lock on a folder. The holder listens on a Unix socket in the folder. The kernel closes it when the
  * process dies, so a dead process never holds the lock, and a paused one keeps it. Each process first creates its own
  * socket, and then looks for other sockets. So if two processes start together, at least one sees the other.
+ *
+ * A socket refuses connections between `bind` and `listen`, so it may be removed as if its process were dead. Only the
+ * holder removes sockets. A process that then sees no holder, and still has its socket, cannot lose the socket later.
  */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -28,14 +31,18 @@ export async function lockFolder(folder: string): Promise<Lock> {
     await new Promise((resolve) => server.close(resolve));
     if (handle !== undefined) closeSync(handle);
   };
-  for (const name of await readdir(folder)) {
-    if (name === own || !isLockFile(name)) continue;
+  const others = (await readdir(folder)).filter((name) => name !== own && isLockFile(name));
+  for (const name of others) {
     if (await isHeld(join(shortPath, name))) {
       await release();
       return { holderPid: Number(name.split('-')[1]) };
     }
-    await rm(join(folder, name), { force: true });
   }
+  if (!existsSync(join(folder, own))) {
+    await release();
+    return lockFolder(folder);
+  }
+  for (const name of others) await rm(join(folder, name), { force: true });
   return { release };
 }
 

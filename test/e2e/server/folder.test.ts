@@ -72,6 +72,28 @@ it('at most one of many simultaneous attempts gets the lock', async () => {
   expect(readdirSync(folder)).toEqual([]);
 });
 
+it('an attempt holds the lock alone, even if an earlier holder removed its socket before it listened', async () => {
+  const folder = temporaryFolder();
+  const attempt = lockFolder(folder);
+  rmSync(join(folder, readdirSync(folder)[0]!));
+  const lock = await attempt;
+  expect(await lockFolder(folder)).toEqual({ holderPid: process.pid });
+  if ('release' in lock) await lock.release();
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+it('only the holder of the lock removes sockets that refuse connections', async () => {
+  const folder = temporaryFolder();
+  const lock = await lockFolder(folder);
+  writeFileSync(join(folder, 'lock-0-0'), '');
+  await lockFolder(folder);
+  if ('release' in lock) await lock.release();
+  expect(readdirSync(folder)).toEqual(['lock-0-0']);
+  const next = await lockFolder(folder);
+  if ('release' in next) await next.release();
+  expect(readdirSync(folder)).toEqual([]);
+});
+
 it('a replica repairs its log and one copy of its vote, and stops without both copies', async () => {
   const cluster = await newCluster();
   const damage = (name: string, change: (bytes: Buffer) => Buffer) => {
