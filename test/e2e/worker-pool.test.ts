@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import type { Worker } from 'node:worker_threads';
 import { expect, it } from 'vitest';
 import { openPool } from '../../src/explore/workers/pool.ts';
 import type { Task } from '../../src/explore/workers/tasks.ts';
@@ -19,6 +21,18 @@ it('gives up what does not end, and takes no more tasks', async () => {
   const running = pool.run(task, 0);
   pool.giveUp();
   expect([await running, await pool.run(task, 0)]).toEqual([{ kind: 'given-up' }, { kind: 'given-up' }]);
+  await pool.close();
+});
+
+it('replaces a worker that died while it was idle, and loses no task', async () => {
+  const input = { file: 'a.yaml', text: 'protocol: newsfeed\ntopology: { clients: 2 }\nworkload: { broadcasts: 3 }\n' };
+  const pool = openPool([{ kind: 'scenario', input, protocolSpecifier: undefined }], { ...options, workers: 1 });
+  const task: Task = { kind: 'run', subject: 0, seedIndex: 0, seed: '1', hasSelfCheck: false };
+  const started = once(process, 'worker');
+  expect(await pool.run(task, 0)).toMatchObject({ kind: 'ran' });
+  const [worker] = (await started) as [Worker];
+  await worker.terminate();
+  expect(await pool.run(task, 0)).toMatchObject({ kind: 'ran' });
   await pool.close();
 });
 

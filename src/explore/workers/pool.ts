@@ -100,10 +100,11 @@ class ThreadPool implements Pool {
 
   async run(task: Task, worker: number): Promise<TaskResult> {
     if (this.#hasGivenUp) return { kind: 'given-up' };
-    const thread = this.#threads[worker] ?? this.#start();
+    const previous = this.#threads[worker];
+    const thread = previous === undefined || previous.hasFailed ? this.#start() : previous;
     this.#threads[worker] = thread;
     const reply = await thread.run(task);
-    if (reply.kind === 'lost') {
+    if (thread.hasFailed) {
       this.#threads[worker] = undefined;
       // Not awaited, because a worker that cannot be ended must not delay the others.
       void thread.end();
@@ -129,6 +130,8 @@ const checksPerTimeout = 10;
 
 /** A thread with its current task. */
 class WorkerThread {
+  /** Whether the thread has died or gone silent. It may also die between tasks. */
+  hasFailed = false;
   readonly #worker: Worker;
   readonly #heartbeatTimeoutMs: number;
   #isReady = false;
@@ -202,6 +205,7 @@ class WorkerThread {
 
   /** A worker that dies before it is ready is a bug in tutti, not a lost run. */
   #fail(why: string): void {
+    this.hasFailed = true;
     const bug = { message: `a worker cannot start: ${why}`, stack: why };
     this.#reply(this.#isReady ? { kind: 'lost', why } : { kind: 'bug', ...bug });
   }
