@@ -91,10 +91,11 @@ function store(key: string, entry: Entry): void {
   for (const file of newestFirst.slice(maxEntries)) rmSync(file, { force: true });
 }
 
+/** Covers all of tutti, because a list of the folders that a setup depends on would go out of date. */
 function hashOfCode(): string {
-  const folder = fileURLToPath(new URL('..', import.meta.url));
+  const folder = fileURLToPath(new URL('../..', import.meta.url));
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    /^(linux|machine|setup)\/[^.]+\.[jt]s$/.test(name),
+    /^[^.]+\.[jt]s$/.test(name),
   );
   return hashOf(Buffer.concat(names.sort().map((name) => readFileSync(join(folder, name)))));
 }
