@@ -194,9 +194,10 @@ function differenceFromFound({ found, checkpoints }: RecordTask, prepared: Prepa
   return difference !== undefined && difference.by <= event ? difference : { after: event - 1, by: event };
 }
 
-class GivenUp extends Error {}
+/** Thrown by `onProgress` to end a run early. */
+export class GivenUp extends Error {}
 
-function unlessGivenUp<Value>(action: () => Value): Value | undefined {
+export function unlessGivenUp<Value>(action: () => Value): Value | undefined {
   try {
     return action();
   } catch (error) {

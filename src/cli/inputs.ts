@@ -248,7 +248,7 @@ export class NoFailureError extends InputError {}
 /**
  * Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run does not fail.
  */
-function recordFailure(given: string, protocol: string | undefined): string {
+function recordFailure(given: string, protocol: string | undefined, onProgress?: () => void): string {
   const { file = given, mutant, seed } = parseRunName(given) ?? {};
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };
   const [planned] = planScenarios([file], request).scenarios;
@@ -257,7 +257,7 @@ function recordFailure(given: string, protocol: string | undefined): string {
   const chosenSeed = seed ?? prepared.scenario.seed;
   const problem = seedError(chosenSeed);
   if (problem !== undefined) throw InputError.of(given, problem);
-  const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, nameAndVersion));
+  const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, nameAndVersion, onProgress));
   if (failure !== undefined) return writeFailure(failure, prepared);
   throw new NoFailureError([
     usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail'),
@@ -276,12 +276,17 @@ function writeFailure(failure: Failure, prepared: PreparedScenario): string {
 
 /**
  * Reads a failure file and loads its protocol. `my.yaml:55` runs this seed, and writes its failure file first.
- * `isAsFound` gives the failure as it was before it was shrunk.
+ * `isAsFound` gives the failure as it was before it was shrunk. `onProgress` is called during the run of a seed.
  *
  * @throws InputError if the file or the protocol is missing or wrong.
  */
-export function openFailure(given: string, protocol?: string, isAsFound = false): PreparedFailure {
-  const file = parseRunName(given) === undefined ? given : recordFailure(given, protocol);
+export function openFailure(
+  given: string,
+  protocol?: string,
+  isAsFound = false,
+  onProgress?: () => void,
+): PreparedFailure {
+  const file = parseRunName(given) === undefined ? given : recordFailure(given, protocol, onProgress);
   const fileText = readText(file);
   const read = readFailure(fileText, file);
   // Unlike an error, a failure has a `schedule`: the seed or the explicit choices that replay it.

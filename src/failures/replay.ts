@@ -67,8 +67,13 @@ export function replayOptionsOf({ schedule, violation }: Failure, prepared: Prep
  *
  * @throws SetupError if scenario, protocol and schedule no longer fit each other.
  */
-export function replay(failure: Failure, prepared: PreparedScenario, tracer?: Tracer): Replay {
-  const options = replayOptionsOf(failure, prepared);
+export function replay(
+  failure: Failure,
+  prepared: PreparedScenario,
+  tracer?: Tracer,
+  onProgress?: RunOptions['onProgress'],
+): Replay {
+  const options = { ...replayOptionsOf(failure, prepared), onProgress };
   // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
   // longer replay from spacing them wider than the recorded run did.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };

@@ -19,9 +19,9 @@ export interface ShrinkTask {
 export type ShrinkMessage = { readonly progress: ShrinkProgress } | { readonly text: string | null };
 
 export interface ShrinkJob {
-  /** The text of the shrunk failure file. Undefined if the run no longer fails. */
+  /** The text of the shrunk failure file. Undefined if the run no longer fails, or if `stop` came too early. */
   readonly text: Promise<string | undefined>;
-  /** Ends shrinking with the smallest failure so far. */
+  /** Ends shrinking with the smallest failure so far. Before the first reduction, ends at once without a result. */
   stop(): void;
 }
 
@@ -32,13 +32,26 @@ export function shrinkInWorker(
   const stopFlag = new SharedArrayBuffer(4);
   const task: ShrinkTask = { ...options, stopFlag };
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: task, stdout: false });
+  let hasReduced = false;
+  let isTerminated = false;
   const text = new Promise<string | undefined>((resolve, reject) => {
     worker.on('message', (message: ShrinkMessage) => {
-      if ('progress' in message) progress(message.progress);
-      else resolve(message.text ?? undefined);
+      if ('progress' in message) {
+        hasReduced = true;
+        progress(message.progress);
+      } else resolve(message.text ?? undefined);
     });
     worker.on('error', reject);
-    worker.on('exit', (code) => reject(new Error(`the worker that shrinks ended with exit code ${code}`)));
+    worker.on('exit', (code) => {
+      if (isTerminated) resolve(undefined);
+      else reject(new Error(`the worker that shrinks ended with exit code ${code}`));
+    });
   });
-  return { text, stop: () => Atomics.store(new Int32Array(stopFlag), 0, 1) };
+  const stop = () => {
+    Atomics.store(new Int32Array(stopFlag), 0, 1);
+    if (hasReduced) return;
+    isTerminated = true;
+    void worker.terminate();
+  };
+  return { text, stop };
 }

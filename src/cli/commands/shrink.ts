@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { InputError } from '../../api/inputs.ts';
+import { GivenUp, unlessGivenUp } from '../../batch/tasks.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { prepareFailure, readFailure } from '../../failures/file.ts';
 import { replay } from '../../failures/replay.ts';
@@ -12,7 +13,7 @@ import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
 import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.ts';
-import { type Interrupts, stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { type Interrupts, type Terminal, tool, watchInterruptsDuringRuns } from '../terminal.ts';
 
 const shrinkOptions = {
   runs: { short: 'r', value: 'count', help: 'number of runs to try at most' },
@@ -41,7 +42,7 @@ Exit codes:
 
 export async function shrinkFailure(given: string, options: ShrinkRequest, terminal: Terminal): Promise<ExitCode> {
   const abortController = new AbortController();
-  const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
+  const interrupts = await watchInterruptsDuringRuns(['SIGTERM'], () => abortController.abort());
   try {
     return await replayAndShrink(given, options, { terminal, interrupts, signal: abortController.signal });
   } finally {
@@ -55,22 +56,18 @@ async function replayAndShrink(
   { terminal, interrupts, signal }: Pick<ShrinkContext, 'terminal' | 'signal'> & { readonly interrupts: Interrupts },
 ): Promise<ExitCode> {
   const runs = options.runs === undefined ? undefined : parseCount('--runs', options.runs, 1, maxRuns);
-  const opened = openFailure(given, options.protocol);
+  const opened = unlessInterrupted(interrupts, (poll) => openFailure(given, options.protocol, false, poll));
+  if (opened === undefined) return reportUnchanged(given, options, terminal);
   const { file } = opened;
   // The name of the violated rule, such as `persisted/accepted-lost`.
   const { signature } = opened.failure.violation;
   const replayed = withErrorsInFile(opened, () =>
-    interrupts.withInterrupts(() => replay(opened.failure, opened.prepared)),
+    unlessInterrupted(interrupts, (poll) => replay(opened.failure, opened.prepared, undefined, poll)),
   );
   // Signal listeners run when the event loop polls. The first turn may end without a poll.
   await nextTurn();
   await nextTurn();
-  if (replayed === undefined || interrupts.isInterrupted) {
-    const exitCode = ExitCode.interrupted;
-    if (options.json) printJson({ tool, file, asExpected: false, exitCode, counterexample: null }, terminal);
-    else terminal.print(`interrupted before shrinking began; ${file} is unchanged`);
-    return exitCode;
-  }
+  if (replayed === undefined || interrupts.isInterrupted) return reportUnchanged(file, options, terminal);
   const changes = { ...replayed, tool };
   const common = { tool, file, protocolChanged: replayed.isChanged };
   if (replayed.violation?.signature !== signature) {
@@ -89,6 +86,7 @@ async function replayAndShrink(
   // Fails now rather than after minutes of shrinking.
   requireWritable(options.out ?? unusedFileName(file));
   const text = await shrinkUntilInterrupted(opened, { runs, protocol: options.protocol, signal, terminal });
+  if (text === undefined) return reportUnchanged(file, options, terminal);
   const shrunk = readFailure(text, file) as Failure;
   const saved = saveCounterexample(shrunk, { text, file, out: options.out });
   const { out, state, problem } = saved;
@@ -108,6 +106,24 @@ async function replayAndShrink(
   return exitCode;
 }
 
+/** Ctrl-C ends `action` at once, and SIGTERM at its next call of `poll`. Returns undefined then. */
+function unlessInterrupted<Value extends object>(
+  interrupts: Interrupts,
+  action: (poll: () => void) => Value,
+): Value | undefined {
+  const poll = () => {
+    if (interrupts.isInterrupted) throw new GivenUp();
+  };
+  return unlessGivenUp(() => interrupts.withInterrupts(() => action(poll)));
+}
+
+function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Terminal): ExitCode {
+  const exitCode = ExitCode.interrupted;
+  if (json) printJson({ tool, file, asExpected: false, exitCode, counterexample: null }, terminal);
+  else terminal.print(`interrupted before shrinking began; ${file} is unchanged`);
+  return exitCode;
+}
+
 interface ShrinkContext {
   readonly runs: number | undefined;
   readonly protocol: string | undefined;
@@ -115,11 +131,11 @@ interface ShrinkContext {
   readonly terminal: Terminal;
 }
 
-/** The text of the smallest failure found. */
+/** The text of the smallest failure found. Undefined after an interrupt before the first reduction. */
 async function shrinkUntilInterrupted(
   { file, text }: PreparedFailure,
   { runs, protocol, signal, terminal }: ShrinkContext,
-): Promise<string> {
+): Promise<string | undefined> {
   const startedMs = performance.now();
   let progressText = 'shrinking';
   const shrinking = shrinkInWorker({ file, text, protocol, runs }, ({ elements, events, runs: done }) => {
@@ -133,7 +149,7 @@ async function shrinkUntilInterrupted(
   }, 200);
   try {
     const smallest = await shrinking.text;
-    if (smallest === undefined) throw new Error('a failure that was just replayed does not fail');
+    if (smallest === undefined && !signal.aborted) throw new Error('a failure that was just replayed does not fail');
     return smallest;
   } finally {
     clearInterval(clock);
