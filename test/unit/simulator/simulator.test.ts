@@ -218,6 +218,24 @@ describe('pauses', () => {
     simulator.run();
     expect(log).toEqual(['written, heard at 500']);
   });
+
+  it.each([
+    ['resume', [500]],
+    ['crash', []],
+  ] as const)('delay the event of a write, which faults may wait for: after a %s it is at %j', (end, expected) => {
+    const timesUs: number[] = [];
+    const boot: Boot = (host) => {
+      host.disk.write('f', 0, Uint8Array.of(7), () => undefined);
+      return { receive: () => undefined };
+    };
+    const { simulator } = testSimulator([boot], {
+      tracer: { record: ({ what, atUs }) => void (what === 'disk' && timesUs.push(atUs)) },
+    });
+    simulator.schedule(1, () => simulator.nodeControl.pause(1));
+    simulator.schedule(500, () => simulator.nodeControl[end](1));
+    simulator.run();
+    expect(timesUs).toEqual(expected);
+  });
 });
 
 describe('disks', () => {
