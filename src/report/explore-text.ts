@@ -98,7 +98,7 @@ function failureLines(
 
 /** For programs under `chaos`, a seed's number decides its classes of faults, so a search skips some numbers. */
 function skippedSeedsLines({ runs, testCases: [testCase, ...others], shard, ended }: ExplorationResults): string[] {
-  if (testCase?.faultClasses === undefined || others.length > 0 || (shard?.of ?? 1) > 1 || ended !== 'done') return [];
+  if (!testCase?.faultClasses || others.length > 0 || (shard?.of ?? 1) > 1 || ended !== 'done') return [];
   const seeds = runs.map(({ result }) => Number(result.seed)).sort((a, b) => a - b);
   const [first = 0, last = 0] = [seeds[0], seeds.at(-1)];
   return last - first >= seeds.length

@@ -41,11 +41,23 @@ function text(exploration: typeof fine, unwritten: readonly string[] = []): stri
 }
 
 describe('an exploration as text', () => {
-  it('says that seeds were skipped, and that parallel runs add up to more than the real time', () => {
-    const testCases = [testCaseWith({ faultClasses: ['crashes'] })];
-    const textOf = (...runs: ExplorationResults['runs']) => text(summarize(explorationWith({ testCases, runs })));
-    expect(textOf(ranAt(0), ranAt(4, { wallMs: 60_000 }))).toMatch(/seeds 1 to 5; .* skipped\n.*the runs add up to/);
-    expect(textOf(ranAt(0, { wallMs: 1 }), ranAt(1, { wallMs: 1 }))).not.toMatch(/skipped|add up/);
+  it('says that seeds were skipped, only if the search has skipped them', () => {
+    const testCase = testCaseWith({ faultClasses: ['crashes'] });
+    const textOf = (given: Partial<ExplorationResults>) =>
+      text(summarize(explorationWith({ testCases: [testCase], runs: [ranAt(7), ranAt(9)], ...given })));
+    expect(textOf({})).toContain('seeds 8 to 10; seeds of excluded or red fault classes may be skipped');
+    expect(textOf({ runs: [ranAt(7), ranAt(8)] })).not.toContain('skipped');
+    expect(textOf({ testCases: [testCaseWith()] })).not.toContain('skipped');
+    expect(textOf({ testCases: [testCase, testCase] })).not.toContain('skipped');
+    expect(textOf({ shard: { index: 1, of: 2 } })).not.toContain('skipped');
+    expect(textOf({ ended: 'interrupted' })).not.toContain('skipped');
+  });
+
+  it('says that parallel runs add up to more than the real time', () => {
+    const textOf = (wallMs: number) =>
+      text(summarize(explorationWith({ runs: [ranAt(0, { wallMs }), ranAt(1, { wallMs })] })));
+    expect(textOf(1_500)).toContain('in 2s (the runs add up to 3s)');
+    expect(textOf(1_000)).not.toContain('add up');
   });
 
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {

@@ -334,6 +334,10 @@ describe('a fault', () => {
       '{ after: { wrot: q1 }, crash: it }',
       '4:14: this pattern does not say which kind of event it waits for; did you mean "wrote"?',
     ],
+    [
+      '{ after: { from: q1, recieved: append }, crash: it }',
+      '4:14: this pattern does not say which kind of event it waits for; did you mean "received"?',
+    ],
     ['{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { synced: c99 } }', '4:69: there is no client c99'],
     [
       '{ every: 1s, between: [{ observed: becameLeader, of: c99 }, { observed: becameLeader }], crash: q1 }',
