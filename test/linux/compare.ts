@@ -46,6 +46,8 @@ export function expectSameOutput(file: string, options: CompareOptions = {}): re
     env: {},
     encoding: 'utf8',
     timeout: 100_000,
+    // SIGTERM does not end a stopped process.
+    killSignal: 'SIGKILL',
   });
   expect({ status: real.status, stderr: real.stderr }, 'the real kernel').toEqual({ status: 0, stderr: '' });
   const expected = linesOf(real.stdout);
