@@ -27,7 +27,7 @@ it('gives up what does not end, and takes no more tasks', async () => {
 it('replaces a worker that died while it was idle, and loses no task', async () => {
   const input = { file: 'a.yaml', text: 'protocol: newsfeed\ntopology: { clients: 2 }\nworkload: { broadcasts: 3 }\n' };
   const pool = openPool([{ kind: 'scenario', input, protocolSpecifier: undefined }], { ...options, workers: 1 });
-  const task: Task = { kind: 'run', subject: 0, seedIndex: 0, seed: '1', hasSelfCheck: false };
+  const task: Task = { kind: 'run', testCase: 0, seedIndex: 0, seed: '1', hasSelfCheck: false };
   const started = once(process, 'worker');
   expect(await pool.run(task, 0)).toMatchObject({ kind: 'ran' });
   const [worker] = (await started) as [Worker];

@@ -3,9 +3,12 @@ import { runAlone } from '../support/single-program.ts';
 import { compile, describeLinux, expectSameOutput } from './compare.ts';
 
 describeLinux('signals, time and process state behave as on Linux', ['gcc'], () => {
-  it.each(['signals.c', 'children.c', 'timers.c', 'ipc.c', 'robust-futexes.c', 'system.c'])('%s', (file) => {
-    expectSameOutput(file, { seeds: [1, 2] });
-  });
+  it.each(['signals.c', 'children.c', 'stop-signals.c', 'timers.c', 'ipc.c', 'robust-futexes.c', 'system.c'])(
+    '%s',
+    (file) => {
+      expectSameOutput(file, { seeds: [1, 2] });
+    },
+  );
 
   it('a step of the wall clock moves only absolute deadlines, and a signal fault arrives', () => {
     const faults = [

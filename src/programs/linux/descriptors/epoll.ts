@@ -53,11 +53,12 @@ function control(call: Call): Result {
 function wait(call: Call, deadlineNs: number | undefined): Blocking<Result> {
   const epoll = epollOf(call);
   const maxEvents = call.int(2) > 0 ? call.int(2) : fail('EINVAL');
-  return awaitReadiness(call, [epoll], deadlineNs, () => {
+  const takeEvents = () => {
     const events = epoll.take(call, maxEvents);
     if (events.length > 0) call.memory.set(call.pointer(1), array(epollEvent, events.length), events);
     return events.length;
-  });
+  };
+  return awaitReadiness(call, [epoll], deadlineNs, takeEvents, { isInterruptedByStop: true });
 }
 
 function epollOf(call: Call): Epoll {

@@ -1,7 +1,7 @@
 /** The wait that poll(2), select(2) and epoll_wait(2) share. */
 import type { Call, Result } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
-import type { Blocking, Wakeup } from '../kernel/wait.ts';
+import type { Blocking, Wait, Wakeup } from '../kernel/wait.ts';
 import { readSignalMask, withSignalMask } from '../signals/signals.ts';
 import { type OpenDescription, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
 
@@ -35,10 +35,13 @@ export function* awaitReadiness(
   descriptions: readonly OpenDescription[],
   deadlineNs: number | undefined,
   countReady: () => number,
+  { isInterruptedByStop = false } = {},
 ): Blocking<Result> {
   const waitQueues = descriptions.map((description) => description.retain().changes);
+  const wait: Wait = { queues: waitQueues, deadlineNs, interruption: 'eintr', isInterruptedByStop };
   try {
-    for (let wakeup: Wakeup = 'woken'; ; wakeup = yield { queues: waitQueues, deadlineNs, interruption: 'eintr' }) {
+    for (let wakeup: Wakeup = 'woken'; ; wakeup = yield wait) {
+      if (wakeup === 'stop') return -errno.EINTR;
       const count = countReady();
       if (count > 0) return count;
       if (wakeup === 'signal') return -errno.EINTR;

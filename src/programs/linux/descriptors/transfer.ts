@@ -7,7 +7,7 @@ import type { Call } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { array, i64, struct, type ValueOf } from '../kernel/struct.ts';
-import type { Blocking } from '../kernel/wait.ts';
+import type { Blocking, Wait } from '../kernel/wait.ts';
 import { raiseSigpipe } from '../signals/signals.ts';
 import { type MaybeBlocking, O_ACCMODE, O_RDONLY, O_WRONLY, type OpenDescription } from './description.ts';
 import { descriptorsOf } from './table.ts';
@@ -91,8 +91,10 @@ export class Transfer {
     const deadlineNs = this.#deadlineNs;
     // After a signal, `SA_RESTART` repeats the call (`restart`), unless it has a timeout (`eintr`): see signal(7).
     const interruption = deadlineNs === undefined ? 'restart' : 'eintr';
+    const wait: Wait = { queues: [description.changes], deadlineNs, interruption, isInterruptedByStop: true };
     try {
-      for (let wakeup = 'woken'; ; wakeup = yield { queues: [description.changes], deadlineNs, interruption }) {
+      for (let wakeup = 'woken'; ; wakeup = yield wait) {
+        if (wakeup === 'stop') fail('EINTR');
         const started = attempt();
         const result = isBlocking(started) ? yield* started : started;
         if (result !== undefined) return result;

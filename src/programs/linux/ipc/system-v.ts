@@ -83,7 +83,8 @@ function semop(call: Call, deadlineNs: number | undefined): Blocking<Result> {
   const operations = call.memory.get(call.pointer(1), array(sembuf, call.uint(2)));
   const attempt = () =>
     call.injectSyscall('semtimedop', call.int(0), call.pointer(1), call.uint(2), encode(timespec, {}));
-  return retry(call, attempt, operations.some(({ flags }) => flags & IPC_NOWAIT) ? 0 : deadlineNs);
+  const neverWaits = operations.some(({ flags }) => flags & IPC_NOWAIT);
+  return retry(call, attempt, neverWaits ? 0 : deadlineNs, { isInterruptedByStop: true });
 }
 
 /** msgop(2). The flags are the last argument. */
@@ -99,12 +100,18 @@ function msgop(flagsIndex: number): Handler {
   };
 }
 
-function* retry(call: Call, attempt: () => Result, deadlineNs: number | undefined): Blocking<Result> {
+function* retry(
+  call: Call,
+  attempt: () => Result,
+  deadlineNs: number | undefined,
+  { isInterruptedByStop = false } = {},
+): Blocking<Result> {
   const { changes } = call.kernel.get(SystemV);
   let result = attempt();
   while (result === -errno.EAGAIN || result === -errno.ENOMSG) {
     if (deadlineNs !== undefined && deadlineNs <= call.kernel.clock.nowNs) return result;
-    if ((yield { queues: [changes], deadlineNs, interruption: 'eintr' }) === 'signal') return -errno.EINTR;
+    const wakeup = yield { queues: [changes], deadlineNs, interruption: 'eintr', isInterruptedByStop };
+    if (wakeup === 'signal' || wakeup === 'stop') return -errno.EINTR;
     result = attempt();
     if (result === -errno.EINVAL) return -errno.EIDRM;
   }

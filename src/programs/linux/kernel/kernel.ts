@@ -6,6 +6,7 @@ import type { MachineCalls, MachineEvent, ProcessSpec } from '../../machine/gues
 import type { Tracee } from '../tracer/tracee.ts';
 import type { Clock } from './clock.ts';
 import type { Memory } from './memory.ts';
+import { WaitQueue } from './wait.ts';
 
 export const programUid = 1000;
 
@@ -67,6 +68,8 @@ export class Process {
   status: ExitStatus | undefined;
   /** No thread of a stopped process runs. */
   isStopped = false;
+  /** Woken when a signal stops the process. */
+  readonly stops = new WaitQueue();
   /** The absolute path and the arguments of the last execve(2). */
   executable: string;
   args: readonly string[];

@@ -13,10 +13,16 @@ export interface Wait {
    * does.
    */
   readonly interruption: 'restart' | 'eintr' | 'none';
+  /**
+   * Whether a stop signal ends the wait, even without a handler. After SIGCONT, the generator is resumed with `stop`.
+   * It must not check its condition again, because on Linux the call has ended at the stop. If it fails with `EINTR`
+   * and no handler runs, `restart` repeats the call.
+   */
+  readonly isInterruptedByStop?: boolean;
 }
 
 /** Other threads may run between a wakeup and the handler, so the handler checks its condition again. */
-export type Wakeup = 'woken' | 'timeout' | 'signal';
+export type Wakeup = 'woken' | 'timeout' | 'signal' | 'stop';
 
 /** If the thread dies while it waits, only `finally` blocks run. */
 export type Blocking<Value> = Generator<Wait, Value, Wakeup>;

@@ -31,14 +31,21 @@ export class Task {
   #timer: Timer | undefined;
   #wakeup: Wakeup = 'woken';
   #isRestartable = false;
+  /** Whether the process was stopped during the current call. The stop may come between two waits of the call. */
+  #wasStopped = false;
   readonly #onWake = () => this.#wake('woken');
   readonly #onTimeout = () => this.#wake('timeout');
   readonly #onSignal = () => this.#wake('signal');
+  readonly #onStop = () => {
+    this.#wasStopped = true;
+    if (this.#wait?.isInterruptedByStop) this.#wake('stop');
+  };
 
   constructor(thread: Thread, context: TaskContext) {
     this.thread = thread;
     this.#context = context;
     context.runnable.add(this);
+    thread.process.stops.add(this.#onStop);
   }
 
   advance(): void {
@@ -49,6 +56,7 @@ export class Task {
   /** Handles the call at which the thread is stopped. */
   handle(handler?: Handler): void {
     const call = new TracedCall(this.thread);
+    this.#wasStopped = false;
     let outcome: ReturnType<Handler>;
     try {
       outcome = (handler ?? this.#handlerOf(call.name))(call);
@@ -65,6 +73,7 @@ export class Task {
 
   end(): void {
     this.#stopWaiting();
+    this.thread.process.stops.remove(this.#onStop);
     this.#context.runnable.delete(this);
     this.#blocked?.steps.return(0);
   }
@@ -121,7 +130,8 @@ export class Task {
     }
     if (wait.interruption === 'none') return;
     this.thread.interrupt = this.#onSignal;
-    if (hooks.hasSignal(this.thread)) this.#wake('signal');
+    if (this.#wasStopped && wait.isInterruptedByStop) this.#wake('stop');
+    else if (hooks.hasSignal(this.thread)) this.#wake('signal');
   }
 
   #wake(wakeup: Wakeup): void {

@@ -99,7 +99,8 @@ function* takeSignal(call: Call, awaited: bigint): Blocking<Result> {
       if (call.pointer(1) !== 0) call.memory.write(call.pointer(1), info);
       return siginfo.decode(info).signal;
     }
-    const wakeup = yield { queues: [call.kernel.get(Signals).arrivals], deadlineNs, interruption: 'eintr' };
+    const queues = [call.kernel.get(Signals).arrivals];
+    const wakeup = yield { queues, deadlineNs, interruption: 'eintr', isInterruptedByStop: true };
     if (wakeup !== 'woken') return wakeup === 'timeout' ? -errno.EAGAIN : -errno.EINTR;
   }
 }

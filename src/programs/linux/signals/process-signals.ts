@@ -200,6 +200,7 @@ export class ProcessSignals {
 
   #changeJobState(signal: number): void {
     this.#process.isStopped = signal !== SIGCONT;
+    if (this.#process.isStopped) this.#process.stops.wake();
     this.jobControlSignal = signal;
     this.jobControl.wake();
   }
