@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { InputError, loadScenario, type ProtocolSource, resolveProtocol, type ScenarioData } from './api/index.ts';
 import { rejectUnknownOptions } from './api/inputs.ts';
 import { LayoutError, type Role } from './contract/index.ts';
-import { layOut, SetupError, topologyOf } from './run/index.ts';
+import { buildNodeLayout, SetupError, topologyOf } from './run/index.ts';
 import { keywordIssue } from './scenario/fields.ts';
 import { formatDuration } from './scenario/index.ts';
 
@@ -114,7 +114,7 @@ function smallClusters(source: ProtocolSource): readonly SmallCluster[] {
     };
     const { scenario } = loadScenario(scenarioData, { protocol: source });
     try {
-      const { nodes } = layOut(protocol, topologyOf(scenario, protocol));
+      const { nodes } = buildNodeLayout(protocol, topologyOf(scenario, protocol));
       return [{ topology, roles: new Set(nodes.map(({ role }) => role)) }];
     } catch (error) {
       if (error instanceof SetupError) return [];

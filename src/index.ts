@@ -4,7 +4,7 @@
  * code that is loaded later. Code that also runs in production imports `tutti/contract` and `tutti/bytes` instead,
  * which have no side effects.
  */
-import { installGuard } from './simulator/sandbox/guard.ts';
+import { installNondeterminismGuard } from './simulator/sandbox/guard.ts';
 
 export {
   type Exploration,
@@ -30,9 +30,9 @@ export * from './bytes/index.ts';
 export type { AnomalyCounts, MessageCounts, Persistence } from './checker/messages/events.ts';
 export * from './contract/index.ts';
 export type {
-  CompactCheckpoints,
   Counterexample,
   CounterexampleElement,
+  EncodedRunHashes,
   Failure,
   FailureAsFound,
   FailureViolation,
@@ -51,7 +51,7 @@ export {
 } from './random/index.ts';
 export type { Colors } from './report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from './report/index.ts';
-export type { Batch, BatchProblem, BatchUnit } from './run/batch.ts';
+export type { Batch, BatchDimension, BatchProblem } from './run/batch.ts';
 export type {
   CopiesBeforeLoss,
   Percentiles,
@@ -69,4 +69,4 @@ export type { ScenarioError, SourceLocation } from './scenario/errors.ts';
 export type * from './scenario/types.ts';
 export type { ShrinkOptions, ShrinkProgress } from './shrink/index.ts';
 
-installGuard();
+installNondeterminismGuard();

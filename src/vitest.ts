@@ -119,7 +119,7 @@ function isRunOrExploration(received: unknown): received is RunOrExploration {
  */
 function verdictOf(received: RunOrExploration): Run['verdict'] | 'unknown' {
   if ('verdict' in received) return received.verdict;
-  const { batches, lost: runsWithoutResult, isInterrupted } = received;
+  const { batches, runsWithoutResult, isInterrupted } = received;
   const verdicts = batches.map(({ verdict }) => verdict);
   const failed = (['violated', 'stuck'] as const).find((verdict) => verdicts.includes(verdict));
   if (failed !== undefined) return failed;
@@ -137,7 +137,7 @@ function summaryOf(received: RunOrExploration): string {
   if (received.isInterrupted) lines.push('interrupted before all seeds were run');
   return [
     ...lines,
-    ...received.lost.map(({ scenario, seed, why }) => `no result  ${scenario}  seed ${seed}  ${why}`),
+    ...received.runsWithoutResult.map(({ scenario, seed, why }) => `no result  ${scenario}  seed ${seed}  ${why}`),
   ].join('\n');
 }
 

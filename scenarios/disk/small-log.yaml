@@ -21,5 +21,5 @@ faults:
 atLeast:
   lost-sector: { count: 1, of: 50% }
   torn-write: { count: 1, of: 50% }
-  lost-name: { count: 1, of: 50% }
+  lost-directory-entry: { count: 1, of: 50% }
 sometimes: [torn-tail-cut, snapshot-taken, snapshot-received]

@@ -57,7 +57,7 @@ export interface Exploration {
   /** For each scenario and each violated rule, the run that fails after the fewest events. */
   readonly failing: readonly Run[];
   /** Runs without a result, because their thread ran out of memory or did not answer for a minute. */
-  readonly lost: readonly { readonly scenario: string; readonly seed: string; readonly why: string }[];
+  readonly runsWithoutResult: readonly { readonly scenario: string; readonly seed: string; readonly why: string }[];
 }
 
 const defaultSeeds = 100;
@@ -123,8 +123,8 @@ export async function explore(
 }
 
 function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, seeds: number): Exploration {
-  const { runs, lost } = loop;
-  const isInterrupted = runs.length + lost.length < prepared.length * seeds;
+  const { runs, runsWithoutResult } = loop;
+  const isInterrupted = runs.length + runsWithoutResult.length < prepared.length * seeds;
   const explored = prepared.flatMap((one, index) => {
     const records = runs.filter(({ testCase }) => testCase === index);
     if (records.length === 0) return [];
@@ -136,11 +136,15 @@ function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, se
     return [{ batch, failing: earliestFailures(withRuns.map(({ result }) => result)) }];
   });
   return {
-    asExpected: !isInterrupted && lost.length === 0 && explored.every(({ batch }) => batch.asExpected),
+    asExpected: !isInterrupted && runsWithoutResult.length === 0 && explored.every(({ batch }) => batch.asExpected),
     isInterrupted,
     batches: explored.map(({ batch }) => batch),
     failing: explored.flatMap(({ failing }) => failing),
-    lost: lost.map(({ testCase, seed, why }) => ({ scenario: prepared[testCase]?.scenario.name ?? '', seed, why })),
+    runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => ({
+      scenario: prepared[testCase]?.scenario.name ?? '',
+      seed,
+      why,
+    })),
   };
 }
 

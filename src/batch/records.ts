@@ -30,7 +30,7 @@ export interface RunRecord {
 }
 
 /** A run without a result, because its worker died. */
-export interface LostRun {
+export interface RunWithoutResult {
   readonly testCase: number;
   readonly seedIndex: number;
   readonly seed: string;

@@ -4,16 +4,16 @@
  * not depend on the workers' speed. Its test cases are scenarios, and regressions (failure files of fixed bugs).
  */
 
-import type { CompactCheckpoints } from '../failures/failure.ts';
+import type { EncodedRunHashes } from '../failures/failure.ts';
 import type { RunResult } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import {
   type BatchTestCase,
   eventsToFailure,
   isSelfChecked,
-  type LostRun,
   type RecordedFailure,
   type RunRecord,
+  type RunWithoutResult,
 } from './records.ts';
 import type { RunRequest, SeedReply, SeedTask } from './tasks.ts';
 
@@ -37,7 +37,7 @@ export interface SeedListener {
   /** Called also if the run has no result. */
   onRunEnd?(request: RunRequest): void;
   onRun?(ran: RunRecord): void;
-  onLostRun?(lost: LostRun): void;
+  onRunWithoutResult?(run: RunWithoutResult): void;
   /** A failure was recorded, or replaced by a smaller one. */
   onFailure?(recorded: RecordedFailure): void;
 }
@@ -69,7 +69,7 @@ export class SeedLoop {
   readonly #options: SeedLoopOptions;
   #runs: RunRecord[] = [];
   /** Runs without a result, because their worker died. */
-  readonly #lost: LostRun[] = [];
+  readonly #runsWithoutResult: RunWithoutResult[] = [];
   /** The place of the first failure in the order of runs (by seed, then test case), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
   /** By test case, the index of the seed that has its setup error. */
@@ -81,7 +81,7 @@ export class SeedLoop {
   /** Groups with a recorded failure, or one in `#toRecord`. */
   readonly #knownGroups = new Set<string>();
   /** Failures that wait for recording, each with the hashes taken during its run. */
-  readonly #toRecord: (readonly [FailedRun, CompactCheckpoints | undefined])[] = [];
+  readonly #toRecord: (readonly [FailedRun, EncodedRunHashes | undefined])[] = [];
 
   constructor(testCases: readonly BatchTestCase[], workers: SeedWorkers, options: SeedLoopOptions) {
     this.#testCases = testCases;
@@ -94,8 +94,8 @@ export class SeedLoop {
     return this.#inOrder(this.#runs);
   }
 
-  get lost(): readonly LostRun[] {
-    return this.#inOrder(this.#lost);
+  get runsWithoutResult(): readonly RunWithoutResult[] {
+    return this.#inOrder(this.#runsWithoutResult);
   }
 
   get isInterrupted(): boolean {
@@ -162,11 +162,11 @@ export class SeedLoop {
     listener.onRunEnd?.(request);
     if (reply.kind === 'setup-error') this.#addSetupError(request, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
-    else if (reply.kind === 'lost') {
-      const lost = { testCase, seedIndex, seed, why: reply.why };
-      this.#lost.push(lost);
-      listener.onLostRun?.(lost);
-      this.#stopAt(lost);
+    else if (reply.kind === 'worker-died') {
+      const run = { testCase, seedIndex, seed, why: reply.why };
+      this.#runsWithoutResult.push(run);
+      listener.onRunWithoutResult?.(run);
+      this.#stopAt(run);
     } else if (reply.kind === 'ran') {
       const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
       if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
@@ -185,7 +185,7 @@ export class SeedLoop {
   async #record(
     worker: number,
     { ran, signature, groupKey }: FailedRun,
-    checkpoints: CompactCheckpoints | undefined,
+    checkpoints: EncodedRunHashes | undefined,
   ): Promise<void> {
     const { testCase, seedIndex } = ran;
     const { seed, digest, violations } = ran.result;
@@ -246,10 +246,10 @@ function shareEqualLists(result: RunResult, first: RunResult | undefined): RunRe
   if (first === undefined) return result;
   const shared = (list: readonly string[], like: readonly string[]) =>
     list.length === like.length && list.every((text, index) => text === like[index]) ? like : list;
-  const { notChecked, notes, neverReached } = result;
+  const { skippedChecks, notes, neverReached } = result;
   return {
     ...result,
-    notChecked: shared(notChecked, first.notChecked),
+    skippedChecks: shared(skippedChecks, first.skippedChecks),
     notes: shared(notes, first.notes),
     neverReached: shared(neverReached, first.neverReached),
   };

@@ -5,8 +5,8 @@
  */
 
 import {
-  type CompactCheckpoints,
   compressCheckpoints,
+  type EncodedRunHashes,
   type Failure,
   firstDifference,
   recordFailure,
@@ -21,12 +21,12 @@ import {
 } from '../loader/prepare.ts';
 import { scheduleOfSeed } from '../random/index.ts';
 import {
+  checkDeterminism,
   type FailureReport,
   type Progress,
   type RunResult,
   type SelfCheck,
   SetupError,
-  selfCheck,
   signatureOf,
 } from '../run/index.ts';
 import type { CheckedResult, NonDeterminism } from '../run/self-check.ts';
@@ -61,7 +61,7 @@ export interface RecordTask extends Pick<RunRequest, 'testCase' | 'seedIndex'> {
   /** The name and version of tutti. */
   readonly tool: string;
   /** Those of the original run, to find where a repetition differs. */
-  readonly checkpoints: CompactCheckpoints | undefined;
+  readonly checkpoints: EncodedRunHashes | undefined;
 }
 
 export type SeedTask = RunTask | RecordTask;
@@ -78,7 +78,7 @@ export type SeedReply =
       readonly result: RunResult;
       readonly selfCheck: SelfCheck | undefined;
       /** Only for a failing run. */
-      readonly checkpoints?: CompactCheckpoints | undefined;
+      readonly checkpoints?: EncodedRunHashes | undefined;
     }
   /** `failure` is undefined if the run did not fail again. `selfCheck` then shows how the runs differ. */
   | {
@@ -90,7 +90,7 @@ export type SeedReply =
   /** Time ran out, or the command was interrupted. */
   | { readonly kind: 'given-up' }
   /** The worker thread died. */
-  | { readonly kind: 'lost'; readonly why: string }
+  | { readonly kind: 'worker-died'; readonly why: string }
   | ErrorReply;
 
 /** A loaded scenario or regression. */
@@ -153,7 +153,7 @@ function run(
   });
   const repeat = () => {
     onResult?.(withRegressionName(result), 'self-check');
-    return selfCheck({ ...runOptionsOf(prepared, schedule), keepGoing, onProgress }, result);
+    return checkDeterminism({ ...runOptionsOf(prepared, schedule), keepGoing, onProgress }, result);
   };
   return {
     kind: 'ran',
@@ -169,7 +169,7 @@ function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keep
   if (recorded?.failure.violation.signature === signature) return { kind: 'recorded', ...recorded };
   // A handler that never returns is ended by a limit in real time, so the repeated run may end at another event.
   if (signature === 'contract/limit-exceeded') return { kind: 'recorded', failure: undefined };
-  const check = selfCheck({ ...runOptionsOf(prepared, scheduleOfSeed(found.seed)), keepGoing }, found);
+  const check = checkDeterminism({ ...runOptionsOf(prepared, scheduleOfSeed(found.seed)), keepGoing }, found);
   // The recording differed from the original run, so the code is not deterministic even if this third run is equal.
   // `unrepeatable`: even identical executions differ.
   const { divergence = { cause: 'unrepeatable', firstDifference: undefined } as const } = check;

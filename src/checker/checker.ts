@@ -23,7 +23,7 @@ import type {
   RoomId,
   Violation,
 } from '../contract/index.ts';
-import { isProbe } from '../contract/index.ts';
+import { isLivenessProbe } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import {
   foldFindings,
@@ -37,7 +37,7 @@ import {
 import type { HistoryRecorder } from './history/history.ts';
 import type { RunHistory } from './messages/run-history.ts';
 import { MissingMessage } from './missing-message.ts';
-import { CommonProperty } from './properties/context.ts';
+import { BuiltInProperty } from './properties/context.ts';
 
 /** How many violations of one check are kept. */
 const maxPerCheck = 16;
@@ -73,7 +73,10 @@ class ViolationLog {
     const { property, check, messageId, affected } = violation;
     if (messageId === undefined || affected !== undefined) return violation;
     const all = new Set([messageId, ...(this.#messages.get(`${property}/${check}`) ?? [])]);
-    return { ...violation, affected: [...all].filter((message) => isProbe(messageId) || !isProbe(message)) };
+    return {
+      ...violation,
+      affected: [...all].filter((message) => isLivenessProbe(messageId) || !isLivenessProbe(message)),
+    };
   }
 }
 
@@ -83,8 +86,8 @@ function repetitionKey({ room, position, messageId, nodes }: Finding): string {
 
 export class PropertyChecker implements Observations, EnvironmentEvents {
   /** Checks that are not possible because the protocol reports too little: "persisted: …". */
-  readonly notChecked: readonly string[];
-  /** The properties that `notChecked` is about. */
+  readonly skippedChecks: readonly string[];
+  /** The properties that `skippedChecks` is about. */
   readonly incompleteProperties = new Set<PropertyFactory>();
   hasViolation = false;
   /**
@@ -126,7 +129,7 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
     this.messages = options.messages;
     this.checksByPosition = options.checksByPosition ?? true;
     this.#hasPositions = options.hasPositions ?? true;
-    const notChecked: string[] = [];
+    const skippedChecks: string[] = [];
     const properties = options.properties.map((factory) => {
       const context: PropertyContext = {
         ...history.context,
@@ -149,14 +152,14 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
           this.#deadlineText = '';
         },
       };
-      for (const description of factory.notChecked?.(context) ?? []) {
-        notChecked.push(`${factory.name}: ${description}`);
+      for (const description of factory.skippedChecks?.(context) ?? []) {
+        skippedChecks.push(`${factory.name}: ${description}`);
         this.incompleteProperties.add(factory);
       }
       return factory.create(context);
     });
     this.#properties = [...properties, ...(this.messages ? [this.messages] : []), history.health];
-    this.notChecked = notChecked;
+    this.skippedChecks = skippedChecks;
     this.#updateListeners();
   }
 
@@ -197,11 +200,11 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   /**
    * Most properties ignore the most frequent events, so each of these events has a list of its own. An event takes the
    * *fast path* if it is in order, within the latency limit, and not the first for its message. The built-in properties
-   * (`CommonProperty`) skip those.
+   * (`BuiltInProperty`) skip those.
    */
   #updateListeners(): void {
     const listeners = (name: keyof Property) => this.#properties.filter((property) => property[name] !== undefined);
-    const getsFastPathEvents = (property: Property) => !(property instanceof CommonProperty);
+    const getsFastPathEvents = (property: Property) => !(property instanceof BuiltInProperty);
     this.#broadcastListeners = listeners('broadcast');
     this.#outcomeListeners = listeners('outcome');
     this.#deliveredListeners = listeners('delivered');
@@ -276,9 +279,9 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
   /** Only counts: the properties have already reported what the cursors show. */
   #verdictOfCursors(): RunFindings {
     const { broadcasts, durability, context } = this.#history;
-    const countsProbes = isProbe(this.violations[0]?.messageId ?? '');
+    const countsProbes = isLivenessProbe(this.violations[0]?.messageId ?? '');
     const sent = [...broadcasts.all].filter(
-      ({ messageId, request }) => request !== undefined && (countsProbes || !isProbe(messageId)),
+      ({ messageId, request }) => request !== undefined && (countsProbes || !isLivenessProbe(messageId)),
     );
     const confirmed = sent.filter(({ outcome }) => outcome === 'accepted').length;
     const hasRestarted = context.nodes.some(
@@ -329,14 +332,14 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
 
   delivered(node: NodeId, room: RoomId, position: number, message: Message): void {
     if (this.#hasPositions) this.#history.delivered(node, room, position, message);
-    const listeners = this.#history.isFastPath ? this.#fastPathDeliveredListeners : this.#deliveredListeners;
+    const listeners = this.#history.isExpectedNextEntry ? this.#fastPathDeliveredListeners : this.#deliveredListeners;
     for (const property of listeners) property.delivered?.(node, room, position, message);
     this.#missing?.delivered(node, room, message);
   }
 
   applied(node: NodeId, room: RoomId, position: number, message: Message): void {
     this.#history.applied(node, room, position, message);
-    const listeners = this.#history.isFastPath ? this.#fastPathAppliedListeners : this.#appliedListeners;
+    const listeners = this.#history.isExpectedNextEntry ? this.#fastPathAppliedListeners : this.#appliedListeners;
     for (const property of listeners) property.applied?.(node, room, position, message);
   }
 

@@ -27,10 +27,10 @@ export type Blocker = { readonly sinceUs: number } & (
 );
 
 /**
- * The missing step of a stuck room: the next position, at one client or at all; or the acceptance (confirmation to the
+ * A stuck room waits for the next position, at one client or at all; or the acceptance (confirmation to the
  * sender) of a message that was delivered or refused.
  */
-export type MissingStep =
+export type UnfinishedBroadcast =
   | { readonly client: NodeId | undefined; readonly position: number; readonly message?: MessageId | undefined }
   | { readonly messageId: MessageId; readonly outcome: Outcome | undefined };
 
@@ -185,8 +185,8 @@ export class ClusterStatus {
     return this.#history.voters.of(this.#history.room(room));
   }
 
-  /** The room's missing step, if any. `awaited` are messages that it has not accepted yet. */
-  missingStepIn(name: RoomId, awaited: readonly MessageId[]): MissingStep | undefined {
+  /** The broadcast that the room waits for, if any. `awaited` are messages that it has not accepted yet. */
+  unfinishedBroadcastIn(name: RoomId, awaited: readonly MessageId[]): UnfinishedBroadcast | undefined {
     const room = this.#history.room(name);
     const sentMessages = awaited.flatMap((messageId) => this.#history.broadcasts.find(messageId) ?? []);
     // A message that was delivered or refused, but not accepted, is the more specific diagnosis, so it comes first.

@@ -73,7 +73,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'list',
     group: 'Get started:',
-    summary: 'list scenarios, protocols, properties, faults or keys',
+    summary: 'list scenarios, protocols, properties, faults or scenario keys',
     load: async () => (await import('./commands/list.ts')).listCommand,
   },
   {

@@ -56,7 +56,7 @@ export async function reportBug(error: Error, json: boolean, terminal: Terminal)
   return ExitCode.bug;
 }
 
-/** With `--json`, errors are part of the one printed object. */
+/** With `--json`, errors are part of the one printed object. It has no batches of runs, because nothing has run. */
 async function printErrorJson(errors: readonly ScenarioError[], exitCode: ExitCode, terminal: Terminal): Promise<void> {
   const { reportOf } = await import('../report/index.ts');
   const report = reportOf({ tool, exitCode, interrupted: false, errors: errors.map(errorJson), batches: [] });

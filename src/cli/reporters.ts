@@ -140,8 +140,7 @@ function explorationPage(
   const notes = [
     ...(results.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
     ...errors.map(({ file, message }) => `${file}: ${message}`),
-    // `lost` runs are those whose worker thread died.
-    ...results.lost.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
+    ...results.runsWithoutResult.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
     ...results.mutationChecks
       .filter(isMissed)
       .map(({ mutant, description }) => `The known bug ${mutant} was not found: ${description}`),
@@ -192,7 +191,7 @@ function isOutOfTime({
   ended,
   testCases,
   runs,
-  lost,
+  runsWithoutResult,
   errors,
   bug,
   mutationChecks,
@@ -205,18 +204,18 @@ function isOutOfTime({
     mutationChecks.some(isMissed)
   )
     return false;
-  const finished = new Set([...runs, ...lost].map(({ testCase }) => testCase));
+  const finished = new Set([...runs, ...runsWithoutResult].map(({ testCase }) => testCase));
   return testCases.some(({ isRegression }, index) => !isRegression && !finished.has(index));
 }
 
 function explorationExitCode({ results, batches, coverage }: ExplorationSummary, problems: number): ExitCode {
-  const { errors, bug, ended, lost, mutationChecks, wantsCoverage } = results;
+  const { errors, bug, ended, runsWithoutResult, mutationChecks, wantsCoverage } = results;
   // `never` lists the coverage points that no run reached.
   const hasCoverageGaps = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
   return mostSevere([
     batchExitCode({ batches: batches.map(({ batch }) => batch), errors, bug }, ended === 'interrupted'),
     problems > 0 ? ExitCode.usage : ExitCode.asExpected,
-    lost.length > 0 || mutationChecks.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
+    runsWithoutResult.length > 0 || mutationChecks.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
     // Vacuous: too little happened to prove anything.
     (wantsCoverage && hasCoverageGaps) || isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
   ]);

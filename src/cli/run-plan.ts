@@ -8,8 +8,8 @@ import {
   withPowerLossAt,
 } from '../failures/sync-points.ts';
 import { type PreparedScenario, scenarioForSchedule } from '../loader/prepare.ts';
-import { scheduleOfSeed, seedLabelOf } from '../random/index.ts';
-import type { BatchUnit } from '../run/index.ts';
+import { describeSeed, scheduleOfSeed } from '../random/index.ts';
+import type { BatchDimension } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
 import type { Plan } from './inputs.ts';
@@ -41,7 +41,7 @@ export interface PlannedRun {
 export function planRuns({ regressions, scenarios }: Plan, options: RunSelection): readonly ScenarioRuns[] {
   return [
     ...regressions.map((regression) => {
-      const seed = seedLabelOf(regression.failureFile.failure.schedule);
+      const seed = describeSeed(regression.failureFile.failure.schedule);
       const { name, prepared } = regression;
       return { name, prepared, runs: [{ seed }], regression };
     }),
@@ -79,7 +79,7 @@ export function scenarioOf(prepared: PreparedScenario, { seed, syncPoint }: Plan
 }
 
 /** Whether the runs of a scenario (a batch) differ by seed or by sync point. */
-export function batchUnit([first]: readonly PlannedRun[]): BatchUnit {
+export function batchUnit([first]: readonly PlannedRun[]): BatchDimension {
   return first?.syncPoint === undefined ? 'seed' : 'sync';
 }
 

@@ -54,9 +54,9 @@ export {
   type Topology,
 } from './protocol.ts';
 export {
+  isLivenessProbe,
   isPosition,
   isPositionOrZero,
-  isProbe,
   type Message,
   type MessageId,
   makeMessage,

@@ -172,7 +172,7 @@ export interface PropertyFactory {
   readonly livenessChecks?: readonly string[];
   create(context: PropertyContext): Property;
   /** The parts that cannot be checked, because the protocol does not report enough; one sentence each. */
-  notChecked?(context: PropertyContext): readonly string[];
+  skippedChecks?(context: PropertyContext): readonly string[];
 }
 
 /** A finding is data. `description` is for people: no code parses it. */

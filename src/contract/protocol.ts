@@ -10,6 +10,7 @@ import type { NodeId, Role, RoomId, RoomSpec } from './values.ts';
 export interface NodeSpec<Packet extends AnyPacket = AnyPacket> {
   /** Unique; clients are `c1`, `c2`, … in order. */
   readonly name: string;
+  /** The plain role `server` is only for programs. A protocol's servers are gateways and replicas. */
   readonly role: Exclude<Role, 'server'>;
   /** For replicas: the shard, from 1. */
   readonly shard?: number;

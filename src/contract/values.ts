@@ -82,9 +82,9 @@ export function makeMessage(messageId: MessageId, body: string): Message {
  * Whether the message is a probe: a broadcast after all faults are healed, to check that a room works again.
  *
  * @example
- * isProbe('c1-7'); // false
+ * isLivenessProbe('c1-7'); // false
  */
-export function isProbe(messageId: MessageId): boolean {
+export function isLivenessProbe(messageId: MessageId): boolean {
   return messageId.startsWith('probe-');
 }
 

@@ -123,10 +123,10 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     clearTimeout(grace);
     await pool.close();
   }
-  // `lost`: runs whose worker died. `bug`: an error in tutti itself.
-  const { runs, lost, bug, setupErrors } = loop;
+  // `bug`: an error in tutti itself.
+  const { runs, runsWithoutResult, bug, setupErrors } = loop;
   const seedsOfShard = Math.ceil(((options.seeds ?? 0) - shard.index + 1) / shard.of);
-  const made = [...runs, ...lost].filter(({ testCase }) => testCase >= plan.regressions.length).length;
+  const made = [...runs, ...runsWithoutResult].filter(({ testCase }) => testCase >= plan.regressions.length).length;
   const isCutShort = options.forMs !== undefined && made < seedsOfShard * scenarios.length;
   return {
     tool,
@@ -136,7 +136,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     shard: options.shard,
     wantsCoverage: options.untilCovered,
     runs,
-    lost,
+    runsWithoutResult,
     recorded: [
       ...new Set(
         [...groupFailures({ testCases, runs }), ...regrouped(testCases, loop)].flatMap((group) =>
@@ -211,7 +211,7 @@ async function runMutationChecks(
       0,
     );
     if (reply.kind === 'ran') results.push(evaluateMutationCheck(plannedMutationCheck, reply.result));
-    else if (reply.kind === 'lost') results.push({ ...mutationCheck, description: reply.why });
+    else if (reply.kind === 'worker-died') results.push({ ...mutationCheck, description: reply.why });
     else if (reply.kind === 'setup-error') results.push({ ...mutationCheck, description: reply.error.message });
     else if (reply.kind === 'bug') results.push({ ...mutationCheck, description: reply.message });
     else results.push(mutationCheck);

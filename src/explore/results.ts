@@ -1,6 +1,6 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import type { BatchTestCase, LostRun, RecordedFailure, RunRecord } from '../batch/records.ts';
+import type { BatchTestCase, RecordedFailure, RunRecord, RunWithoutResult } from '../batch/records.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import type { PreparedScenario } from '../loader/prepare.ts';
 import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario/index.ts';
@@ -84,7 +84,7 @@ export interface ExplorationResults {
   /** In order of test case and seed index. */
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died. */
-  readonly lost: readonly LostRun[];
+  readonly runsWithoutResult: readonly RunWithoutResult[];
   /** The recorded failures, by test case, table cell, violated rule, events up to the violation, and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly mutationChecks: readonly MutationCheck[];

@@ -5,7 +5,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { LostRun, RecordedFailure, RunRecord } from '../batch/records.ts';
+import type { RecordedFailure, RunRecord, RunWithoutResult } from '../batch/records.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
@@ -59,7 +59,7 @@ function joinResults(
 ): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
   const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
-  const byTestCaseAndSeed = (one: RunRecord | LostRun, other: RunRecord | LostRun) =>
+  const byTestCaseAndSeed = (one: RunRecord | RunWithoutResult, other: RunRecord | RunWithoutResult) =>
     one.testCase - other.testCase || one.seedIndex - other.seedIndex;
   const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
   return {
@@ -71,7 +71,7 @@ function joinResults(
     wantsCoverage,
     runs: all.flatMap(({ runs }) => runs).sort(byTestCaseAndSeed),
     // Runs whose worker died.
-    lost: all.flatMap(({ lost }) => lost).sort(byTestCaseAndSeed),
+    runsWithoutResult: all.flatMap(({ runsWithoutResult }) => runsWithoutResult).sort(byTestCaseAndSeed),
     recorded: shortestFailures(all.flatMap(({ recorded }) => recorded)),
     mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
     errors: [...errors.values()],

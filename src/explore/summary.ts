@@ -12,7 +12,7 @@ import { batchOf, eventsToFailure, unexpectedSignature } from '../batch/records.
 import type { FailedRun } from '../batch/seed-loop.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import { failureFileName } from '../failures/failure.ts';
-import { countedFaultNames } from '../faults/index.ts';
+import { faultCounterNames } from '../faults/index.ts';
 import { type Batch, type FailureReport, signatureOf } from '../run/index.ts';
 import { elementsOf } from '../shrink/elements.ts';
 import type { ExplorationResults, TestCase } from './results.ts';
@@ -211,12 +211,12 @@ export function distinctCounterexamples(recorded: readonly RecordedFailure[]): r
 /** The kinds of elements (faults, operations, random values) that a failure needs, without numbers, nodes and times. */
 function neededKindsOf({ failure }: RecordedFailure, only?: 'fault'): string {
   const elements = elementsOf(failure.schedule).filter(({ kind }) => only === undefined || kind === only);
-  return [...new Set(elements.map((element) => elementKindOf(element.class)))].sort().join(', ');
+  return [...new Set(elements.map((element) => elementKindOf(element.removalGroup)))].sort().join(', ');
 }
 
 /** For a fault, its kind (`crash`) at the start of its label. Otherwise the label without numbers. */
 function elementKindOf(label: string): string {
-  const faultKinds = countedFaultNames.filter((name) => label === name || label.startsWith(`${name}-`));
+  const faultKinds = faultCounterNames.filter((name) => label === name || label.startsWith(`${name}-`));
   return (
     faultKinds.reduce((longest, name) => (name.length > longest.length ? name : longest), '') ||
     label.replace(/\b\d+\b/g, 'n')

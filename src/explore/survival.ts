@@ -122,12 +122,12 @@ export interface Survival {
   /** Only rows with runs that are not vacuous. */
   readonly rows: readonly SurvivalRow[];
   /** Classes that no seed has picked. */
-  readonly untried: readonly FaultClass[];
+  readonly classesNotDrawn: readonly FaultClass[];
   /** Classes that a seed picked, but none of their faults happened. */
-  readonly unexercised: readonly FaultClass[];
+  readonly classesWithoutEffect: readonly FaultClass[];
   /** Undefined if the system fails without faults from `chaos`, or if no class has passed. */
-  readonly passing: PassingSettings | undefined;
-  /** Classes that pass alone, and are left out of `passing` because a mix with them has failed. */
+  readonly passingSettings: PassingSettings | undefined;
+  /** Classes that pass alone, and are left out of `passingSettings` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
   /** Failures that also happen with fewer classes than their runs had. They count in the row `to`. */
   readonly reclassified: readonly { readonly seed: string; readonly from: string; readonly to: string }[];
@@ -176,25 +176,27 @@ export function survivalOf(
   const missing = (testCase.faultClasses ?? []).filter(
     (name) => !runRows.includes(name) && !reclassified.some(({ to }) => to === name),
   );
-  const passing = passingSettings(testCase, results, failures, rows);
+  const passingSettings = findPassingSettings(testCase, results, failures, rows);
   return {
     testCase,
     columns,
     rows,
-    untried: missing.filter((name) => !picked.has(name)),
-    unexercised: missing.filter((name) => picked.has(name)),
+    classesNotDrawn: missing.filter((name) => !picked.has(name)),
+    classesWithoutEffect: missing.filter((name) => picked.has(name)),
     reclassified,
     harmlessPowerLosses: harmlessPowerLosses(results),
     vacuous,
-    passing,
-    failsInMix: greenClasses(testCase, rows).filter((name) => passing?.chaos.includes(name) === false),
+    passingSettings,
+    failsInMix: greenClasses(testCase, rows).filter((name) => passingSettings?.chaos.includes(name) === false),
     weaker: weakerGuarantees(results[0]!.guarantees, rows),
   };
 }
 
 function harmlessPowerLosses(results: readonly RunResult[]): number {
   const total = (name: string) => results.reduce((sum, { faults }) => sum + (faults.get(name) ?? 0), 0);
-  return ['lost-sector', 'torn-sector', 'lost-name'].some((name) => total(name) > 0) ? 0 : total('power-loss');
+  return ['lost-sector', 'torn-sector', 'lost-directory-entry'].some((name) => total(name) > 0)
+    ? 0
+    : total('power-loss');
 }
 
 function greenClasses({ faultClasses }: TestCase, rows: readonly SurvivalRow[]): readonly FaultClass[] {
@@ -204,7 +206,7 @@ function greenClasses({ faultClasses }: TestCase, rows: readonly SurvivalRow[]):
 }
 
 /** Leaves out each class that has no row, or whose faults happened in one of the `failures`: any may be the cause. */
-function passingSettings(
+function findPassingSettings(
   testCase: TestCase,
   results: readonly RunResult[],
   failures: readonly RunResult[],

@@ -6,7 +6,12 @@
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role } from '../contract/index.ts';
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, runOptionsOf, scenarioForSchedule, withFindingKindFirst } from '../loader/prepare.ts';
+import {
+  type PreparedScenario,
+  reportingViolationKindFirst,
+  runOptionsOf,
+  scenarioForSchedule,
+} from '../loader/prepare.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../random/index.ts';
 import {
   type FailureReport,
@@ -24,12 +29,9 @@ export const failureFormat = 2;
 
 /** `nodes` are names. */
 export interface FailureViolation extends Omit<Finding, 'nodes'> {
-  /** The check that failed, such as a guarantee. */
+  /** The violated guarantee, such as `persisted`. */
   readonly property: string;
-  /**
-   * `property/check`. Failures with the same signature count as the
-   * same failure.
-   */
+  /** The property and its failed check, as in `persisted/accepted-lost`. Equal signatures mean the same failure. */
   readonly signature: string;
   /** The violating event; for a stuck run, the last one. */
   readonly event: number;
@@ -69,7 +71,7 @@ export interface Failure {
   /** Set by shrinking: the failure as it was found. */
   readonly found?: FailureAsFound;
   /** Hashes taken during the run, to find where another run first differs. */
-  readonly checkpoints?: CompactCheckpoints;
+  readonly checkpoints?: EncodedRunHashes;
 }
 
 export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
@@ -116,7 +118,7 @@ export function recordFailure(
   onProgress?: RunOptions['onProgress'],
 ): ExplainedFailure | undefined {
   // A run may have several kinds of violation, such as lost and duplicated. Report the same kind as before.
-  const prepared = withFindingKindFirst(scenarioForSchedule(given, schedule), first);
+  const prepared = reportingViolationKindFirst(scenarioForSchedule(given, schedule), first);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
   const ran = runWithCauses(options, first ?? {}, { checkpoints: { every: 1 } });
   const failure = failureOfRun(prepared, schedule, tool, ran);
@@ -288,7 +290,7 @@ export interface CounterexampleElement {
 export interface Counterexample {
   readonly elements: readonly CounterexampleElement[];
   /** Number of elements before shrinking. */
-  readonly elementsBefore: number;
+  readonly sizeBeforeShrinking: number;
   /** Number of runs that shrinking took. */
   readonly runs: number;
   /** Whether the failure needs every element. False if shrinking was interrupted. */
@@ -299,28 +301,28 @@ export interface Counterexample {
  * The run's 64-bit hash after each `every` events, cut to its first half (`a`): 32-bit words, low byte first, as
  * base64.
  */
-export interface CompactCheckpoints {
+export interface EncodedRunHashes {
   readonly every: number;
   readonly digests: string;
 }
 
-export function compressCheckpoints({ every, items: checkpoints }: Checkpoints): CompactCheckpoints {
+export function compressCheckpoints({ every, items: checkpoints }: Checkpoints): EncodedRunHashes {
   const bytes = Buffer.alloc(4 * checkpoints.length);
   for (const [index, { a }] of checkpoints.entries()) bytes.writeInt32LE(a, 4 * index);
   return { every, digests: bytes.toString('base64') };
 }
 
 /** The range of events in which two runs first differ. Undefined if they are equal as far as both go. */
-export function firstDifference(one: CompactCheckpoints, other: CompactCheckpoints): DivergenceWindow | undefined {
+export function firstDifference(one: EncodedRunHashes, other: EncodedRunHashes): DivergenceWindow | undefined {
   return findDivergence(expandCheckpoints(one), expandCheckpoints(other));
 }
 
 /** Number of events that the checkpoints cover. */
-export function eventCount({ every, digests }: CompactCheckpoints): number {
+export function eventCount({ every, digests }: EncodedRunHashes): number {
   return every * Math.floor(Buffer.from(digests, 'base64').length / 4);
 }
 
-function expandCheckpoints({ every, digests }: CompactCheckpoints): Checkpoints {
+function expandCheckpoints({ every, digests }: EncodedRunHashes): Checkpoints {
   const bytes = Buffer.from(digests, 'base64');
   const count = Math.floor(bytes.length / 4);
   return {

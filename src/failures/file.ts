@@ -95,7 +95,7 @@ const counterexampleSchema = z.strictObject({
       resultWithout: z.string().optional(),
     }),
   ),
-  elementsBefore: countSchema,
+  sizeBeforeShrinking: countSchema,
   runs: countSchema,
   isMinimal: z.boolean(),
 });

@@ -7,8 +7,8 @@
  */
 
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, runOptionsOf, withFindingKindFirst } from '../loader/prepare.ts';
-import { type Decisions, patternOf } from '../random/index.ts';
+import { type PreparedScenario, reportingViolationKindFirst, runOptionsOf } from '../loader/prepare.ts';
+import { type Decisions, wildcardPatternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import { causesOf, type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
@@ -59,7 +59,7 @@ export interface ReplayDivergence {
 
 /** If the run has several kinds of findings, the recorded kind comes first. */
 export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(withFindingKindFirst(prepared, violation), schedule), keepGoing: false };
+  return { ...runOptionsOf(reportingViolationKindFirst(prepared, violation), schedule), keepGoing: false };
 }
 
 /**
@@ -220,5 +220,5 @@ function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Executio
  * leader" hit.
  */
 function recordedDecisionIds({ recorded = [], determined = [] }: Decisions): ReadonlySet<string> {
-  return new Set([...recorded, ...determined].flatMap(({ decisionId }) => [decisionId, patternOf(decisionId)]));
+  return new Set([...recorded, ...determined].flatMap(({ decisionId }) => [decisionId, wildcardPatternOf(decisionId)]));
 }

@@ -179,7 +179,7 @@ const diskFaults = entriesOf('disk', [
     scenario: 'power-loss',
   },
   {
-    name: 'lost-name',
+    name: 'lost-directory-entry',
     summary: 'A power loss undoes creating, renaming or removing a file, because the directory was not synced.',
     setting: 'follows from power-loss and roll-back',
     decisionId: 'write NODE FILES #n name kept, rename …, remove …',
@@ -551,7 +551,7 @@ export const catalogue: readonly CatalogueEntry[] = [
 ];
 
 /** The names that a scenario's `atLeast` may use. */
-export const countedFaultNames: readonly string[] = catalogue
+export const faultCounterNames: readonly string[] = catalogue
   .filter(({ isCounted }) => isCounted)
   .map(({ name }) => name);
 

@@ -38,7 +38,7 @@ export interface CheckResult {
   /** One for each kind of finding. */
   readonly violations: readonly HistoryViolation[];
   /** Guarantees that the history cannot show, each with the reason. */
-  readonly notChecked: readonly string[];
+  readonly skippedChecks: readonly string[];
 }
 
 /** The latency limit if none is stated; scenarios have the same default. */
@@ -79,7 +79,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     deliveries: recording.countOf('delivered'),
     counts,
     violations: findings.map((finding) => withEvidence(recording, finding, isComplete)),
-    notChecked: [
+    skippedChecks: [
       ...findNotChecked(recording, { guarantees, checksLatency, isComplete }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
       ...whyUnfinished.map(

@@ -24,6 +24,7 @@ const memberKinds: readonly EventKind[] = [
   'joining',
   'left',
   'leaving',
+  // A member is subscribed while it is connected and gets new messages live.
   'subscribed',
   'unsubscribed',
 ];

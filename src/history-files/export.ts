@@ -42,9 +42,9 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
       };
     case 'outcome':
       return { event: event.outcome, message: event.message };
-    case 'restarted':
+    case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { event: event.type, node: nameOf(event.node), durable: event.isDurable };
-    case 'fault':
+    case 'fault': // `scope` is what the fault hits, such as a server or the network.
     case 'recovered':
       return { event: event.type, scope: event.scope, node: event.node === undefined ? undefined : nameOf(event.node) };
     case 'exempt': // The node need not get the message.

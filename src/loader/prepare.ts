@@ -208,7 +208,7 @@ export function scenarioForSchedule(
 }
 
 /** Makes runs report this kind of violation first. A run of programs may have several; a saved failure names one. */
-export function withFindingKindFirst(
+export function reportingViolationKindFirst(
   prepared: PreparedScenario,
   finding: { readonly kind?: FindingKind | undefined } = {},
 ): PreparedScenario {

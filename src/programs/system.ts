@@ -150,6 +150,7 @@ function nodeOf(
     isOnlyForFinalRead,
     // Exempt from `chaos` and from random disk faults.
     isReliable: program.isReliable,
+    // Reports read the program's output and status from here.
     program: diagnostics,
     after: isOnlyForFinalRead ? [] : after.map(idsOf),
     powerOn: (host) => new ProgramMachine(host, options),

@@ -9,7 +9,7 @@ export type NodeNameLookup = (node: NodeId) => string;
  * The decisions about one packet. `copy 2` is its duplicate. `straggle`: a copy arrives much later. `grey`: on a slow
  * and lossy link. `order`: its place among the events of one microsecond.
  */
-export const packetAspects = [
+export const packetDecisionKinds = [
   'loss',
   'latency',
   'duplicate',
@@ -30,7 +30,7 @@ export const packetAspects = [
  * kind of disk operation on similarly named files (`write s2 log #* sector * kept`), or all random numbers that a
  * process draws under one name.
  */
-export function patternOf(decisionId: string): string {
+export function wildcardPatternOf(decisionId: string): string {
   const packet = /^(send \S+ \S+) (?:.* )?#\d+ ([^#]+)$/.exec(decisionId);
   if (packet !== null) return `${packet[1]} * ${packet[2]}`;
   return decisionId.replaceAll(/#\d+/g, '#*').replace(/ sector \d+ /, ' sector * ');

@@ -1,7 +1,7 @@
 // An override fixes the value of a random decision of a run, by the decision's id or by a wildcard pattern.
 
 import type { NodeId } from '../contract/index.ts';
-import { patternOf } from './decision-id.ts';
+import { wildcardPatternOf } from './decision-id.ts';
 import type { Override } from './schedule.ts';
 
 /** A random decision whose value differs from its default (the fault-free value), or from its pattern's override. */
@@ -46,7 +46,7 @@ export class Overrides {
   /** The pattern whose override applies to a decision; undefined if there is none, or if the id has its own. */
   patternFor(decisionId: string): string | undefined {
     if (this.#byPattern.size === 0 || this.#valueOfId(decisionId) !== undefined) return undefined;
-    return this.#valueOfPattern(decisionId) === undefined ? undefined : patternOf(decisionId);
+    return this.#valueOfPattern(decisionId) === undefined ? undefined : wildcardPatternOf(decisionId);
   }
 
   /** Whether the override for an id replaces one for its pattern. If so, even a default value is recorded. */
@@ -67,7 +67,7 @@ export class Overrides {
   }
 
   #valueOfPattern(decisionId: string): number | undefined {
-    return this.#numberOf(this.#byPattern.get(patternOf(decisionId)));
+    return this.#numberOf(this.#byPattern.get(wildcardPatternOf(decisionId)));
   }
 
   #numberOf(value: number | string | undefined): number | undefined {

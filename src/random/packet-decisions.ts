@@ -3,7 +3,7 @@
  * This is a hot path, so that string is built only to record or replay a decision.
  */
 import type { NodeId } from '../contract/index.ts';
-import { type NodeNameLookup, packetAspects, packetId } from './decision-id.ts';
+import { type NodeNameLookup, packetDecisionKinds, packetId } from './decision-id.ts';
 import { hashText, mix32, type RandomKey } from './hash.ts';
 import type { DecisionRecorder, Overrides } from './overrides.ts';
 
@@ -64,11 +64,11 @@ export class OccurrenceCounter {
 }
 
 /**
- * An aspect is one random decision about a packet. The numbers index the names in `packetAspects`. `copy…` is about its
+ * The random decisions about a packet. The numbers index the names in `packetDecisionKinds`. `copy…` is about its
  * duplicate, `straggle` about a copy that arrives much later, `grey…` about a slow and lossy link, and `order` about
  * its place among the events of one microsecond.
  */
-export const Aspect = {
+export const PacketDecisionKind = {
   loss: 0,
   latency: 1,
   duplicate: 2,
@@ -84,12 +84,12 @@ export const Aspect = {
   copyOrder: 12,
 } as const;
 
-/** Odd constants, one per aspect, so that aspects of one packet are independent. */
-const aspectWords = packetAspects.map((aspect) => hashText(aspect) | 1);
+/** Odd constants, one per kind, so that the decisions about one packet are independent. */
+const decisionKindWords = packetDecisionKinds.map((decisionKind) => hashText(decisionKind) | 1);
 
 /**
  * Random decisions about packets. A packet is identified by (from, to, kind, key, occurrence), where the key is an
- * optional label from the protocol's codec. Call `begin` for each packet, then `word` and `resolve` for each aspect:
+ * optional label from the protocol's codec. Call `begin` for each packet, then `word` and `resolve` for each decision:
  * loss, latency, duplication and so on.
  */
 export class PacketDecisions {
@@ -160,14 +160,14 @@ export class PacketDecisions {
     this.#packetId = undefined;
   }
 
-  /** The random word of one aspect. Signed, because engines box larger integers. Meaningless without a seed. */
-  word(aspect: number): number {
-    return mix32(this.#word ^ (aspectWords[aspect] as number));
+  /** The random word of one decision. Signed, because engines box larger integers. Meaningless without a seed. */
+  word(decisionKind: number): number {
+    return mix32(this.#word ^ (decisionKindWords[decisionKind] as number));
   }
 
-  /** The decision about one aspect. `drawn` is the value that the caller computed from `word(aspect)`. */
-  resolve(aspect: number, defaultValue: number, drawn: number): number {
-    return this.#needsLookup ? this.#resolveWithLookup(aspect, defaultValue, drawn) : drawn;
+  /** The result of one decision. `drawn` is the value that the caller computed from `word(decisionKind)`. */
+  resolve(decisionKind: number, defaultValue: number, drawn: number): number {
+    return this.#needsLookup ? this.#resolveWithLookup(decisionKind, defaultValue, drawn) : drawn;
   }
 
   packetId(): string {
@@ -191,10 +191,10 @@ export class PacketDecisions {
   }
 
   /** An override names one decision by its id, or many by a pattern: an id with `*` for key and occurrence. */
-  #resolveWithLookup(aspect: number, defaultValue: number, drawn: number): number {
+  #resolveWithLookup(decisionKind: number, defaultValue: number, drawn: number): number {
     let value = this.#seedKey === undefined ? defaultValue : drawn;
     if (this.#overrides.hasAny || (value !== defaultValue && this.#record !== undefined)) {
-      const decisionId = `${this.packetId()} ${packetAspects[aspect]}`;
+      const decisionId = `${this.packetId()} ${packetDecisionKinds[decisionKind]}`;
       value = this.#overrides.get(decisionId) ?? value;
       if (this.#record !== undefined && (value !== defaultValue || this.#overrides.isExceptionToPattern(decisionId))) {
         this.#record({ decisionId, pattern: this.#overrides.patternFor(decisionId), value, defaultValue });

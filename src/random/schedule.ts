@@ -64,6 +64,6 @@ export function seedOf({ base }: Pick<Schedule, 'base'>): string | undefined {
 }
 
 /** The seed as reports and traces name it. */
-export function seedLabelOf(schedule: Pick<Schedule, 'base'>): string {
+export function describeSeed(schedule: Pick<Schedule, 'base'>): string {
   return seedOf(schedule) ?? 'defaults';
 }

@@ -11,7 +11,7 @@ import { section } from './sections.ts';
 
 /** Lists each violation with the lines of the history files that prove it. There is no final newline. */
 export function checkText(checked: CheckResult, files: readonly string[], colors: Colors): string {
-  const { verdict, nodes, messages, deliveries, violations, guarantees, counts, notChecked } = checked;
+  const { verdict, nodes, messages, deliveries, violations, guarantees, counts, skippedChecks } = checked;
   const [mark, paint] = { held: ['✓', colors.good], violated: ['✗', colors.bad], vacuous: ['?', colors.warn] }[
     verdict
   ] as [string, (text: string) => string];
@@ -31,7 +31,7 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
     `  ${countsLine(counts)}`,
     '',
     ...section('checked', [guaranteesText(guarantees)], colors.strong),
-    ...section('unchecked', notChecked, colors.warn),
+    ...section('unchecked', skippedChecks, colors.warn),
   ].join('\n');
 }
 

@@ -239,8 +239,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
       problems.push({ ...of, title, description, details: replayLines });
     }
   }
-  // A run is lost if its worker died.
-  for (const { testCase: index, seed, why } of results.lost) {
+  for (const { testCase: index, seed, why } of results.runsWithoutResult) {
     const testCase = results.testCases[index];
     if (testCase === undefined) continue;
     const of = { file: testCase.file, scenario: testCase.name, protocol: protocolLabel(testCase) };

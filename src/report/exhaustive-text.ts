@@ -30,7 +30,7 @@ export interface ExhaustiveReport {
 /** `command` repeats the search. */
 export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command: CommandCall): string {
   const { result, scenario, found, notes, wallMs, workers } = search;
-  const { runs, states, hasMoreStates, lost: workerDeaths } = result;
+  const { runs, states, hasMoreStates, workerDeaths } = result;
   const { runsPerS, eventsPerS } = searchTiming(search);
   const protocolLabel = search.mutant === null ? search.protocol : `${search.protocol}+${search.mutant}`;
   const ofEach = runs.map((count, deviations) => `${formatCount(count)} with ${describeDeviations(deviations)}`);
@@ -48,7 +48,7 @@ export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command
     ...section('states', [`${hasMoreStates ? 'more than ' : ''}${formatCount(states)} distinct ones`], colors.strong),
     ...section('bound', describeBound(search), result.isComplete ? colors.strong : colors.warn),
     ...section('speed', [`${speed}, ${by}, in ${shortDuration(wallMs * 1000)}`], colors.strong),
-    ...section('lost', workerDeaths, colors.bad),
+    ...section('no result', workerDeaths, colors.bad),
     ...section('note', notes, colors.warn),
     ...section('repeat', found.length > 0 ? [] : [commandLine(command)], colors.strong),
   ].join('\n');
@@ -104,7 +104,7 @@ function describeBound({ result, deviations, found }: ExhaustiveReport): readonl
   const bound = deviations === 0 ? 'no deviation' : `at most ${describeDeviations(deviations)}`;
   if (result.isComplete) return [`completed: ${bound}${found.length === 0 ? ', and everything holds' : ''}`];
   if (result.isInterrupted) return [`not completed (${bound}): interrupted`];
-  if (result.lost.length > 0) return [`not completed (${bound}): a worker died`];
+  if (result.workerDeaths.length > 0) return [`not completed (${bound}): a worker died`];
   const fewer = result.runs.length - 2;
   const held = fewer < 0 ? [] : [`with ${describeDeviations(fewer)} everything holds`];
   return [`not completed (${bound}): the search ended with the first failure`, ...held];

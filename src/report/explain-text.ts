@@ -9,7 +9,7 @@ import type { TimelineStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
-import { changesSection, type FailureFileChanges, section } from './sections.ts';
+import { type ChangesSinceRecording, changesSinceRecordingSection, section } from './sections.ts';
 import { violationLines } from './violation.ts';
 
 export interface ExplainTextOptions {
@@ -18,7 +18,7 @@ export interface ExplainTextOptions {
   /** The value of `--protocol`. */
   readonly protocol?: string | undefined;
   /** The changes to the code since the failure file was written. */
-  readonly changes: FailureFileChanges;
+  readonly changes: ChangesSinceRecording;
 }
 
 /** The width of each side of the comparison, in characters. */
@@ -34,15 +34,15 @@ export function explainText(explanation: Explanation, { colors, file, protocol, 
     '',
     ...contrastLines(contrast, explanation, colors),
     '',
-    ...changesSection(changes, colors),
+    ...changesSinceRecordingSection(changes, colors),
     ...section('repeat', [commandLine({ command: 'explain', file, options: { protocol } })], colors.strong),
   ];
   return lines.join('\n');
 }
 
 function explanationHeadline({ failure, result, wasShrunkFirst }: Explanation, colors: Colors): string {
-  const { elements = [], elementsBefore = 0 } = failure.counterexample ?? {};
-  const of = wasShrunkFirst ? `, shrunk from ${formatCount(elementsBefore)}` : '';
+  const { elements = [], sizeBeforeShrinking = 0 } = failure.counterexample ?? {};
+  const of = wasShrunkFirst ? `, shrunk from ${formatCount(sizeBeforeShrinking)}` : '';
   return [
     colors.bad('✗'),
     colors.bad('explained'),

@@ -108,7 +108,7 @@ function skippedSeedsLines({ runs, testCases: [testCase, ...others], shard, ende
 
 function summaryLines(exploration: ExplorationSummary, colors: Colors): string[] {
   const { results, coverage, batches } = exploration;
-  const { runs, testCases, lost: runsWithoutResult, shard, seeds, wantsCoverage, ended } = results;
+  const { runs, testCases, runsWithoutResult, shard, seeds, wantsCoverage, ended } = results;
   const { wallMs, workers, runsPerS, eventsPerS } = explorationTiming(exploration);
   const virtualUs = runs.reduce((total, { result }) => total + result.virtualUs, 0);
   const events = runs.reduce((total, { result }) => total + result.events, 0);

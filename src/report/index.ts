@@ -10,7 +10,7 @@ export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize,
 export { explorationReport, joinLines, reportChunks, reportOf, runLine } from './json.ts';
 export { type ErrorJson, type Report, reportJsonSchema, reportSchema } from './json-schema.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
-export { isFixed, listingLines, replayText, shrinkText } from './replay-text.ts';
+export { isFixed, replayText, shrinkText, timelineStepLines } from './replay-text.ts';
 export {
   batchesSummary,
   batchText,
@@ -21,7 +21,7 @@ export {
   runText,
   runTitle,
 } from './run-text.ts';
-export { changesSection, checkedText, type FailureFileChanges } from './sections.ts';
+export { type ChangesSinceRecording, changesSinceRecordingSection, checkedText } from './sections.ts';
 export { survivalText } from './survival.ts';
 export { testSnippet } from './test-snippet.ts';
 export { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';

@@ -33,7 +33,7 @@ const failureSchema = z.strictObject({
           resultWithout: z.string().optional(),
         }),
       ),
-      elementsBefore: countSchema.describe('number of elements before shrinking'),
+      sizeBeforeShrinking: countSchema.describe('number of elements before shrinking'),
       isMinimal: z.boolean().describe('whether each element is needed'),
     })
     .nullable()
@@ -74,12 +74,12 @@ const survivalSchema = z.strictObject({
       findings: z.array(z.strictObject({ kind: z.string(), runs: countSchema, file: z.string().nullable() })),
     }),
   ),
-  untried: z.array(z.string()).describe('classes that no seed has drawn'),
-  unexercised: z.array(z.string()).describe('classes that were drawn, but no such fault happened'),
+  classesNotDrawn: z.array(z.string()).describe('classes that no seed has drawn'),
+  classesWithoutEffect: z.array(z.string()).describe('classes that were drawn, but no such fault happened'),
   vacuous: z
     .array(z.strictObject({ faults: z.string(), runs: countSchema }))
     .describe('runs with too little to check, which `rows` do not count'),
-  passing: z
+  passingSettings: z
     .strictObject({
       chaos: z.array(z.string()),
       guarantees: z.record(z.string(), z.union([z.string(), z.boolean()])),
@@ -99,7 +99,7 @@ const explorationFields = {
   survival: z.array(survivalSchema).optional().describe('for programs under `chaos`: findings by class of faults'),
   coverage: coverageSchema.optional(),
   mutationChecks: z.array(mutationCheckSchema).optional().describe('known bugs that the checks must find'),
-  lost: z
+  runsWithoutResult: z
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
     .optional()
     .describe('seeds without a result, because their worker died'),
@@ -221,7 +221,7 @@ const runSchema = z.strictObject({
   neverReached: z.array(z.string()),
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
   // Checks that were not possible, and why.
-  notChecked: z.array(z.string()),
+  skippedChecks: z.array(z.string()),
   generatedScenario: z
     .record(z.string(), z.unknown())
     .nullable()

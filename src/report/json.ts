@@ -134,7 +134,7 @@ export interface ReportContext {
 
 export function explorationReport(exploration: ExplorationSummary, { exitCode, errors, out }: ReportContext): Report {
   const { results, batches, failures, coverage } = exploration;
-  const { tool, ended, testCases, lost, mutationChecks, shard } = results;
+  const { tool, ended, testCases, runsWithoutResult, mutationChecks, shard } = results;
   const scenarioFieldsOf = (testCase: number) => {
     const { name = '', protocol = '', mutant = null } = testCases[testCase] ?? {};
     return { scenario: name, protocol, mutant };
@@ -159,17 +159,21 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       file: file === undefined ? null : pathInFolder(out, file.name),
       counterexample: counterexampleJson(file?.recorded.failure.counterexample),
     })),
-    survival: exploration.survival.map(({ testCase, rows, untried, unexercised, vacuous, passing }) => ({
-      scenario: testCase.name,
-      rows: rows.map((row) => ({
-        ...row,
-        findings: row.findings.map(({ file, ...cell }) => ({ ...cell, file: file && pathInFolder(out, file) })),
-      })),
-      untried: [...untried],
-      unexercised: [...unexercised],
-      vacuous: vacuous.map(({ faults, seeds }) => ({ faults, runs: seeds.length })),
-      passing: passing ? { ...passing, chaos: [...passing.chaos], guarantees: { ...passing.guarantees } } : null,
-    })),
+    survival: exploration.survival.map(
+      ({ testCase, rows, classesNotDrawn, classesWithoutEffect, vacuous, passingSettings }) => ({
+        scenario: testCase.name,
+        rows: rows.map((row) => ({
+          ...row,
+          findings: row.findings.map(({ file, ...cell }) => ({ ...cell, file: file && pathInFolder(out, file) })),
+        })),
+        classesNotDrawn: [...classesNotDrawn],
+        classesWithoutEffect: [...classesWithoutEffect],
+        vacuous: vacuous.map(({ faults, seeds }) => ({ faults, runs: seeds.length })),
+        passingSettings: passingSettings
+          ? { ...passingSettings, chaos: [...passingSettings.chaos], guarantees: { ...passingSettings.guarantees } }
+          : null,
+      }),
+    ),
     coverage: {
       protocols: coverage.protocols.map(({ reached, never, ...names }) => {
         return { ...names, reached: Object.fromEntries([...reached].sort()), notReached: [...never] };
@@ -180,7 +184,12 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       })),
     },
     mutationChecks: [...mutationChecks],
-    lost: lost.map(({ testCase, seed, why }) => ({ ...scenarioFieldsOf(testCase), seed, why })),
+    runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => ({
+      ...scenarioFieldsOf(testCase),
+      seed,
+      why,
+    })),
+    // The part of the seeds that this machine ran.
     shard: shard ?? null,
     measured: explorationTiming(exploration),
   };
@@ -201,8 +210,9 @@ export function explorationTiming({ results }: ExplorationSummary): NonNullable<
 
 type CounterexampleJson = NonNullable<Report['failures']>[number]['counterexample'];
 
+/** The elements are the faults, operations and random values that remain after shrinking. */
 export function counterexampleJson(counterexample: Counterexample | undefined): CounterexampleJson {
   if (counterexample === undefined) return null;
-  const { elements, elementsBefore, isMinimal } = counterexample;
-  return { elements: elements.map((element) => ({ ...element })), elementsBefore, isMinimal };
+  const { elements, sizeBeforeShrinking, isMinimal } = counterexample;
+  return { elements: elements.map((element) => ({ ...element })), sizeBeforeShrinking, isMinimal };
 }

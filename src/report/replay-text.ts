@@ -9,7 +9,7 @@ import type { TimelineStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
-import { changesSection, checkedLines, type FailureFileChanges, section } from './sections.ts';
+import { type ChangesSinceRecording, changesSinceRecordingSection, checkedLines, section } from './sections.ts';
 import { counterexampleSection, violationLines } from './violation.ts';
 
 export interface ReplayTextOptions {
@@ -35,13 +35,13 @@ export function replayText(
   const shownResult = listing === undefined ? result : { ...result, timeline: [] };
   const lines = [replayHeadline(replay, colors), ''];
   if (violation !== undefined) lines.push(...violationLines(shownResult, colors), '');
-  if (listing !== undefined && listing.length > 0) lines.push(...listingLines(listing, colors), '');
+  if (listing !== undefined && listing.length > 0) lines.push(...timelineStepLines(listing, colors), '');
   lines.push(
     ...section('checked', checkedLines([result]), colors.strong),
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),
-    ...changesSection({ ...replay, tool }, colors),
+    ...changesSinceRecordingSection({ ...replay, tool }, colors),
     ...section('unused', unusedDecisionLines(replay), colors.warn),
     ...section('next', nextStepLines(replay), colors.good),
     ...counterexampleSection(failure, colors),
@@ -52,7 +52,7 @@ export function replayText(
 }
 
 /** Steps with times and events in columns. */
-export function listingLines(listed: readonly TimelineStep[], colors: Colors): string[] {
+export function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): string[] {
   const rows = listed.map(({ atUs, event }) => [formatTimestamp(atUs), formatCount(event)]);
   const widths = columnWidths(rows);
   return listed.map(({ text, mark }, index) => {
@@ -138,7 +138,7 @@ function divergenceLines(replay: Replay): string[] {
 
 function divergenceSteps(replay: Replay, colors: Colors): string[] {
   const { divergence } = replay;
-  return !hasDifference(replay) || divergence === undefined ? [] : listingLines(divergence.steps, colors);
+  return !hasDifference(replay) || divergence === undefined ? [] : timelineStepLines(divergence.steps, colors);
 }
 
 const maxUnusedDecisions = 3;
@@ -167,7 +167,7 @@ export interface ShrinkTextOptions {
   /** `existing`: the file had the same counterexample before. `unwritten`: writing it failed. */
   readonly file: 'new' | 'existing' | 'unwritten';
   readonly isInterrupted: boolean;
-  readonly changes: FailureFileChanges;
+  readonly changes: ChangesSinceRecording;
 }
 
 /** Without a final line end. */
@@ -188,7 +188,7 @@ export function shrinkText(
     ...violationLines(result, colors),
     '',
     ...section('checked', checkedLines([result]), colors.strong),
-    ...changesSection(changes, colors),
+    ...changesSinceRecordingSection(changes, colors),
     ...counterexampleSection(failure, colors),
     ...section('digest', [failure.digest ?? 'none, because a time limit ended the run'], colors.strong),
     ...(file === 'unwritten' ? [] : fileSections),

@@ -6,7 +6,7 @@
  */
 
 import type { Replay } from '../failures/replay.ts';
-import type { Batch, BatchUnit, RunResult } from '../run/index.ts';
+import type { Batch, BatchDimension, RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
@@ -33,7 +33,7 @@ export interface BatchOutline {
   readonly mutant: string | null;
   readonly seeds: readonly string[];
   /** `seed`: each run has another seed. `sync`: each run cuts a node's power after another fsync. */
-  readonly unit?: BatchUnit;
+  readonly unit?: BatchDimension;
 }
 
 /** A batch prints one run for each kind of violation, up to this many. */
@@ -213,7 +213,7 @@ export function runTitle(
   ].join('  ');
 }
 
-function describeSeeds(seeds: readonly string[], each: BatchUnit = 'seed'): string {
+function describeSeeds(seeds: readonly string[], each: BatchDimension = 'seed'): string {
   if (seeds.length > 1) return `${seeds.length} ${each}s`;
   // `defaults` stands for a run that replays recorded random choices, and so has no seed.
   return seeds[0] === 'defaults' ? 'recorded' : `seed ${seeds[0]}`;

@@ -50,7 +50,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...faultsSection(runs, colors),
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
     ...section('never', wrapItems(never), colors.warn),
-    ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.notChecked)) : [], colors.warn),
+    ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.skippedChecks)) : [], colors.warn),
     ...section('generated', runs.length === 1 ? generatedLines(runs[0]?.generatedScenario ?? {}) : [], colors.strong),
     ...section('warning', uniqueTexts(runs.flatMap(({ warnings }) => warnings)), colors.warn),
     ...section('note', uniqueTexts([...runs.flatMap(({ notes }) => notes), ...missedFaults(runs)]), colors.warn),
@@ -117,7 +117,7 @@ function latencySummary(quantiles: readonly Percentiles[]): string {
 function missedFaults(runs: readonly RunResult[]): string[] {
   const [run] = runs;
   if (runs.length !== 1 || run === undefined || run.verdict !== 'held') return [];
-  const names = run.unmet.filter(({ kind }) => kind === 'fault' || kind === 'random-fault').map(({ name }) => name);
+  const names = run.unmet.filter(({ kind }) => kind === 'fault' || kind === 'fault-setting').map(({ name }) => name);
   return names.length === 0 ? [] : [`with this seed these faults never happened: ${names.join(', ')}`];
 }
 
@@ -170,7 +170,7 @@ function uniqueTexts(texts: readonly string[]): string[] {
 }
 
 /** Differences between the code that wrote a failure file and the current code. */
-export interface FailureFileChanges {
+export interface ChangesSinceRecording {
   readonly failure: Pick<Failure, 'tool'>;
   /** Whether the code under test has changed. */
   readonly isChanged: boolean;
@@ -179,8 +179,8 @@ export interface FailureFileChanges {
   readonly tool: string;
 }
 
-export function changesSection(
-  { failure, isChanged, changedBinaries, tool }: FailureFileChanges,
+export function changesSinceRecordingSection(
+  { failure, isChanged, changedBinaries, tool }: ChangesSinceRecording,
   colors: Colors,
 ): string[] {
   const lines = isChanged ? ['the code under test has changed since the file was written'] : [];

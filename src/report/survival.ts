@@ -35,7 +35,16 @@ export function survivalGrid({ columns, rows }: Survival, outFolder: string): re
 const minConvincingRuns = 20;
 
 export function survivalNotes(survival: Survival): readonly string[] {
-  const { rows, untried, unexercised, failsInMix, reclassified, harmlessPowerLosses, vacuous, weaker } = survival;
+  const {
+    rows,
+    classesNotDrawn,
+    classesWithoutEffect,
+    failsInMix,
+    reclassified,
+    harmlessPowerLosses,
+    vacuous,
+    weaker,
+  } = survival;
   const hasFewRuns = rows.some(
     ({ faults, runs, findings }) => faults !== 'no faults' && findings.length === 0 && runs < minConvincingRuns,
   );
@@ -43,8 +52,8 @@ export function survivalNotes(survival: Survival): readonly string[] {
   const vacuousCounts = vacuous.map(({ faults, seeds }) => `${faults} (${pluralize(seeds.length, 'run')})`);
   const notes = [
     ...reclassifiedNotes(reclassified),
-    untried.length > 0 && `${untried.join(', ')}: not tried yet`,
-    unexercised.length > 0 && `${unexercised.join(', ')}: drawn, but no such fault happened`,
+    classesNotDrawn.length > 0 && `${classesNotDrawn.join(', ')}: not tried yet`,
+    classesWithoutEffect.length > 0 && `${classesWithoutEffect.join(', ')}: drawn, but no such fault happened`,
     onlyVacuous.length > 0 && `${onlyVacuous.join(', ')}: not tested, because every run was vacuous`,
     failsInMix.length > 0 && `${failsInMix.join(', ')}: held alone, but not in a mix; left out of the lines below`,
     harmlessPowerLosses > 0 &&
@@ -69,15 +78,18 @@ function reclassifiedNotes(reclassified: Survival['reclassified']): readonly str
 }
 
 /** The settings under which the programs pass: one sentence, and the lines for the scenario file. */
-export function passingAdvice({ testCase, rows, passing }: Survival): { sentence: string; lines: readonly string[] } {
-  if (passing === undefined) {
+export function passingAdvice({ testCase, rows, passingSettings }: Survival): {
+  sentence: string;
+  lines: readonly string[];
+} {
+  if (passingSettings === undefined) {
     const failsAlways = rows.some(({ faults, findings }) => faults === 'no faults' && findings.length > 0);
     const sentence = failsAlways
       ? 'The programs fail without any drawn fault. Fix that first: the same findings in other rows may have the same cause.'
       : 'No class of faults has held in all its runs, so there are no settings for CI yet.';
     return { sentence, lines: [] };
   }
-  const { chaos, guarantees, firstSeed, seeds } = passing;
+  const { chaos, guarantees, firstSeed, seeds } = passingSettings;
   // Leave out the `--set` options that would override the suggested lines.
   const set = testCase.sets.filter((setting) => !/^(chaos|guarantees)\b/.test(setting));
   const hasFindings = rows.some(({ findings }) => findings.length > 0);

@@ -101,14 +101,14 @@ const maxElements = 30;
 
 function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
   if (counterexample === undefined) return [];
-  const { elements, elementsBefore, isMinimal } = counterexample;
-  if (!isMinimal && elements.length >= elementsBefore)
-    return [`not yet: it has all ${pluralize(elementsBefore, 'element')}`];
+  const { elements, sizeBeforeShrinking, isMinimal } = counterexample;
+  if (!isMinimal && elements.length >= sizeBeforeShrinking)
+    return [`not yet: it has all ${pluralize(sizeBeforeShrinking, 'element')}`];
   const minimal = isMinimal ? ', and each one is needed' : ', which may not all be needed';
   const needed =
     elements.length === 0
-      ? `from ${pluralize(elementsBefore, 'element')} to none: the run fails without any fault or client operation`
-      : `from ${pluralize(elementsBefore, 'element')} to ${formatCount(elements.length)}${minimal}`;
+      ? `from ${pluralize(sizeBeforeShrinking, 'element')} to none: the run fails without any fault or client operation`
+      : `from ${pluralize(sizeBeforeShrinking, 'element')} to ${formatCount(elements.length)}${minimal}`;
   // Before shrinking is done there can be hundreds of delays and random numbers, and most of them do not matter.
   const others = elements.filter(({ kind }) => kind !== 'random');
   const listed = isMinimal || elements.length - others.length === 1 ? elements : others;

@@ -33,16 +33,16 @@ export interface Batch {
   readonly problems: readonly BatchProblem[];
   /** Checks of determinism: one for each run that was executed again, in order of execution. */
   readonly selfChecks: readonly SelfCheck[];
-  readonly unit: BatchUnit;
+  readonly unit: BatchDimension;
   /** At least one, in order of execution. */
   readonly runs: readonly RunResult[];
 }
 
 /** The runs of a batch differ by their `seed`, or by the disk `sync` after which a node loses power. */
-export type BatchUnit = 'seed' | 'sync';
+export type BatchDimension = 'seed' | 'sync';
 
 interface BatchOptions {
-  readonly unit?: BatchUnit;
+  readonly unit?: BatchDimension;
   readonly unfinished?: boolean;
   readonly selfChecks?: readonly SelfCheck[];
 }
@@ -103,7 +103,7 @@ function singleRunProblems(scenario: BatchExpectation, run: RunResult): BatchPro
 interface BatchFacts {
   readonly unmet: readonly string[];
   readonly unfinished: boolean;
-  readonly unit: BatchUnit;
+  readonly unit: BatchDimension;
 }
 
 function batchProblems(
@@ -131,7 +131,7 @@ function batchProblems(
 }
 
 /** Each seed must reach the expected verdict. Whether too little happened is decided for the whole batch. */
-function unexpectedVerdicts(expect: Expectation, runs: readonly RunResult[], unit: BatchUnit): BatchProblem[] {
+function unexpectedVerdicts(expect: Expectation, runs: readonly RunResult[], unit: BatchDimension): BatchProblem[] {
   const seedsByVerdict = new Map<string, { readonly vacuous: boolean; readonly seeds: string[] }>();
   for (const run of runs) {
     const isExpected = run.asExpected || (run.verdict === 'vacuous' && expect.kind === 'held');
@@ -163,7 +163,7 @@ function missingViolations(
     }));
 }
 
-function unexpectedViolations(expect: Expectation, runs: readonly RunResult[], unit: BatchUnit): BatchProblem[] {
+function unexpectedViolations(expect: Expectation, runs: readonly RunResult[], unit: BatchDimension): BatchProblem[] {
   const namesIn = (run: RunResult) => unexpectedFindings(expect, run).map(nameOfFinding);
   return [...new Set(runs.flatMap(namesIn))].map((name) => {
     const seeds = runs.filter((run) => namesIn(run).includes(name)).map(({ seed }) => seed);
@@ -181,7 +181,7 @@ export function violatedPropertiesOf({ violations, undecidedCheck }: RunResult):
 }
 
 /** The expectations that the batch did not meet. Runs that a violation ended early are left out. */
-function unmetByBatch(all: readonly RunResult[], unit: BatchUnit): string[] {
+function unmetByBatch(all: readonly RunResult[], unit: BatchDimension): string[] {
   const runs = all.filter(({ endedEarly }) => !endedEarly);
   const seedsByExpectation = new Map<string, { readonly expectation: UnmetExpectation; readonly seeds: string[] }>();
   for (const { seed, unmet } of runs) {
@@ -238,7 +238,7 @@ function describeVerdict({ verdict, violations }: RunResult, expect: Expectation
 }
 
 /** `2 of 20 seeds (4, 9)`, `12 of 20 seeds (1, 2, 3, 4, 5, …)`. */
-function describeSeeds(seeds: readonly string[], of: number, unit: BatchUnit): string {
+function describeSeeds(seeds: readonly string[], of: number, unit: BatchDimension): string {
   const shown = seeds.slice(0, 5).join(', ');
   return `${seeds.length} of ${of} ${unit}s (${shown}${seeds.length > 5 ? ', …' : ''})`;
 }

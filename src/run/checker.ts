@@ -154,15 +154,15 @@ function safePropertyFactory(
   factory: PropertyFactory,
   onContractViolation: (violation: ContractViolation) => void,
 ): PropertyFactory {
-  const { name, summary, checks, livenessChecks = [], notChecked } = factory;
+  const { name, summary, checks, livenessChecks = [], skippedChecks } = factory;
   return {
     name,
     summary,
     checks,
     livenessChecks,
     create: (context) => safeProperty(name, createProperty(factory, context), onContractViolation),
-    ...(notChecked !== undefined && {
-      notChecked: (context) => callOrThrow(name, () => notChecked.call(factory, context)),
+    ...(skippedChecks !== undefined && {
+      skippedChecks: (context) => callOrThrow(name, () => skippedChecks.call(factory, context)),
     }),
   };
 }

@@ -1,5 +1,5 @@
 /** Describes events, and the reasons why a room makes no progress, in words. */
-import type { Blocker, ClusterStatus, MissingStep } from '../checker/index.ts';
+import type { Blocker, ClusterStatus, UnfinishedBroadcast } from '../checker/index.ts';
 import {
   type AnyPacket,
   type ContractViolation,
@@ -86,8 +86,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
   }
 }
 
-/** `inputs` are the arguments of the operation, and `detail` is its error. */
-function describeDiskOperation({ name, detail, inputs: [file] = [] }: TraceEntry, node: string): string {
+/** `detail` is the error of the operation. */
+function describeDiskOperation({ name, detail, diskArguments: [file] = [] }: TraceEntry, node: string): string {
   const operation = file === undefined ? name : `${name} of ${file}`;
   return `${node}: the disk ${detail === undefined ? `completes a ${operation}` : `fails a ${operation} (${detail})`}`;
 }
@@ -243,7 +243,7 @@ export function describeStuckReason(
   nameOf: NameOf,
 ): string {
   const blockers = status.blockersOf(room).map((blocker) => describeBlocker(blocker, nameOf));
-  const missingStep = status.missingStepIn(room, awaited);
+  const missingStep = status.unfinishedBroadcastIn(room, awaited);
   const missing = missingStep === undefined ? [] : [describeMissing(room, missingStep, nameOf)];
   if (blockers.length > 0) return [...blockers, ...missing].join('; ');
   // Voters are the servers that count towards the room's quorum.
@@ -252,7 +252,7 @@ export function describeStuckReason(
   return [`${joinNames(voters, nameOf)} ${condition}`, ...missing].join('; ');
 }
 
-function describeMissing(room: RoomId, missingStep: MissingStep, nameOf: NameOf): string {
+function describeMissing(room: RoomId, missingStep: UnfinishedBroadcast, nameOf: NameOf): string {
   if ('messageId' in missingStep) {
     // The outcome is what the sender has learned: accepted, refused, or `unknown` if it has stopped waiting.
     const { messageId, outcome } = missingStep;

@@ -37,6 +37,7 @@ import { checkDiskReaders } from './disk-readers.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { FinalReadPlan } from './final-read.ts';
 import {
+  buildNodeLayout,
   callUserCodeOrThrow,
   checkCommands,
   checkNodeNames,
@@ -44,7 +45,6 @@ import {
   instantiatePerProcess,
   instantiateProtocol,
   type Layout,
-  layOut,
   nodesByRegionOf,
   type ProtocolUnderTest,
   resolveOperations,
@@ -307,7 +307,7 @@ function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): Run
   const protocol = instantiateProtocol(options);
   const topology = topologyOf(scenario, protocol);
   const violationsAtLoad = options.contractViolations ?? [];
-  const layout = layOut(protocol, topology, { violationsAtLoad, timeLimitMs: setupMs });
+  const layout = buildNodeLayout(protocol, topology, { violationsAtLoad, timeLimitMs: setupMs });
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs });
   checkNodeNames(scenario, layout);
@@ -358,6 +358,7 @@ function chaosEndOf(operations: readonly TimedOperation[], faults: readonly Faul
 const deployStartupUs = 2_000_000;
 
 function longestFaultUs(rule: FaultRule, { nodes }: Layout): number {
+  // `roll-back` restores a disk to its state of `ageUs` ago.
   if (rule.verb === 'roll-back') return rule.ageUs.max + rule.durationUs.max;
   if (rule.verb !== 'deploy') return rule.durationUs.max;
   const { target } = rule;
@@ -414,7 +415,7 @@ function createSimulator(
       clocks: scenario.clocks,
       limits: scenario.limits,
       observer: checker,
-      durableChanges: {
+      durableChangeListener: {
         changed: (node, file, from, to, bytes) => diskReaders[node]?.changed(file, from, to, bytes),
         removed: (node, file) => diskReaders[node]?.removed(file),
         synced: (node) => checker.synced(node),
@@ -424,6 +425,7 @@ function createSimulator(
       tracer,
       checkpoints,
       hashesStates,
+      // Of events in the same microsecond.
       order: scenario.order,
       keepGoing,
     });

@@ -31,6 +31,7 @@ const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
 /** `requiredVoterSets` are the sets whose majority a shard may still need: several during a reconfiguration. */
 type BudgetStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;
 
+/** Implements `Property` only to receive the events of the run. It reports no violations. */
 export class FaultBudgetTracker implements Property {
   readonly #badCopies: number;
   readonly #lostNodes: number | 'minority';

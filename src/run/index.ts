@@ -4,8 +4,8 @@
  */
 export {
   type Batch,
+  type BatchDimension,
   type BatchProblem,
-  type BatchUnit,
   evaluateBatch,
   isFailure,
   violatedPropertiesOf,
@@ -13,7 +13,7 @@ export {
 export { topologyOf } from './config.ts';
 export { describeEvent, type NameOf } from './describe.ts';
 export type { Execution, Progress, RunOptions } from './execution.ts';
-export { layOut, ScheduleError, SetupError } from './layout.ts';
+export { buildNodeLayout, ScheduleError, SetupError } from './layout.ts';
 export { materialize, materializeExecution } from './materialize.ts';
 export { knownNamesOf, nodeNamesOf } from './names.ts';
 export {
@@ -29,4 +29,4 @@ export {
   withViolationKindFirst,
 } from './result.ts';
 export { causesOf, recordedDecisions, run, runWithCauses, runWithDetails } from './run.ts';
-export { type SelfCheck, selfCheck } from './self-check.ts';
+export { checkDeterminism, type SelfCheck } from './self-check.ts';

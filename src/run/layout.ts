@@ -64,7 +64,7 @@ const emptyLayout = { nodes: [], initialFiles: [], readers: [] };
  *
  * @throws SetupError when the protocol rejects the topology, or the layout is invalid.
  */
-export function layOut(
+export function buildNodeLayout(
   protocol: SystemUnderTest,
   topology: Topology,
   {

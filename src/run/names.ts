@@ -1,11 +1,11 @@
 /** The names that protocols (systems under test) define, for parsing scenarios and for reports. */
 import { commonProperties } from '../checker/index.ts';
-import { countedFaultNames } from '../faults/index.ts';
+import { faultCounterNames } from '../faults/index.ts';
 import type { KnownNames, ProtocolNames } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { topologyOf } from './config.ts';
 import type { RunOptions } from './execution.ts';
-import { layOut } from './layout.ts';
+import { buildNodeLayout } from './layout.ts';
 
 /** The names that a scenario may use with these protocols. */
 export function knownNamesOf(protocols: Iterable<SystemUnderTest>): KnownNames {
@@ -15,7 +15,7 @@ export function knownNamesOf(protocols: Iterable<SystemUnderTest>): KnownNames {
     protocols: new Map(known.map((protocol) => [protocol.name, protocolNamesOf(protocol)])),
     properties: [...new Set(properties.map(({ name }) => name))],
     // The kinds of faults for which a scenario can demand a minimum count (`atLeast`).
-    counters: countedFaultNames,
+    counters: faultCounterNames,
   };
 }
 
@@ -32,5 +32,5 @@ function protocolNamesOf(protocol: SystemUnderTest): ProtocolNames {
 
 /** The names of a run's nodes, from id 1. */
 export function nodeNamesOf({ scenario, protocol }: Pick<RunOptions, 'scenario' | 'protocol'>): readonly string[] {
-  return layOut(protocol, topologyOf(scenario, protocol)).nodes.map(({ name }) => name);
+  return buildNodeLayout(protocol, topologyOf(scenario, protocol)).nodes.map(({ name }) => name);
 }

@@ -130,8 +130,8 @@ export function describeStall(context: PostHealContext, room: RoomId, awaited: r
   if (!checker.checksByPosition) return within;
   const state = describeStuckReason(room, awaited, status, (id) => simulator.node(id).name);
   // If `state` already says which client lacks a message, `checker.pending()` would only repeat it.
-  const step = status.missingStepIn(room, awaited);
-  const namesClient = step !== undefined && 'client' in step && step.client !== undefined;
+  const unfinished = status.unfinishedBroadcastIn(room, awaited);
+  const namesClient = unfinished !== undefined && 'client' in unfinished && unfinished.client !== undefined;
   const due = namesClient ? undefined : checker.pending();
   return `${within}; ${state}${due === undefined ? '' : `; ${due}`}`;
 }

@@ -14,13 +14,12 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  * - `deliveries`: no message was delivered.
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault`: an entry of the scenario's `faults` never happened.
- * - `random-fault`: a fault of another section never happened, such as `network.loss`.
+ * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
  * - `trigger`: the event that ends a `hold` fault (which delays packets) never happened.
  * - `sometimes`: a coverage point (a marked place in the protocol's code) was never reached.
  * - `refused`: too many messages were refused.
  * - `at-least`: a fault happened fewer than `wanted` times. `ofPpm` is the fraction of seeds that must reach that
- *   count,
- *   in parts per million.
+ *   count, in parts per million.
  *
  * All kinds except `at-least` count over all seeds of the scenario together.
  */
@@ -31,7 +30,7 @@ export interface UnmetExpectation {
     | 'refused'
     | 'sometimes'
     | 'fault'
-    | 'random-fault'
+    | 'fault-setting'
     | 'trigger'
     | 'at-least';
   readonly name: string;
@@ -196,7 +195,7 @@ export interface RunResult {
   /** The scenario that `chaos` generated for this seed, as the data of a file. Null without `chaos`. */
   readonly generatedScenario: Readonly<Record<string, unknown>> | null;
   /** Checks that were not possible, and why. */
-  readonly notChecked: readonly string[];
+  readonly skippedChecks: readonly string[];
   /** Remarks for the report that do not affect the verdict. */
   readonly notes: readonly string[];
   /** The timeline of the first violation, or of a stuck run. */

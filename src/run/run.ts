@@ -7,7 +7,7 @@
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Violation } from '../contract/index.ts';
-import { type RecordedDecision, seedLabelOf, seedOf } from '../random/index.ts';
+import { describeSeed, type RecordedDecision, seedOf } from '../random/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
 import { copiesBeforeLossOf } from './copies-before-loss.ts';
@@ -18,7 +18,7 @@ import { warningsOf } from './stuck.ts';
 import { DiskDamage } from './timeline/disk-damage.ts';
 import { timelineOf } from './timeline/timeline.ts';
 import type { TimelineFinding } from './timeline/types.ts';
-import { unusedNotes } from './unused-notes.ts';
+import { notesOnUnusedSettings } from './unused-notes.ts';
 import { decideVerdict, unmetExpectations } from './verdict.ts';
 
 /**
@@ -26,7 +26,8 @@ import { decideVerdict, unmetExpectations } from './verdict.ts';
  * code, scenario and schedule, except for `wallMs`. After a violation the run is executed
  * again, to find its causes.
  *
- * @throws SetupError when protocol and scenario do not fit each other, or a program uses `tutti/user` wrongly.
+ * @throws SetupError when protocol and scenario do not fit each other, or a program misuses `tutti/user`, the API by
+ * which a client reports its messages.
  */
 export function run(options: RunOptions): RunResult {
   const { onCheckpoints, tracer, onResult, stopwatch = () => 0 } = options;
@@ -96,7 +97,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     protocol: options.protocol.name,
     // The name of a deliberate bug in the protocol.
     mutant: mutant ?? null,
-    seed: seedLabelOf(schedule),
+    seed: describeSeed(schedule),
     ...decided,
     guarantees: scenario.guarantees,
     deliveryDeadlineUs: deadline.checkedUs,
@@ -128,11 +129,11 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     beyondBudget: budget.exceededBy,
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
-    notChecked: checker.notChecked,
+    skippedChecks: checker.skippedChecks,
     // The caller fills this in if the scenario was generated at random.
     generatedScenario: null,
     notes: [
-      ...unusedNotes(scenario, options.protocol, simulator.nodes),
+      ...notesOnUnusedSettings(scenario, options.protocol, simulator.nodes),
       ...deadline.notes,
       ...unexplainedNotes(violations),
     ],

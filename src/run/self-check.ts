@@ -41,7 +41,7 @@ export interface FirstDifference {
 export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations'>;
 
 /** Executes the run of this result again. */
-export function selfCheck(options: RunOptions, { seed, digest, violations }: CheckedResult): SelfCheck {
+export function checkDeterminism(options: RunOptions, { seed, digest, violations }: CheckedResult): SelfCheck {
   if (violations.some(exceedsLimit) || digestOf(options, true) === digest) return { seed, divergence: undefined };
   const isShared = digestOf(options, false) === digest;
   return {

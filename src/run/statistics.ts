@@ -3,7 +3,7 @@
  * check nothing.
  */
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../contract/index.ts';
-import { isProbe } from '../workload/index.ts';
+import { isLivenessProbe } from '../workload/index.ts';
 import { Histogram } from './result.ts';
 
 /** Counts messages, outcomes and latencies. The test messages at the end of a run (probes) are left out. */
@@ -26,13 +26,13 @@ export class Statistics implements Property {
   }
 
   requested(_node: NodeId, operation: Operation): void {
-    if (operation.kind !== 'broadcast' || isProbe(operation.message.id)) return;
+    if (operation.kind !== 'broadcast' || isLivenessProbe(operation.message.id)) return;
     this.broadcasts++;
     this.#requestedUs.set(operation.message.id, this.#nowUs());
   }
 
   outcome(_node: NodeId, _room: RoomId, messageId: MessageId, outcome: Outcome): void {
-    if (isProbe(messageId)) return;
+    if (isLivenessProbe(messageId)) return;
     const earlier = this.#outcomeOf.get(messageId);
     if (earlier === 'unknown') this.outcomes.unknown--;
     else if (earlier !== undefined) return;

@@ -9,7 +9,7 @@ import { observationsOf } from './checker.ts';
 type Nodes = readonly ({ readonly spec: Pick<SimNodeSpec, 'role'> } | undefined)[];
 
 /** One note for the report about each such part. */
-export function unusedNotes(scenario: Scenario, protocol: SystemUnderTest, nodes: Nodes): readonly string[] {
+export function notesOnUnusedSettings(scenario: Scenario, protocol: SystemUnderTest, nodes: Nodes): readonly string[] {
   return [
     ...unusedTopology(scenario, protocol),
     ...missingLinks(scenario, protocol, nodes),

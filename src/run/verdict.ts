@@ -68,7 +68,7 @@ export interface RunCounts {
 
 /** A fault that the scenario configures, and that should therefore happen. */
 interface ConfiguredFault {
-  readonly kind: 'fault' | 'random-fault';
+  readonly kind: 'fault' | 'fault-setting';
   readonly name: string;
   readonly found: number;
   /** Whether the fault is random, so that a single run may not have it. */
@@ -127,7 +127,7 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
     configured.push({ kind: 'fault', name, found: nemesis.faultCounts[rule] ?? 0, isRandom });
   }
   const addNamed = (name: string, found: number, isRandom: boolean) => {
-    if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'random-fault', name, found, isRandom });
+    if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });
   };
   if (scenario.heal.mode === 'quorum') {
     // In `quorum` mode the faults end only for a quorum, and the other replicas stay broken (`retire`). The mode tests
@@ -170,7 +170,7 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
       return `"${name}" never happened (to allow this, remove it from \`sometimes\`)`;
     case 'fault':
       return `fault "${name}" never happened (to allow this, add \`atLeast: 0\` to the fault)`;
-    case 'random-fault':
+    case 'fault-setting':
       return `fault "${name}" never happened (to allow this, write \`atLeast: { ${name}: 0 }\`)`;
     case 'trigger':
       return `the event that "${name}" waits for never happened (to allow this, add \`atLeast: 0\` to the fault)`;

@@ -50,7 +50,7 @@ export interface NetworkPlan extends Readonly<Record<RolePair, LinkPlan>> {
   readonly regions: readonly RegionPlan[];
 }
 
-/** Nodes that share a region. For a node without a region the latency of the link's class applies. */
+/** Nodes that share a region. For a node without a region the latency of the link's pair of roles applies. */
 export interface RegionPlan {
   readonly name: string;
   /** In the order of the file. A role means all its nodes that no region lists by name. */

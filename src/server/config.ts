@@ -174,7 +174,7 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
   if (limits.frame < minFrame)
     throw errorAt(['limits', 'frame'], `expected limits.frame of at least ${minFrame}B, found ${limits.frame}B`);
   const topology = { ...config.topology, settings: settingsOf(config, protocol) };
-  const nodes = layOut(config, protocol, topology).map((spec, index) => ({ id: index + 1, spec }));
+  const nodes = buildNodeLayout(config, protocol, topology).map((spec, index) => ({ id: index + 1, spec }));
   const servers = serversOf(
     config,
     nodes.filter(({ spec }) => spec.role !== 'client'),
@@ -210,7 +210,7 @@ function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Pro
 }
 
 /** The protocol's list of nodes for this topology. */
-function layOut({ errorAt }: Config, protocol: Protocol, topology: ClusterTopology): readonly NodeSpec[] {
+function buildNodeLayout({ errorAt }: Config, protocol: Protocol, topology: ClusterTopology): readonly NodeSpec[] {
   try {
     return protocol.layout(topologyOf(topology));
   } catch (error) {

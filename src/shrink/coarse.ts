@@ -1,10 +1,10 @@
 /**
- * The first passes of the shrinker remove whole classes of decisions, entries of `faults:` (rules), and spans of time.
+ * The first passes of the shrinker remove whole groups of decisions, entries of `faults:` (rules), and spans of time.
  * A run of programs takes up to seconds, so the passes that gain most per run come first. An *element* is one fault,
  * client operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all.
- * *Heal* is the time at which faults end. A *class* is a type of element, such as `loss` or `latency`.
+ * *Heal* is the time at which faults end. A group is all elements of one type, such as `loss` or `latency`.
  */
-import { patternOf, type Schedule } from '../random/index.ts';
+import { type Schedule, wildcardPatternOf } from '../random/index.ts';
 import { type ScheduleElement, withoutElements } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
 
@@ -69,7 +69,7 @@ function dropDecisionsAfterHeal(shrinker: Shrinker): boolean {
  * wildcards. Similarly named files then lose all unsynced sectors.
  */
 function withAllUnsyncedSectorsLost(schedule: Schedule): Schedule {
-  const widen = (decision: string) => (/ sector \d+ kept$/.test(decision) ? patternOf(decision) : decision);
+  const widen = (decision: string) => (/ sector \d+ kept$/.test(decision) ? wildcardPatternOf(decision) : decision);
   const values = new Map(schedule.overrides.map(({ decision, value }) => [widen(decision), value]));
   return { ...schedule, overrides: Array.from(values, ([decision, value]) => ({ decision, value })) };
 }
@@ -114,9 +114,9 @@ function bisect(count: number, keep: (kept: number) => boolean, tolerance = defa
   }
 }
 
-/** Removes all faults of each rule, and each class of random faults. The largest class comes first. */
+/** Removes all faults of each rule, and each type of random fault. The largest group comes first. */
 function dropRules(shrinker: Shrinker): void {
-  for (const name of classesOf(shrinker, 'fault')) dropAll(shrinker, (element) => element.class === name);
+  for (const name of removalGroupsOf(shrinker, 'fault')) dropAll(shrinker, (element) => element.removalGroup === name);
 }
 
 /**
@@ -128,13 +128,18 @@ function dropOperations(shrinker: Shrinker): void {
   for (const kept of [0, 2, 8]) {
     if (4 * kept < operations.length && shrinker.drop(operations.slice(kept, operations.length - kept))) return;
   }
-  for (const name of classesOf(shrinker, 'operation')) dropAll(shrinker, (element) => element.class === name);
+  for (const name of removalGroupsOf(shrinker, 'operation'))
+    dropAll(shrinker, (element) => element.removalGroup === name);
 }
 
 /** The largest first. */
-export function classesOf({ elements }: Shrinker, ...kinds: readonly ScheduleElement['kind'][]): readonly string[] {
+export function removalGroupsOf(
+  { elements }: Shrinker,
+  ...kinds: readonly ScheduleElement['kind'][]
+): readonly string[] {
   const sizes = new Map<string, number>();
-  for (const { class: name, kind } of elements) if (kinds.includes(kind)) sizes.set(name, (sizes.get(name) ?? 0) + 1);
+  for (const { removalGroup: name, kind } of elements)
+    if (kinds.includes(kind)) sizes.set(name, (sizes.get(name) ?? 0) + 1);
   return [...sizes].sort(([, a], [, b]) => b - a).map(([name]) => name);
 }
 

@@ -3,7 +3,7 @@
  * by another. Failures of one kind break the same check on nodes of the same role. Errors in the protocol's code
  * also have the same message and source location.
  */
-import { isProbe } from '../contract/index.ts';
+import { isLivenessProbe } from '../contract/index.ts';
 import type { FailureViolation } from '../failures/failure.ts';
 import type { Execution, RunResult } from '../run/index.ts';
 
@@ -56,7 +56,7 @@ function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): b
  * message of the workload.
  */
 export function isAboutProbe({ messageId, related }: FailureViolation): boolean {
-  return messageId !== undefined && isProbe(messageId) && isProbe(related ?? messageId);
+  return messageId !== undefined && isLivenessProbe(messageId) && isLivenessProbe(related ?? messageId);
 }
 
 /** Drops quoted text, numbers, and names with numbers, from the message of a user's exception. */

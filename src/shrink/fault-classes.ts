@@ -16,11 +16,13 @@ const newSeeds = [1, 2, 3];
 
 /** Tries the run without faults, and then with each class alone. */
 export function dropFaultClasses(shrinker: Shrinker): void {
+  // `prepared` is the scenario, parsed and ready to run.
   const { prepared, schedule } = shrinker.failing;
   const { faults: rules } = prepared.scenario;
   const verbs = new Map(ruleLabels(rules).map((label, at) => [label, rules[at]!.verb]));
-  // The unsynced disk sectors that a power loss drops have no class: they disappear when the power loss is removed.
-  const classOf = ({ kind, class: name, link }: ScheduleElement): FaultClass | undefined => {
+  // The unsynced disk sectors that a power loss drops have no removalGroup: they disappear when the power loss is
+  // removed.
+  const classOf = ({ kind, removalGroup: name, link }: ScheduleElement): FaultClass | undefined => {
     if (kind !== 'fault') return undefined;
     if (link !== undefined) return 'network';
     return name === 'disk failure' ? 'disk-errors' : classOfFault(verbs.get(name) ?? '');

@@ -1,7 +1,7 @@
 /**
  * Shrinks a failure to the few elements (faults, client operations, and *decisions*: the values of random choices) that
  * it needs. First every decision becomes explicit in the schedule, the list of all that happens to a run. Coarse passes
- * remove classes of elements (such as all lost packets) and spans of time. Then halves and single elements are removed
+ * remove groups of elements (such as all lost packets) and spans of time. Then halves and single elements are removed
  * until each remaining one is needed, and the rest is simplified. If the result stays long, other seeds and smaller
  * scenarios are tried. Shrinking is deterministic, with a bounded number of runs. A *candidate* is a scenario with a
  * schedule, and a *trial* is a run of a candidate. *Heal* is the time at which faults end.
@@ -16,22 +16,22 @@ import {
 } from '../failures/failure.ts';
 import {
   type PreparedScenario,
+  reportingViolationKindFirst,
   scenarioForSchedule,
-  withFindingKindFirst,
   withShortTimeLimit,
 } from '../loader/prepare.ts';
-import { classesOf, quickPasses, reduceCoarsely } from './coarse.ts';
+import { quickPasses, reduceCoarsely, removalGroupsOf } from './coarse.ts';
 import { elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
 import { dropFaultClasses } from './fault-classes.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
   isDiskFault,
+  makeFaultTimesRelativeToEvents,
   mergePatterns,
   renumber,
   simplify,
   splitPatterns,
   startReadsAtFirstMessage,
-  timeFaultsByEvents,
 } from './passes.ts';
 import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
 import { describeElements, Shrinker } from './shrinker.ts';
@@ -90,7 +90,7 @@ export function shrinkAndExplain(
   failure: Failure,
   options: ShrinkSettings,
 ): ExplainedFailure | undefined {
-  const prepared = withFindingKindFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
+  const prepared = reportingViolationKindFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false } = options;
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
@@ -272,23 +272,24 @@ function reduceAll(shrinker: Shrinker, trials: Trials): void {
     size = now;
   }
   splitPatterns(shrinker);
-  timeFaultsByEvents(shrinker);
+  makeFaultTimesRelativeToEvents(shrinker);
   do simplify(shrinker);
   while (dropSingles(shrinker));
 }
 
-/** Removes all random decisions, then each class of elements, the largest first. */
+/** Removes all random decisions, then each group of elements, the largest first. */
 function dropClasses(shrinker: Shrinker): void {
   shrinker.drop(shrinker.elements.filter(({ kind }) => kind === 'random'));
-  for (const name of classesOf(shrinker, 'fault', 'random'))
-    shrinker.drop(shrinker.elements.filter((element) => element.class === name));
+  for (const name of removalGroupsOf(shrinker, 'fault', 'random'))
+    shrinker.drop(shrinker.elements.filter((element) => element.removalGroup === name));
 }
 
-/** Removes each class of elements of one link. */
+/** Removes each group of elements of one link. */
 function dropLinks(shrinker: Shrinker): void {
   const groups = new Map<string, (element: ScheduleElement) => boolean>();
-  for (const { class: name, link } of shrinker.elements) {
-    if (link !== undefined) groups.set(`${name} ${link}`, (other) => other.class === name && other.link === link);
+  for (const { removalGroup: name, link } of shrinker.elements) {
+    if (link !== undefined)
+      groups.set(`${name} ${link}`, (other) => other.removalGroup === name && other.link === link);
   }
   for (const isMember of groups.values()) shrinker.drop(shrinker.elements.filter(isMember));
 }
@@ -316,7 +317,7 @@ function dropPairs(shrinker: Shrinker): boolean {
 
 const exactTiming: ScheduleElement = {
   kind: 'random',
-  class: 'timing',
+  removalGroup: 'timing',
   link: undefined,
   name: 'the exact timing of this run',
 };
@@ -350,8 +351,8 @@ function toFailure(
   // `checkpoints`, the hashes taken during the run, stay the last key of the failure file.
   const { checkpoints, ...fields } = shrunk.failure;
   const hasDecisions = isMinimal && elements.some(({ kind }) => kind === 'random');
-  const elementsBefore = listedElements(original, hasDecisions).length;
-  const counterexample = { elements, elementsBefore, runs: trials.runs, isMinimal };
+  const sizeBeforeShrinking = listedElements(original, hasDecisions).length;
+  const counterexample = { elements, sizeBeforeShrinking, runs: trials.runs, isMinimal };
   const found = failureAsFound(failure);
   return { ...shrunk, failure: { ...fields, counterexample, found, ...(checkpoints && { checkpoints }) } };
 }

@@ -8,7 +8,7 @@
 
 import { makeMessage } from '../contract/index.ts';
 import { EventNames } from '../faults/index.ts';
-import { type Override, patternOf, type Schedule } from '../random/index.ts';
+import { type Override, type Schedule, wildcardPatternOf } from '../random/index.ts';
 import { elementOf } from './elements.ts';
 import { type Shrinker, traceUntilHeal } from './shrinker.ts';
 
@@ -68,7 +68,7 @@ interface NamedEvent {
  * Schedules each fault relative to an event on its node instead of at a fixed time, if the run still fails. The failure
  * then survives code changes that shift times.
  */
-export function timeFaultsByEvents(shrinker: Shrinker): void {
+export function makeFaultTimesRelativeToEvents(shrinker: Shrinker): void {
   for (const { fault } of shrinker.failing.schedule.faults ?? []) {
     if (!shrinker.isOver) pinFaultToEvent(shrinker, fault);
   }
@@ -114,7 +114,7 @@ export function mergePatterns(shrinker: Shrinker, minCount: number, isIncluded: 
       !isIncluded(decision)
     )
       continue;
-    const pattern = patternOf(decision);
+    const pattern = wildcardPatternOf(decision);
     patterns.set(pattern, [...(patterns.get(pattern) ?? []), override]);
   }
   for (const [pattern, matches] of patterns) {
@@ -129,7 +129,7 @@ export function mergePatterns(shrinker: Shrinker, minCount: number, isIncluded: 
 }
 
 export function isDiskFault(decision: string): boolean {
-  return elementOf(decision)?.kind === 'fault' && elementOf(decision)?.class.startsWith('disk ') === true;
+  return elementOf(decision)?.kind === 'fault' && elementOf(decision)?.removalGroup.startsWith('disk ') === true;
 }
 
 /** The most decisions of a pattern to try one by one. */

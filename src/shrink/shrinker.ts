@@ -162,28 +162,28 @@ export function describeElements(candidate: Candidate): DescribeElement {
 }
 
 /**
- * Describes a decision from its id, such as `send s1>s3 append #1 loss`. The last words are its `aspect`. A pattern (an
- * id with `*`) describes all decisions that it matches.
+ * Describes a decision from its id, such as `send s1>s3 append #1 loss`. The last words are its `decisionKind`. A
+ * pattern (an id with `*`) describes all decisions that it matches.
  */
 function describeDecision(decision: string, value: number | string): string {
   const packet = /^send (\S+)>(\S+) (.+) (?:#(\d+)|\*) ([^#*]+)$/.exec(decision);
   if (packet !== null) {
-    const [, from, to, what, nth, aspect = ''] = packet;
+    const [, from, to, what, nth, decisionKind = ''] = packet;
     const which = nth === undefined || nth === '1' ? '' : ` (the ${ordinal(Number(nth))})`;
     return describePacketDecision(
       `${nth === undefined ? 'every ' : ''}${what} from ${from} to ${to}${which}`,
-      aspect,
+      decisionKind,
       value,
     );
   }
   const disk = /^(\w+) (\S+) (.+) #(\d+|\*) ([^#]+)$/.exec(decision);
   if (disk !== null) {
-    const [, operation, node, file, nth, aspect = ''] = disk;
+    const [, operation, node, file, nth, decisionKind = ''] = disk;
     const which =
       nth === '*'
         ? `every ${operation} of ${file} by ${node}`
         : `${node}'s ${operation} of ${file}, its ${ordinal(Number(nth))},`;
-    return describeDiskDecision(which, aspect, value);
+    return describeDiskDecision(which, decisionKind, value);
   }
   const random = /^random (\S+)\/(\d+) (.+) #(\d+|\*)$/.exec(decision);
   if (random !== null) {
@@ -193,14 +193,16 @@ function describeDecision(decision: string, value: number | string): string {
   }
   const clock = /^clock (\S+) (\w+)$/.exec(decision);
   if (clock !== null) {
-    const [, node, aspect] = clock;
-    return aspect === 'drift' ? `${node}'s clock drifts by ${value}ppm` : `${node}'s wall clock is off by ${value}us`;
+    const [, node, decisionKind] = clock;
+    return decisionKind === 'drift'
+      ? `${node}'s clock drifts by ${value}ppm`
+      : `${node}'s wall clock is off by ${value}us`;
   }
   return `${decision} = ${value}`;
 }
 
-function describePacketDecision(packet: string, aspect: string, value: number | string): string {
-  switch (aspect) {
+function describePacketDecision(packet: string, decisionKind: string, value: number | string): string {
+  switch (decisionKind) {
     case 'loss':
     // A grey link is slow and lossy.
     case 'grey loss':
@@ -221,8 +223,8 @@ function describePacketDecision(packet: string, aspect: string, value: number | 
   }
 }
 
-function describeDiskDecision(operation: string, aspect: string, value: number | string): string {
-  switch (aspect) {
+function describeDiskDecision(operation: string, decisionKind: string, value: number | string): string {
+  switch (decisionKind) {
     case 'latency':
       return `${operation} takes ${formatDuration(Number(value))}`;
     case 'failure':
@@ -234,8 +236,9 @@ function describeDiskDecision(operation: string, aspect: string, value: number |
     case 'landed':
       return `${operation} was in progress at a crash and never takes effect`;
     default:
-      if (aspect.endsWith('torn')) return `${operation} is torn by the power loss: ${aspect.replace(' torn', '')}`;
-      return `${operation} is undone by the power loss: ${aspect.replace(/ ?kept$/, '').replace(' *', 's, all') || 'all of it'}`;
+      if (decisionKind.endsWith('torn'))
+        return `${operation} is torn by the power loss: ${decisionKind.replace(' torn', '')}`;
+      return `${operation} is undone by the power loss: ${decisionKind.replace(/ ?kept$/, '').replace(' *', 's, all') || 'all of it'}`;
   }
 }
 

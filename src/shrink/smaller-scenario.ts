@@ -60,7 +60,7 @@ export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | 
     const latencyText = `${latencyDistribution(latency).medianUs}us`;
     return { min: latencyText, p50: latencyText, p90: latencyText, p99: latencyText, max: latencyText };
   };
-  // A link's class names the roles of its ends: `client-gateway`. A gateway is a server that accepts clients.
+  // A link is named by the roles of its ends: `client-gateway`. A gateway is a server that accepts clients.
   const links = rolePairs.map((link) => [link, constant(scenario.network[link].latency)] as const);
   const packets = { loss: '0%', duplicate: '0%', reorder: '0%', straggle: '0%', corrupt: '0%' };
   return prepareWith(prepared, {

@@ -146,7 +146,7 @@ export class EventDispatcher {
       cause,
       outcome.failure,
       outcome.kind,
-      outcome.inputs,
+      outcome.diskArguments,
     );
     if (node.process !== undefined && node.awaitsDisk(incarnation)) {
       this.#runner.run(node, 'disk completion', '', outcome.done);

@@ -28,7 +28,7 @@ import { nodeWithId, SimNode, type SimNodes } from './nodes/node.ts';
 import { ObservationValidator } from './nodes/observations.ts';
 import { Timers } from './nodes/timers.ts';
 import { watchBuiltins } from './sandbox/builtins.ts';
-import { installGuard } from './sandbox/guard.ts';
+import { installNondeterminismGuard } from './sandbox/guard.ts';
 import { runWithTimeLimit, Starved } from './sandbox/time-limit.ts';
 import { StateHasher } from './state-hash.ts';
 import type { SimNodeSpec } from './system.ts';
@@ -53,7 +53,7 @@ export class Simulator {
   #endReason: EndReason | undefined;
 
   constructor(options: SimulatorOptions) {
-    installGuard();
+    installNondeterminismGuard();
     // A fresh buffer for byte arrays, so that their offsets do not depend on earlier runs.
     newArena();
     const { layout, decisions, codec, limits } = options;
@@ -65,8 +65,14 @@ export class Simulator {
     const runner = new HandlerRunner(queue, log);
     const timers = new Timers(queue, log);
     const completions = new DiskCompletions(queue, log);
-    const { durableChanges, onDiskDamage: onDamage } = options;
-    const nodes = buildNodes(options, { decisions, counters: log.counters, completions, durableChanges, onDamage });
+    const { durableChangeListener, onDiskDamage: onDamage } = options;
+    const nodes = buildNodes(options, {
+      decisions,
+      counters: log.counters,
+      completions,
+      durableChangeListener,
+      onDamage,
+    });
     const roles = [undefined, ...layout.map((spec) => spec.role)];
     const network = new Network(queue, log, { roles, model: options.network, packets: decisions.packets });
     const transport = new Transport({
@@ -81,8 +87,8 @@ export class Simulator {
     const untilUs = limits.virtualUs;
     const dispatcher = new EventDispatcher({ queue, log, runner, nodes, transport, timers, completions, untilUs });
     const validator = new ObservationValidator(options);
-    const hostParts = { queue, log, runner, transport, timers, decisions, validator };
-    this.nodeControl = new NodeControl(nodes, dispatcher.serviceQueues, hostParts);
+    const services = { queue, log, runner, transport, timers, decisions, validator };
+    this.nodeControl = new NodeControl(nodes, dispatcher.serviceQueues, services);
     this.links = new LinkControl(log, network, transport);
     this.disks = new DiskControl(log, nodes);
     this.clocks = new ClockControl(queue, log, nodes);
@@ -276,7 +282,7 @@ export interface SimulatorOptions {
   readonly clocks: ClockModel;
   readonly limits: Limits;
   readonly observer: RunObserver;
-  readonly durableChanges?: DiskContext['durableChanges'];
+  readonly durableChangeListener?: DiskContext['durableChangeListener'];
   readonly onDiskDamage?: DiskContext['onDamage'];
   readonly tracer?: Tracer | undefined;
   /** Called between batches of events. Must not change the run. */

@@ -29,6 +29,7 @@ const maxLabelLength = 80;
 
 const colorOfKind: Readonly<Record<Row['kind'], Color>> = {
   packet: 'packet',
+  // A user or an operator asks a node to act.
   request: 'ink',
   observation: 'observation',
   // A timer, a disk operation, a boot, or the end of a fault.

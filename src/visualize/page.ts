@@ -106,7 +106,7 @@ function batchRow(batch: Batch): Markup {
 
 const help = [
   'Blue arrow: a packet. Cross: it is lost.',
-  'Green: a report, such as a delivery.',
+  'Green: a node observes something, such as a delivery.',
   'Gap in a line: the node is down.',
   'Thick line: offline, paused or slow.',
   'Band: links are cut, clogged or lossy.',

@@ -8,7 +8,7 @@ export { planWorkload, type WorkloadOptions } from './plan.ts';
 export {
   currentMembers,
   finalReads,
-  isProbe,
+  isLivenessProbe,
   maxProbersPerRoom,
   nextPage,
   type PostHealOperation,

@@ -15,7 +15,7 @@ import {
 import { type Decisions, type TimedOperation, uniformBelow } from '../random/index.ts';
 import { Membership, wrapOneBased } from './choices.ts';
 
-export { isProbe } from '../contract/index.ts';
+export { isLivenessProbe } from '../contract/index.ts';
 
 /** In rooms with more members, a single member sends a probe. */
 export const maxProbersPerRoom = 50;

@@ -6,7 +6,7 @@
  */
 import type { DiskReader } from '../../src/contract/index.ts';
 import { type Checker, type CheckerOptions, createChecker } from '../../src/run/checker.ts';
-import { layOut, type RunOptions, run } from '../../src/run/index.ts';
+import { buildNodeLayout, type RunOptions, run } from '../../src/run/index.ts';
 import { latencyDistribution } from '../../src/simulator/index.ts';
 import { bareLoop } from './bare-loop.ts';
 import { cpuUs } from './cpu.ts';
@@ -93,7 +93,7 @@ function receiversOf({ checkerOptions }: Recording): Hearers {
   const clock = { nowUs: () => hearers.nowUs, event: () => 0 };
   const { checker, diskReaders } = createChecker({
     ...checkerOptions,
-    layout: layOut(checkerOptions.protocol, checkerOptions.topology),
+    layout: buildNodeLayout(checkerOptions.protocol, checkerOptions.topology),
     clock,
   });
   hearers.all = [checker, ...diskReaders.slice(1)] as unknown as readonly Methods[];

@@ -49,8 +49,8 @@ function shrunk({ name, scenario, seed, ...options }: Case): Counterexample & { 
   return { ...counterexample, seconds: (cpuUs() - startUs) / 1e6 };
 }
 
-function toldBy({ elementsBefore, elements, runs, isMinimal }: Counterexample): string {
-  return `${elementsBefore} elements became ${elements.length} in ${runs} runs${isMinimal ? '' : ', NOT MINIMAL'}`;
+function toldBy({ sizeBeforeShrinking, elements, runs, isMinimal }: Counterexample): string {
+  return `${sizeBeforeShrinking} elements became ${elements.length} in ${runs} runs${isMinimal ? '' : ', NOT MINIMAL'}`;
 }
 
 function row(figure: string, value: number, detail: string): Row {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { catalogue, countedFaultNames } from '../../src/faults/index.ts';
+import { catalogue, faultCounterNames } from '../../src/faults/index.ts';
 import { registry, replay, simulate } from '../../src/index.ts';
 import { knownNamesOf } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
@@ -66,5 +66,5 @@ it('pins nothing that is no longer shipped', () => {
 });
 
 it('every counted fault of the catalogue happens in the scenario that it names', () => {
-  expect([...shown].sort()).toEqual([...countedFaultNames].sort());
+  expect([...shown].sort()).toEqual([...faultCounterNames].sort());
 });

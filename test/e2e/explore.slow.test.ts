@@ -87,8 +87,8 @@ describe('an exploration with worker threads', () => {
     // Slow, because a thread collects garbage for long before it gives up.
     const hoarding = await explore('hoards', '--memory', '64');
     for (const ended of [hanging, hoarding]) {
-      const { runs, lost, exitCode } = reportOf(ended);
-      const why = exitCode === 1 && lost?.map(({ seed, why }) => [seed, why]);
+      const { runs, runsWithoutResult, exitCode } = reportOf(ended);
+      const why = exitCode === 1 && runsWithoutResult?.map(({ seed, why }) => [seed, why]);
       expect(why).toEqual([
         ['2', expect.stringMatching(/^(out of memory, with 64 MB of heap|no sign of life for 1s)$/)],
       ]);

@@ -38,7 +38,7 @@ function checksOf(laziness: Laziness): readonly string[] {
 
 describe('a chat that', () => {
   it('does everything holds', () => {
-    expect(outcomeOf({})).toMatchObject({ verdict: 'held', reason: null, notChecked: expect.any(Array) });
+    expect(outcomeOf({})).toMatchObject({ verdict: 'held', reason: null, skippedChecks: expect.any(Array) });
   });
 
   it('refuses everything is stuck by liveness', () => {

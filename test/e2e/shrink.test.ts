@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isProbe } from '../../src/contract/index.ts';
+import { isLivenessProbe } from '../../src/contract/index.ts';
 import { asFound, type Failure, failureOfSeed } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import type { Protocol } from '../../src/index.ts';
@@ -67,7 +67,7 @@ describe('a shrunk failure', () => {
     const failure = failureOfSeed(prepared, '2', 'tutti 0') as Failure;
     const { counterexample } = shrink(prepared, failure, { runs: 60 }) as Failure;
     expect(counterexample?.isMinimal).toBe(false);
-    expect(counterexample?.elements.length).toBeLessThan((counterexample?.elementsBefore ?? 0) / 2);
+    expect(counterexample?.elements.length).toBeLessThan((counterexample?.sizeBeforeShrinking ?? 0) / 2);
   });
 
   it('is the original failure if it is stopped at once', () => {
@@ -75,7 +75,7 @@ describe('a shrunk failure', () => {
     const { counterexample, violation } = shrink(prepared, failure, { isStopped: () => true }) as Failure;
     expect(violation).toEqual(failure.violation);
     expect(counterexample).toMatchObject({ runs: 1, isMinimal: false });
-    expect(counterexample?.elements.length).toBe(counterexample?.elementsBefore);
+    expect(counterexample?.elements.length).toBe(counterexample?.sizeBeforeShrinking);
   });
 
   it('does not include runs that only reached a limit of the shrinker', () => {
@@ -156,7 +156,7 @@ describe('a shrunk failure is still the one that was found', () => {
     const { small } = shrunk(
       relay('throws-two-errors', (_, { message }) => {
         if (isFifth(message.id)) throw new Error('the fifth message is too much');
-        if (isProbe(message.id)) throw new Error('probes are not supported');
+        if (isLivenessProbe(message.id)) throw new Error('probes are not supported');
       }),
     );
     expect(small.violation.description).toContain('the fifth message is too much');
@@ -167,9 +167,9 @@ describe('a shrunk failure is still the one that was found', () => {
     const { small } = shrunk(
       relay('applies-again', (host, { kind, message }) => {
         if (kind !== 'say') return;
-        if (isFifth(message.id) || (isProbe(message.id) && sent.has(host)))
+        if (isFifth(message.id) || (isLivenessProbe(message.id) && sent.has(host)))
           host.observe.applied('general', 1_000, message);
-        if (!isProbe(message.id)) sent.add(host);
+        if (!isLivenessProbe(message.id)) sent.add(host);
       }),
     );
     expect(small.violation).toMatchObject({

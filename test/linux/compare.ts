@@ -7,7 +7,9 @@ import { whyLinuxIsUnavailable } from '../../src/programs/index.ts';
 import { type LoneOptions, linesOf, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
-/** Skips the tests, with the reason, if this machine cannot run them. With `TUTTI_REQUIRE_LINUX=1` they fail instead. */
+/**
+ * Skips the tests, with the reason, if this machine cannot run them. With `TUTTI_REQUIRE_LINUX=1` they fail instead.
+ */
 export function describeLinux(name: string, binaries: readonly string[], tests: () => void): void {
   const missing = binaries.find((binary) => findBinary(binary, '.') === undefined);
   const reason = whyLinuxIsUnavailable()?.message ?? (missing && `${missing} is not installed`);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { packetAspects } from '../../src/random/decision-id.ts';
-import { Aspect, Decisions, type Schedule, scheduleOfSeed } from '../../src/random/index.ts';
+import { packetDecisionKinds } from '../../src/random/decision-id.ts';
+import { Decisions, PacketDecisionKind, type Schedule, scheduleOfSeed } from '../../src/random/index.ts';
 import { OccurrenceCounter } from '../../src/random/packet-decisions.ts';
 import { runs } from './runs.ts';
 
@@ -48,9 +48,9 @@ const asked: fc.Arbitrary<Asked> = fc.record({
   key: fc.constantFrom(undefined, undefined, '1/7', '2/9'),
 });
 
-const plainOf = (aspect: number) => 5 * aspect;
+const plainOf = (decisionKind: number) => 5 * decisionKind;
 
-/** Everything decided about those packets, by decision ID; two in three aspects differ from their defaults. */
+/** Everything decided about those packets, by decision ID; two in three decision kinds differ from their defaults. */
 function decideAll(
   schedule: Schedule,
   packets: readonly Asked[],
@@ -59,10 +59,13 @@ function decideAll(
   const values = new Map<string, number>();
   for (const { from, to, kind, key } of packets) {
     decisions.packets.begin(from, to, kind, key);
-    packetAspects.forEach((name, aspect) => {
-      const word = decisions.packets.word(aspect);
-      const drawn = word % 3 === 0 ? plainOf(aspect) : word;
-      values.set(`${decisions.packets.packetId()} ${name}`, decisions.packets.resolve(aspect, plainOf(aspect), drawn));
+    packetDecisionKinds.forEach((name, decisionKind) => {
+      const word = decisions.packets.word(decisionKind);
+      const drawn = word % 3 === 0 ? plainOf(decisionKind) : word;
+      values.set(
+        `${decisions.packets.packetId()} ${name}`,
+        decisions.packets.resolve(decisionKind, plainOf(decisionKind), drawn),
+      );
     });
     const decisionId = `crash after ${decisions.packets.packetId()}`;
     values.set(
@@ -123,9 +126,11 @@ describe('decisions', () => {
       fc.property(run, (packets) => {
         const { values, decisions } = decideAll({ base: 'defaults', overrides: [] }, packets);
         for (const [decisionId, value] of values) {
-          const aspect = packetAspects.findLast((name) => decisionId.endsWith(` ${name}`));
+          const decisionKind = packetDecisionKinds.findLast((name) => decisionId.endsWith(` ${name}`));
           expect(value).toBe(
-            decisionId.startsWith('crash') || aspect === undefined ? 1 : plainOf(packetAspects.indexOf(aspect)),
+            decisionId.startsWith('crash') || decisionKind === undefined
+              ? 1
+              : plainOf(packetDecisionKinds.indexOf(decisionKind)),
           );
         }
         expect(decisions.recorded).toEqual([]);
@@ -183,7 +188,7 @@ describe('decisions', () => {
     for (let n = 0; n < 100; n++) {
       const answers = [recorded, quick].map(({ packets }) => {
         packets.begin(1, 2, 'append', undefined);
-        return packets.resolve(Aspect.latency, 5, packets.word(Aspect.latency));
+        return packets.resolve(PacketDecisionKind.latency, 5, packets.word(PacketDecisionKind.latency));
       });
       expect(answers[0]).toBe(answers[1]);
     }

@@ -1,6 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Aspect, bernoulli, Decisions, hashText, mix32, scheduleOfSeed, uniformBelow } from '../../src/random/index.ts';
+import {
+  bernoulli,
+  Decisions,
+  hashText,
+  mix32,
+  PacketDecisionKind,
+  scheduleOfSeed,
+  uniformBelow,
+} from '../../src/random/index.ts';
 
 const nameOf = (node: number) => `n${node}`;
 
@@ -27,17 +35,23 @@ function* families(length: number): Generator<[label: string, words: Uint32Array
   const fill = (word: (n: number) => number) => Uint32Array.from({ length }, (_, n) => word(n));
   for (const seed of ['1', '2', 'a seed']) {
     const { packets } = new Decisions(scheduleOfSeed(seed), { nameOf });
-    const asked = (from: number, to: number, kind: string, key: string | undefined, aspect: number) => {
+    const asked = (from: number, to: number, kind: string, key: string | undefined, decisionKind: number) => {
       packets.begin(from, to, kind, key);
-      return packets.word(aspect);
+      return packets.word(decisionKind);
     };
-    yield [`seed ${seed}: one link`, fill(() => asked(1, 2, 'append', undefined, Aspect.loss))];
-    yield [`seed ${seed}: one sender, many receivers`, fill((n) => asked(1, n + 3, 'deliver', undefined, Aspect.loss))];
-    yield [`seed ${seed}: many senders, one receiver`, fill((n) => asked(n + 3, 2, 'ack', undefined, Aspect.latency))];
-    yield [`seed ${seed}: a square of links`, fill((n) => asked(1 + (n & 255), 1 + (n >>> 8), 'vote', undefined, 0))];
-    yield [`seed ${seed}: keys`, fill((n) => asked(1, 2, 'append', `3/${n}`, Aspect.loss))];
+    yield [`seed ${seed}: one link`, fill(() => asked(1, 2, 'append', undefined, PacketDecisionKind.loss))];
     yield [
-      `seed ${seed}: aspects`,
+      `seed ${seed}: one sender, many receivers`,
+      fill((n) => asked(1, n + 3, 'deliver', undefined, PacketDecisionKind.loss)),
+    ];
+    yield [
+      `seed ${seed}: many senders, one receiver`,
+      fill((n) => asked(n + 3, 2, 'ack', undefined, PacketDecisionKind.latency)),
+    ];
+    yield [`seed ${seed}: a square of links`, fill((n) => asked(1 + (n & 255), 1 + (n >>> 8), 'vote', undefined, 0))];
+    yield [`seed ${seed}: keys`, fill((n) => asked(1, 2, 'append', `3/${n}`, PacketDecisionKind.loss))];
+    yield [
+      `seed ${seed}: decision kinds`,
       fill((n) => (n % 7 === 0 ? asked(1, 2, 'mixed', undefined, 0) : packets.word(n % 7))),
     ];
   }
@@ -48,7 +62,7 @@ function* families(length: number): Generator<[label: string, words: Uint32Array
       // A new seed for every 32 packets only: making a key from one takes long.
       if (n % 32 === 0) seed = new Decisions(scheduleOfSeed(String(n)), { nameOf });
       seed.packets.begin(1, 2, 'append', undefined);
-      return seed.packets.word(Aspect.loss);
+      return seed.packets.word(PacketDecisionKind.loss);
     }),
   ];
   yield ['names', fill((n) => hashText(`c${n}`))];

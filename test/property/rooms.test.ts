@@ -142,7 +142,7 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({ ...kindOf('helloResponse'), ...link, ...moment }),
   fc.record({ ...kindOf('disconnect'), ...link }),
   fc.record({ ...kindOf('redirect'), ...link }),
-  fc.record({ ...kindOf('ack'), ...link, cursor, isIncomplete: fc.boolean() }),
+  fc.record({ ...kindOf('ack'), ...link, cursor, needsRetransmission: fc.boolean() }),
   fc.record({
     ...kindOf('page'),
     ...moment,

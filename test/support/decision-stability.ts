@@ -38,7 +38,7 @@ interface Faults {
 }
 
 /** Aspects that decide whether a fault happens, not how long, how late or in which order. */
-const faultAspects = / (loss|duplicate|reorder|straggle|corrupt|failure|landed|kept|torn|happens)$/;
+const faultDecisionKinds = / (loss|duplicate|reorder|straggle|corrupt|failure|landed|kept|torn|happens)$/;
 
 /** What remains in each of `runs` drawn scenarios. */
 export function remainsOf(runs: number): readonly Remains[] {
@@ -92,7 +92,7 @@ function faultsOf(options: RunOptions): Faults {
     return `${content}`;
   };
   const faults = recorded
-    .filter(({ decisionId }) => faultAspects.test(decisionId))
+    .filter(({ decisionId }) => faultDecisionKinds.test(decisionId))
     .map(
       ({ decisionId, value, defaultValue }) =>
         [decisionId, { value, plain: defaultValue, hit: `${value} ${hitBy(decisionId)}` }] as const,

@@ -43,7 +43,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
     shard: undefined,
     wantsCoverage: false,
     runs: [ranAt(0)],
-    lost: [],
+    runsWithoutResult: [],
     recorded: [],
     mutationChecks: [],
     errors: [],
@@ -64,7 +64,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     schedule: { base: 'defaults' as const, overrides: [], faults: acts.map((fault) => ({ fault, when: { atUs: 1 } })) },
     counterexample: {
       elements: acts.map((act) => ({ kind: 'fault' as const, description: `${act} happens`, resultWithout: 'held' })),
-      elementsBefore: 120,
+      sizeBeforeShrinking: 120,
       runs: 40,
       isMinimal: true,
     },

@@ -100,9 +100,9 @@ describe('toHold()', () => {
     expect(readFileSync(join(failures, readdirSync(failures)[0] ?? ''), 'utf8')).toContain('"counterexample"');
   });
 
-  it('fails if runs were lost or differ when repeated', async () => {
+  it('fails if runs have no result or differ when repeated', async () => {
     const explored = await explore(twoPeople, { seeds: 2 });
-    const lost = { ...explored, lost: [{ scenario: 'two-people', seed: '3', why: 'out of memory' }] };
+    const runsWithoutResult = { ...explored, lost: [{ scenario: 'two-people', seed: '3', why: 'out of memory' }] };
     const complaint = complaintOf(() => expect(lost).toHold({ allowVacuous: true }));
     expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\nheld /);
     expect(complaint).toContain('no result  two-people  seed 3  out of memory');

@@ -171,6 +171,7 @@ function drawNetwork(
 ) {
   const slowUs = random.oneOf([5_000, 40_000]);
   const isSlow = swarm.has('slow-links') && !isStated(data, 'network', 'latency');
+  // `client-gateway` stands for all links between clients and servers.
   const stated = scenario.network.regions.length > 0 ? 'wan' : scenario.network['client-gateway'].latency;
   const oneWayUs = Math.max(isSlow ? slowUs : 0, latencyDistribution(stated).medianUs);
   const isFlaky = classes.includes('network') && random.chance(60);

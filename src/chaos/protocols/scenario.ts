@@ -4,7 +4,7 @@
  * and faults are scaled to fit.
  */
 import { randomFaultRates } from '../../faults/index.ts';
-import { layOut, SetupError, topologyOf } from '../../run/index.ts';
+import { buildNodeLayout, SetupError, topologyOf } from '../../run/index.ts';
 import { checkNodeNames, nodesByRegionOf } from '../../run/layout.ts';
 import { type ChaosInput, withDrawn } from '../input.ts';
 import { duration, RandomStream, type ScenarioFragment } from '../random-stream.ts';
@@ -111,7 +111,7 @@ function tryCluster(data: ScenarioFragment, input: ChaosInput): Cluster | undefi
 /** Whether the protocol accepts the cluster, and creates every node that the scenario names. */
 function hasNamedNodes({ scenario, protocol, contractViolations = [] }: ChaosInput): boolean {
   try {
-    const layout = layOut(protocol, topologyOf(scenario, protocol), { violationsAtLoad: contractViolations });
+    const layout = buildNodeLayout(protocol, topologyOf(scenario, protocol), { violationsAtLoad: contractViolations });
     checkNodeNames(scenario, layout);
     nodesByRegionOf(scenario, layout);
     return true;

@@ -89,7 +89,7 @@ export class HistoryRecorder implements History, Property {
    * Whether the latest `applied` or `delivered` was at its node's next position, and some node had already applied (or
    * delivered) that message. A delivery must also be within the latency limit.
    */
-  isFastPath = false;
+  isExpectedNextEntry = false;
   /** The time of the client's previous delivery in the room of the latest delivery. Not kept on the fast path. */
   previousDeliveryUs = 0;
   /**
@@ -160,8 +160,8 @@ export class HistoryRecorder implements History, Property {
     const isNext = entry?.delivered === true && entry.matches(message) && room.members.deliverNext(client, position);
     this.analysis = isNext ? undefined : this.#compareDelivery(client, room, position, message);
     const nowUs = this.context.nowUs();
-    this.isFastPath = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
-    if (!this.isFastPath) this.previousDeliveryUs = room.lastDeliveryUs.get(client);
+    this.isExpectedNextEntry = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
+    if (!this.isExpectedNextEntry) this.previousDeliveryUs = room.lastDeliveryUs.get(client);
     // The next delivery's deadline counts from now if a later message is already in the log or accepted.
     if (position < room.length || room.unpositioned.size > 0) room.lastDeliveryUs.set(client, nowUs);
   }
@@ -170,8 +170,9 @@ export class HistoryRecorder implements History, Property {
     const room = this.room(name);
     const entry = room.log[position];
     this.analysis = undefined;
-    this.isFastPath = entry?.broadcast.applied === true && entry.matches(message) && room.applyNext(node, position);
-    if (this.isFastPath) return;
+    this.isExpectedNextEntry =
+      entry?.broadcast.applied === true && entry.matches(message) && room.applyNext(node, position);
+    if (this.isExpectedNextEntry) return;
     // If the position is still empty, a replica's report always fills it.
     const {
       broadcast,

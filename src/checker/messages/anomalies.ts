@@ -1,5 +1,5 @@
 /** Groups the anomalies of single messages into one finding per kind. Leaves out those that another anomaly causes. */
-import { type FindingKind, isProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
+import { type FindingKind, isLivenessProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { AnomalyCounts, MessageFinding } from './events.ts';
 
@@ -71,7 +71,7 @@ export class Anomalies {
 
   /** Counts an anomaly that the guarantees allow. Probes (test messages at the end of a run) do not count. */
   tolerate(kind: FindingKind, message: MessageId): void {
-    if (!isProbe(message)) getOrCreate(this.#tolerated, kind, () => new Set()).add(message);
+    if (!isLivenessProbe(message)) getOrCreate(this.#tolerated, kind, () => new Set()).add(message);
   }
 
   get tolerated(): AnomalyCounts {
@@ -82,7 +82,7 @@ export class Anomalies {
   findings(): readonly MessageFinding[] {
     const findings = [...this.#violated].flatMap(([kind, byMessage]): MessageFinding[] => {
       const own = [...byMessage.values()].filter((anomaly) => !this.#isConsequence(kind, anomaly));
-      const ofWorkload = own.filter(({ messageId }) => !isProbe(messageId));
+      const ofWorkload = own.filter(({ messageId }) => !isLivenessProbe(messageId));
       const anomalies = (ofWorkload.length > 0 ? ofWorkload : own).sort(byEvent);
       if (anomalies[0] === undefined) return [];
       const { describe, related, ...first } = anomalies[0];
@@ -99,7 +99,7 @@ export class Anomalies {
         },
       ];
     });
-    const ofWorkload = findings.filter(({ messageId }) => !isProbe(messageId));
+    const ofWorkload = findings.filter(({ messageId }) => !isLivenessProbe(messageId));
     return (ofWorkload.length > 0 ? ofWorkload : findings).sort(byEvent);
   }
 

@@ -4,7 +4,7 @@
  * anywhere. It is always owed if no fault can have hit it. A *gap* is one message that one client lacks. *Probes* are
  * test messages at the end of a run. Names that end in `At` are event numbers.
  */
-import { isLossy, isProbe, type NodeId } from '../../contract/index.ts';
+import { isLivenessProbe, isLossy, type NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
@@ -109,7 +109,7 @@ export class LossCheck {
     const { listsAllFaults, guarantees } = this.#options;
     if (message.committedAt === never) {
       const isHit = gaps.some((each) => this.#faults.affects(message, each.receiver));
-      if (isProbe(message.id) || !listsAllFaults || isHit) {
+      if (isLivenessProbe(message.id) || !listsAllFaults || isHit) {
         if (isLossy(guarantees) && message.outcome === undefined) anomalies.tolerate('lost', message.id);
         return;
       }
@@ -191,7 +191,7 @@ export class LossCheck {
       for (const { previousOfSender } of sent) if (previousOfSender !== undefined) sent.push(previousOfSender);
       const needsOutcome = this.#faults.all.length === 0 && sent.some(({ outcome }) => outcome === 'accepted');
       for (const { id, outcome, committedAt } of sent.reverse()) {
-        if (outcome !== undefined || isProbe(id) || (committedAt !== never && !needsOutcome)) continue;
+        if (outcome !== undefined || isLivenessProbe(id) || (committedAt !== never && !needsOutcome)) continue;
         const describe = () => {
           const [message, name] = [nameOfMessage(id), nameOfNode(sender)];
           const description =

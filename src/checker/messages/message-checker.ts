@@ -12,7 +12,7 @@
  * A `Receiver` is one membership of a client in a room. The guarantee `to: one` describes a work queue. A *local echo*
  * is a sender's display of its own message, without the system.
  */
-import { isLossy, isProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
+import { isLivenessProbe, isLossy, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { Anomalies, type Anomaly } from './anomalies.ts';
 import type { HistoryEvent, MessageCopy, MessageFinding, MessageVerdict, Moment, Persistence } from './events.ts';
@@ -110,8 +110,8 @@ export class MessageChecker {
     const anomalies = new Anomalies(this.#anomalies);
     for (const room of this.#rooms.values()) this.#losses.check(room, isFinished, anomalies);
     const findings = anomalies.findings();
-    const countsProbes = findings.some(({ messageId }) => isProbe(messageId));
-    const messages = [...this.#messages.values()].filter(({ id }) => countsProbes || !isProbe(id));
+    const countsProbes = findings.some(({ messageId }) => isLivenessProbe(messageId));
+    const messages = [...this.#messages.values()].filter(({ id }) => countsProbes || !isLivenessProbe(id));
     return {
       findings: findings.filter((finding) => !this.#followsLoss(finding, findings)),
       counts: {

@@ -235,9 +235,9 @@ export class RunHistory implements Property {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
-    // `isFastPath` implies that the message equals its log entry, so it needs no hashing.
-    const { isFastPath, deliveredEntry: entry } = this.#history;
-    const { message, digest } = isFastPath
+    // `isExpectedNextEntry` implies that the message equals its log entry, so it needs no hashing.
+    const { isExpectedNextEntry, deliveredEntry: entry } = this.#history;
+    const { message, digest } = isExpectedNextEntry
       ? { message: entry!.broadcast.messageId, digest: entry!.digest }
       : copyOf(delivered);
     this.add({ type: 'delivered', node, room, message, digest, position: position || undefined });

@@ -6,7 +6,13 @@
  */
 import type { Message, MessageId, NodeId, Outcome, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { RoomRecord } from '../history/room.ts';
-import { type CheckerContext, CommonProperty, describeMessageAt, formatPosition, impossibleChecks } from './context.ts';
+import {
+  BuiltInProperty,
+  type CheckerContext,
+  describeMessageAt,
+  formatPosition,
+  impossibleChecks,
+} from './context.ts';
 
 const checks = {
   'applied-before-durable': 'a message is applied only after a majority of disks has it',
@@ -32,7 +38,7 @@ interface MissingMessage {
   readonly description: string;
 }
 
-class AllOrNothing extends CommonProperty<keyof typeof checks> {
+class AllOrNothing extends BuiltInProperty<keyof typeof checks> {
   applied(node: NodeId, room: RoomId, position: number): void {
     this.#checkDurableAndNotRefused(node, room, position, 'applied');
   }
@@ -166,7 +172,7 @@ export const allOrNothing: PropertyFactory = {
   livenessChecks: ['undelivered', 'unapplied'],
   create: (context: CheckerContext<keyof typeof checks>) => new AllOrNothing(context),
   // Each check with what it needs from the protocol: a parser for its files (disk reader), or a reported event.
-  notChecked: (context) =>
+  skippedChecks: (context) =>
     impossibleChecks(context, [
       ['whether applied and delivered messages are durable', 'disk reader'],
       ['whether every replica applies delivered messages', 'applied'],

@@ -10,7 +10,7 @@
 import type { Message, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { Quorums } from '../cluster/connectivity.ts';
 import type { RoomRecord } from '../history/room.ts';
-import { type CheckerContext, CommonProperty, describeMessageAt, formatMs, messageFieldsAt } from './context.ts';
+import { BuiltInProperty, type CheckerContext, describeMessageAt, formatMs, messageFieldsAt } from './context.ts';
 
 const checks = {
   late: 'a connected client delivers a message in time after it was applied or accepted, or after the message before it',
@@ -24,7 +24,7 @@ type Check = keyof typeof checks;
 /** How many clients one description names. */
 const maxNamed = 3;
 
-class BoundedLatency extends CommonProperty<Check> {
+class BoundedLatency extends BuiltInProperty<Check> {
   readonly #deadlineUs: number;
   /** Appended to the description of something late. */
   readonly #limitText: string;
@@ -166,7 +166,7 @@ export const boundedLatency: PropertyFactory = {
   checks,
   livenessChecks: Object.keys(checks).sort(),
   create: (context: CheckerContext<Check>) => (isCheckable(context) ? new BoundedLatency(context) : {}),
-  notChecked(context) {
+  skippedChecks(context) {
     return isCheckable(context)
       ? []
       : ['whether messages come in time: the protocol does not report `connected` and `disconnected`'];

@@ -13,7 +13,7 @@ export interface CheckerContext<Check extends string> extends Omit<PropertyConte
  * Base of the common properties. For speed, they do not see a `delivered` or `applied` event that is in order, within
  * the scenario's latency limit, and not the first for its message.
  */
-export abstract class CommonProperty<Check extends string> {
+export abstract class BuiltInProperty<Check extends string> {
   protected readonly context: CheckerContext<Check>;
   protected readonly appliedIsReported: boolean;
 

@@ -5,7 +5,7 @@
  */
 import type { Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import type { MessageAnalysis } from '../history/room.ts';
-import { type CheckerContext, CommonProperty, formatPosition, impossibleChecks } from './context.ts';
+import { BuiltInProperty, type CheckerContext, formatPosition, impossibleChecks } from './context.ts';
 
 const checks = {
   'twice-in-log': 'a message has at most one position in its room',
@@ -27,7 +27,7 @@ const checks = {
   'deleted-out-of-place': 'a room is deleted after its last message',
 };
 
-class ExactlyOnce extends CommonProperty<keyof typeof checks> {
+class ExactlyOnce extends BuiltInProperty<keyof typeof checks> {
   applied(node: NodeId, _room: RoomId, position: number): void {
     const { analysis } = this.context.history;
     if (analysis !== undefined) this.#checkMessage(node, analysis, position, 'applied');
@@ -143,7 +143,7 @@ export const exactlyOnce: PropertyFactory = {
   summary: 'every message has one position and is delivered once, and every join and leave takes effect once',
   checks,
   create: (context: CheckerContext<keyof typeof checks>) => new ExactlyOnce(context),
-  notChecked: (context) =>
+  skippedChecks: (context) =>
     impossibleChecks(context, [
       ['whether joins take effect once', 'memberJoined'],
       ['whether leaves take effect once', 'memberLeft'],

@@ -8,7 +8,7 @@
  * copied to another shard. Answers to later requests do not count.
  */
 import {
-  isProbe,
+  isLivenessProbe,
   type MessageId,
   type NodeId,
   type Operation,
@@ -17,7 +17,7 @@ import {
   type RoomId,
 } from '../../contract/index.ts';
 import type { BroadcastRecord, BroadcastRequest } from '../history/room.ts';
-import { type CheckerContext, CommonProperty, formatMs, impossibleChecks } from './context.ts';
+import { BuiltInProperty, type CheckerContext, formatMs, impossibleChecks } from './context.ts';
 
 /** The parts of the guarantee. A violation names one. */
 const checks = {
@@ -49,7 +49,7 @@ interface Obligation {
   readonly messageId?: MessageId;
 }
 
-class Liveness extends CommonProperty<Check> {
+class Liveness extends BuiltInProperty<Check> {
   /** Broadcasts without an outcome, in order of their requests. */
   readonly #broadcasts = new Set<BroadcastRecord>();
   /** Probes that are not accepted yet, whatever their outcome so far. */
@@ -77,7 +77,7 @@ class Liveness extends CommonProperty<Check> {
         const broadcast = history.broadcasts.latestRequested;
         if (broadcast === undefined) break;
         this.#broadcasts.add(broadcast);
-        if (isProbe(broadcast.messageId)) this.#addProbe(broadcast);
+        if (isLivenessProbe(broadcast.messageId)) this.#addProbe(broadcast);
         break;
       }
       case 'join':
@@ -303,7 +303,7 @@ export const liveness: PropertyFactory = {
   // All checks demand progress, so none applies after more damage than the protocol claims to survive.
   livenessChecks: Object.keys(checks).sort(),
   create: (context: CheckerContext<Check>) => new Liveness(context),
-  notChecked: (context) =>
+  skippedChecks: (context) =>
     impossibleChecks(context, [
       ['whether joins are answered', 'memberJoined'],
       ['whether leaves are answered', 'memberLeft'],

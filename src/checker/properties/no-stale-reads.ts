@@ -9,8 +9,8 @@ import { getOrCreate } from '../../contract/maps.ts';
 import type { ReadRecord } from '../history/reads.ts';
 import type { BroadcastRecord, RoomRecord } from '../history/room.ts';
 import {
+  BuiltInProperty,
   type CheckerContext,
-  CommonProperty,
   describeMessageAt,
   describeMisplaced,
   impossibleChecks,
@@ -30,7 +30,7 @@ interface UnresolvedRead {
   readonly head: number;
 }
 
-class NoStaleReads extends CommonProperty<keyof typeof checks> {
+class NoStaleReads extends BuiltInProperty<keyof typeof checks> {
   readonly #unresolvedReads = new Map<BroadcastRecord, UnresolvedRead[]>();
 
   readStarted(node: NodeId, number: number, name: RoomId): void {
@@ -114,5 +114,5 @@ export const noStaleReads: PropertyFactory = {
   checks,
   create: (context: CheckerContext<keyof typeof checks>) =>
     context.observes.has('applied') ? new NoStaleReads(context) : new NoStaleReadsByDeliveries(context),
-  notChecked: (context) => impossibleChecks(context, [['whether reads are stale', 'readReturned']]),
+  skippedChecks: (context) => impossibleChecks(context, [['whether reads are stale', 'readReturned']]),
 };

@@ -1,14 +1,14 @@
 /** **one-leader**: in each shard, at most one node leads in an epoch (in Raft: a term), even across restarts. */
 import type { NodeId, PropertyFactory } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
-import { type CheckerContext, CommonProperty, impossibleChecks } from './context.ts';
+import { BuiltInProperty, type CheckerContext, impossibleChecks } from './context.ts';
 
 /** The rules that a run can violate, by name. */
 const checks = {
   'two-leaders': 'at most one leader per shard and epoch',
 };
 
-class OneLeader extends CommonProperty<keyof typeof checks> {
+class OneLeader extends BuiltInProperty<keyof typeof checks> {
   /** By shard and epoch. */
   readonly #leaders = new Map<number, Map<number, NodeId>>();
 
@@ -28,5 +28,5 @@ export const oneLeader: PropertyFactory = {
   checks,
   create: (context: CheckerContext<keyof typeof checks>) => new OneLeader(context),
   // Nothing can be checked unless the protocol reports `becameLeader`.
-  notChecked: (context) => impossibleChecks(context, [['who leads', 'becameLeader']]),
+  skippedChecks: (context) => impossibleChecks(context, [['who leads', 'becameLeader']]),
 };

@@ -7,7 +7,13 @@
 import type { Finding, Message, MessageId, NodeId, PropertyFactory, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { BroadcastRecord, MessageAnalysis, RoomRecord } from '../history/room.ts';
-import { type CheckerContext, CommonProperty, describeMisplaced, formatPosition, impossibleChecks } from './context.ts';
+import {
+  BuiltInProperty,
+  type CheckerContext,
+  describeMisplaced,
+  formatPosition,
+  impossibleChecks,
+} from './context.ts';
 
 const checks = {
   'applied-gap':
@@ -30,7 +36,7 @@ interface LatestMessage {
   readonly messageId: MessageId;
 }
 
-class Ordered extends CommonProperty<keyof typeof checks> {
+class Ordered extends BuiltInProperty<keyof typeof checks> {
   readonly #latestBySender = new Map<RoomRecord, Map<string, LatestMessage>>();
   /** By room, the message in the log whose broadcast began last, judged by how many were accepted before it began. */
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
@@ -155,5 +161,5 @@ export const ordered: PropertyFactory = {
   summary: 'everyone applies and delivers the same messages in the same order, without gaps',
   checks,
   create: (context: CheckerContext<keyof typeof checks>) => new Ordered(context),
-  notChecked: (context) => impossibleChecks(context, [['in which order replicas apply', 'applied']]),
+  skippedChecks: (context) => impossibleChecks(context, [['in which order replicas apply', 'applied']]),
 };

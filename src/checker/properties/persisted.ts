@@ -8,8 +8,8 @@ import type { Message, MessageId, NodeId, Outcome, PropertyFactory, RoomId } fro
 import type { ReadRecord } from '../history/reads.ts';
 import type { BroadcastRecord, RoomRecord } from '../history/room.ts';
 import {
+  BuiltInProperty,
   type CheckerContext,
-  CommonProperty,
   describeMessageAt,
   describeMisplaced,
   formatPosition,
@@ -26,7 +26,7 @@ const checks = {
   'read-back-short': 'reads at the end return every message that retention keeps',
 };
 
-class DurableConfirmations extends CommonProperty<keyof typeof checks> {
+class DurableConfirmations extends BuiltInProperty<keyof typeof checks> {
   outcome(node: NodeId, name: RoomId, messageId: MessageId, outcome: Outcome): void {
     const { history } = this.context;
     if (outcome !== 'accepted' || history.broadcasts.previousOutcome === 'accepted') return;
@@ -163,7 +163,7 @@ export const persisted: PropertyFactory = {
   checks,
   create: (context: CheckerContext<keyof typeof checks>) => new Persisted(context),
   // Each check with what it needs from the protocol: a parser for its files (disk reader), or a reported event.
-  notChecked: (context) =>
+  skippedChecks: (context) =>
     impossibleChecks(context, [
       ['whether accepted messages are durable', 'disk reader'],
       ['whether replicas overwrite anything', 'applied'],

@@ -1,7 +1,7 @@
 /** `tutti explain`: compares a failing run with a similar run that holds (has no violation). */
 import { type Explanation, explain } from '../../explore/explain/index.ts';
 import { changedBinariesOf, isProtocolChanged } from '../../failures/replay.ts';
-import { changesSection, commandLine, explainText } from '../../report/index.ts';
+import { changesSinceRecordingSection, commandLine, explainText } from '../../report/index.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, type OptionValues, protocolOption } from '../options.ts';
@@ -46,7 +46,7 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
     const { signature } = openedFailure.failure.violation;
     const replayCommand = commandLine({ command: 'replay', file });
     const message = `${file} does not violate ${signature} any more; to see what it does: ${replayCommand}`;
-    terminal.print([message, ...changesSection(fileChanges, terminal.colors)].join('\n'));
+    terminal.print([message, ...changesSinceRecordingSection(fileChanges, terminal.colors)].join('\n'));
   } else {
     terminal.print(explainText(explanation, { colors: terminal.colors, file, protocol, changes: fileChanges }));
   }

@@ -142,12 +142,11 @@ function searchExitCode(
   { scenario }: PreparedScenario,
   output: OutputFolder,
 ): ExitCode {
-  // `lost`: parts of the search whose worker died.
-  const { isInterrupted, deliversNothing, lost } = result;
+  const { isInterrupted, deliversNothing, workerDeaths } = result;
   const isExpected =
     found.length === 0 ? scenario.expect.kind === 'held' : found.every(({ replay }) => replay.result.asExpected);
   return mostSevere([
-    isExpected && lost.length === 0 ? ExitCode.asExpected : ExitCode.notAsExpected,
+    isExpected && workerDeaths.length === 0 ? ExitCode.asExpected : ExitCode.notAsExpected,
     output.problems.length > 0 ? ExitCode.usage : ExitCode.asExpected,
     deliversNothing && found.length === 0 ? ExitCode.vacuous : ExitCode.asExpected,
     isInterrupted ? ExitCode.interrupted : ExitCode.asExpected,

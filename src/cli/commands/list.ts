@@ -146,6 +146,7 @@ function protocolItem(protocol: Protocol): Item {
     details: [
       // The events that the protocol reports to the checker. Every protocol reports the first three.
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
+      // What an operator can tell a node to do, such as moving a room.
       ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),
       ...about('sometimes', sometimes),
       ...Object.entries(settings).map(([key, { summary: text, default: defaultValue, min, max }]) => {

@@ -1,7 +1,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
-import { seedLabelOf, seedOf } from '../../random/index.ts';
-import { commandLine, isFixed, listingLines, replayText, testSnippet } from '../../report/index.ts';
+import { describeSeed, seedOf } from '../../random/index.ts';
+import { commandLine, isFixed, replayText, testSnippet, timelineStepLines } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
@@ -119,7 +119,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   }
   if (listing?.isCutShort) terminal.log('the run is long: only its last two million events are listed');
   if (keyboard !== undefined && listing !== undefined) {
-    const lines = listingLines(listing.steps, terminal.colors);
+    const lines = timelineStepLines(listing.steps, terminal.colors);
     await stepThrough(keyboard, { events: listing.steps.map(({ event }) => event), lines });
   }
   const { colors } = terminal;
@@ -134,7 +134,7 @@ function replayWithTrace({ failure, prepared }: PreparedFailure, path: string | 
   if (path === undefined) return replay(failure, prepared);
   // The `schedule` gives the random choices of the run: a seed, or recorded values.
   const { scenario, protocol, mutant, schedule } = replayOptionsOf(failure, prepared);
-  const seed = seedLabelOf(schedule);
+  const seed = describeSeed(schedule);
   const trace = openTrace(path);
   try {
     const replayed = replay(failure, prepared, trace.begin({ scenario, protocol, schedule, mutant, seed }));

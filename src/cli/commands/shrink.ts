@@ -6,7 +6,7 @@ import type { Failure } from '../../failures/failure.ts';
 import { prepareFailure, readFailure } from '../../failures/file.ts';
 import { replay } from '../../failures/replay.ts';
 import { requireWritable } from '../../files/write.ts';
-import { changesSection, commandLine, shortDuration, shrinkText } from '../../report/index.ts';
+import { changesSinceRecordingSection, commandLine, shortDuration, shrinkText } from '../../report/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { shrinkInWorker } from '../../shrink/in-worker.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -76,7 +76,7 @@ async function replayAndShrink(
     } else {
       const advice = `to see where the run differs: ${commandLine({ command: 'replay', file })}`;
       const lines = [`${file} does not violate ${signature} any more; ${advice}`];
-      terminal.print([...lines, ...changesSection(changes, terminal.colors)].join('\n'));
+      terminal.print([...lines, ...changesSinceRecordingSection(changes, terminal.colors)].join('\n'));
     }
     return ExitCode.diverged;
   }

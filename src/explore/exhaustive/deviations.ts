@@ -69,7 +69,7 @@ export function ignoredSections({ data }: PreparedScenario): readonly string[] {
 }
 
 /** Replaces the scenario's faults by rules that allow these outages. */
-export function withOutageRules(
+export function withOutageFaults(
   prepared: PreparedScenario,
   outages: readonly Pick<NodeOutage, 'verb' | 'node'>[],
 ): PreparedScenario {

@@ -28,7 +28,7 @@ import {
   maxStates,
   sortIntoSharedMemory,
 } from './branch.ts';
-import { type Deviation, type NodeOutage, scheduleOf, withOutageRules } from './deviations.ts';
+import { type Deviation, type NodeOutage, scheduleOf, withOutageFaults } from './deviations.ts';
 
 export interface SearchOptions extends PoolOptions {
   /** The most deviations in one run. */
@@ -71,7 +71,7 @@ export interface SearchResult {
   /** For each signature (the name of the violated rule), a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
   /** For each branch (a run to extend by one more deviation) whose worker died, the reason. */
-  readonly lost: readonly string[];
+  readonly workerDeaths: readonly string[];
 }
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
@@ -79,9 +79,9 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   const { keepsGoing, prunes = true, signal, tool } = options;
   rejectStartOrder(prepared);
   // All faults end (heal) at `healAtUs`.
-  const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageRules(prepared, []));
+  const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageFaults(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
-  const searched = withOutageRules(prepared, allOutages);
+  const searched = withOutageFaults(prepared, allOutages);
   const counts = new SearchCounts();
   const isStopped = () => signal?.aborted === true;
   const isOver = () => isStopped() || (counts.failing.size > 0 && !keepsGoing);
@@ -100,7 +100,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
       const total = branches.length;
       let done = 0;
       const addExpansion = (expansion: Expansion | string) => {
-        if (typeof expansion === 'string') counts.lost.push(expansion);
+        if (typeof expansion === 'string') counts.workerDeaths.push(expansion);
         else {
           counts.add(expansion);
           if (deviations < options.deviations) next.push(...expansion.branches);
@@ -115,13 +115,13 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   } finally {
     await pool.close();
   }
-  const { runs, events, states, lost, failing } = counts;
+  const { runs, events, states, workerDeaths, failing } = counts;
   const found = [...failing.values()].map((deviations) =>
     failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), tool }),
   );
-  const [isInterrupted, isComplete] = [isStopped(), lost.length === 0 && !isOver()];
+  const [isInterrupted, isComplete] = [isStopped(), workerDeaths.length === 0 && !isOver()];
   const hasMoreStates = states >= maxStates;
-  return { runs, events, states, hasMoreStates, isComplete, isInterrupted, deliversNothing, found, lost };
+  return { runs, events, states, hasMoreStates, isComplete, isInterrupted, deliversNothing, found, workerDeaths };
 }
 
 class SearchCounts {
@@ -131,7 +131,7 @@ class SearchCounts {
   /** By signature, the deviations of the first run that failed. */
   readonly failing = new Map<string, readonly Deviation[]>();
   /** Why workers died. */
-  readonly lost: string[] = [];
+  readonly workerDeaths: string[] = [];
   readonly #states = new Set<number>();
 
   /** Number of distinct states, at most `maxStates`. */
@@ -173,7 +173,7 @@ function failureOfDeviations(
   { healAtUs, runs, tool }: { readonly healAtUs: number; readonly runs: number; readonly tool: string },
 ): { readonly failure: Failure; readonly prepared: PreparedScenario } {
   const outages = deviations.flatMap(({ outage }) => outage ?? []);
-  const searched = withOutageRules(prepared, outages);
+  const searched = withOutageFaults(prepared, outages);
   // A schedule holds all random decisions of a run. Each of its overrides sets one decision.
   const schedule = scheduleOf(deviations, healAtUs);
   const failure = failureOf(searched, schedule, tool);
@@ -195,7 +195,7 @@ function failureOfDeviations(
     };
   });
   const isMinimal = elements.every(({ resultWithout }) => resultWithout !== failure.violation.signature);
-  const counterexample = { elements, elementsBefore: elements.length, runs, isMinimal };
+  const counterexample = { elements, sizeBeforeShrinking: elements.length, runs, isMinimal };
   return { failure: deviations.length === 0 ? failure : { ...failure, counterexample }, prepared: searched };
 }
 
@@ -225,7 +225,7 @@ async function searchInParallel(
       // `testCase` is the index of the pool's only scenario.
       const reply = await pool.run({ kind: 'expand', testCase: 0, branch, options }, worker);
       if (reply.kind === 'bug') throw Object.assign(new Error(reply.message), { stack: reply.stack });
-      if (reply.kind !== 'expanded' && reply.kind !== 'lost')
+      if (reply.kind !== 'expanded' && reply.kind !== 'worker-died')
         throw new Error(`a branch is not answered by ${reply.kind}`);
       finished.set(index, reply.kind === 'expanded' ? reply.expansion : reply.why);
       for (

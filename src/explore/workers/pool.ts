@@ -203,11 +203,11 @@ class WorkerThread {
     this.#onReply = undefined;
   }
 
-  /** A worker that dies before it is ready is a bug in tutti, not a lost run. */
+  /** A worker that dies before it is ready is a bug in tutti, not the fault of a run. */
   #fail(why: string): void {
     this.hasFailed = true;
     const bug = { message: `a worker cannot start: ${why}`, stack: why };
-    this.#reply(this.#isReady ? { kind: 'lost', why } : { kind: 'bug', ...bug });
+    this.#reply(this.#isReady ? { kind: 'worker-died', why } : { kind: 'bug', ...bug });
   }
 }
 

@@ -18,7 +18,7 @@ import {
   type Protocol,
   type RoomId,
 } from '../../contract/index.ts';
-import type { ConnectionStamp } from './gateway/clients.ts';
+import type { GatewayIdAndEpoch } from './gateway/clients.ts';
 import {
   forgetsRenames,
   ignoresSyncErrors,
@@ -343,7 +343,7 @@ export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly
 function acceptsStaleConnection(boot: Boot): Boot {
   return (host) => {
     const lastDelivered = new Map<RoomId, number>();
-    let epoch: ConnectionStamp = { gatewayId: 0, connectionEpoch: 0 };
+    let epoch: GatewayIdAndEpoch = { gatewayId: 0, connectionEpoch: 0 };
     const delivered: Observer['delivered'] = (room, position, message) => {
       lastDelivered.set(room, position);
       host.observe.delivered(room, position, message);
@@ -389,7 +389,7 @@ function mixesConnections(boot: Boot): Boot {
           connections.set(from, { former: known.newest, newest: packet.connectionNumber, pageCount: 0 });
       }
       // Drops requests for retransmission.
-      if (packet.kind !== 'ack' || !packet.isIncomplete) inner.receive(from, packet);
+      if (packet.kind !== 'ack' || !packet.needsRetransmission) inner.receive(from, packet);
     });
   };
 }

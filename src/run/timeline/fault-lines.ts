@@ -4,7 +4,7 @@ import { type ClockChange, eventKinds, type TraceEntry } from '../../simulator/i
 import { describeEvent } from '../describe.ts';
 import type { Connections } from './connections.ts';
 import { exitReasons } from './output-lines.ts';
-import { affectedNodesOf, type Line, type TracedFailure, waitsForWorker } from './types.ts';
+import { type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** Up to this many faults are all shown, even if they seem unrelated to the failure. */
 const fewFaults = 6;
@@ -42,7 +42,7 @@ export function faultLines(
   const lines: Line[] = [];
   const booted = new Set<NodeId>();
   const offline = new Set<NodeId>();
-  const affectedNodes = affectedNodesOf(failure);
+  const violatedNodes = nodesWithViolation(failure);
   const mustReconnect = new Set<NodeId>();
   for (const entry of entries) {
     const { what, node } = entry;
@@ -54,7 +54,7 @@ export function faultLines(
       add('fault');
       if (kind === 'disconnect') offline.add(node);
       if (kind !== 'disconnect' && !eventKinds[what].endsProcess) continue;
-      for (const each of affectedNodes)
+      for (const each of violatedNodes)
         if (booted.has(each) && (node === each || !isClient(node))) mustReconnect.add(each);
     } else if (what === 'boot' && !booted.has(node)) booted.add(node);
     else if (what === 'operation' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))

@@ -33,7 +33,7 @@ export function entriesAbout(entries: readonly TraceEntry[], messageId: MessageI
     if (isSegment(detail)) bytesByEnd.set(keyOf(entry, detail.sequence + detail.bytes.length), detail.bytes);
   }
   return entries.filter((entry) => {
-    const { detail, inputs: diskArguments } = entry;
+    const { detail, diskArguments } = entry;
     if (mentions(detail, messageId) || mentions(diskArguments, messageId)) return true;
     if (!isSegment(detail)) return false;
     const before = bytesByEnd.get(keyOf(entry, detail.sequence));

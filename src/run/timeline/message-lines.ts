@@ -5,7 +5,7 @@
  * *Probes* are test messages after all faults have ended (`heal`).
  */
 import {
-  isProbe,
+  isLivenessProbe,
   type Message,
   type MessageId,
   type NodeId,
@@ -18,7 +18,7 @@ import { describeEvent } from '../describe.ts';
 import { firstReadNumber } from '../final-read.ts';
 import { isFault } from './fault-lines.ts';
 import { entriesAbout, mentions } from './mentions.ts';
-import { affectedNodesOf, type Line, type TracedFailure } from './types.ts';
+import { type Line, nodesWithViolation, type TracedFailure } from './types.ts';
 
 /** The message is followed through this many servers, besides those that the finding names. */
 const maxServers = 5;
@@ -39,7 +39,7 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
   const packets = amongShown.filter(
     ({ other, node, event, what }) => other !== 0 && !(what === 'receive' && isClient(node) && reported.has(event)),
   );
-  // A disk operation has a `detail` only if it failed. Its `inputs` are its arguments, the file first.
+  // A disk operation has a `detail` only if it failed. Its first argument is the file.
   const writes = amongShown.filter(({ what, detail }) => what === 'disk' && detail === undefined);
   return [
     ...reports,
@@ -56,7 +56,7 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
  */
 function affectedClientsOf(about: readonly TraceEntry[], failure: TracedFailure): readonly NodeId[] {
   const { finding, isClient, isQueue } = failure;
-  if (finding.kind !== 'lost' || isQueue) return affectedNodesOf(failure).filter(isClient);
+  if (finding.kind !== 'lost' || isQueue) return nodesWithViolation(failure).filter(isClient);
   if (about.some(({ name }) => name === 'delivered')) return [];
   return about.flatMap(({ what, other }) => (what === 'send' && isClient(other) ? other : [])).slice(-1);
 }
@@ -95,7 +95,7 @@ const outcomeWords: Readonly<Record<Outcome, string>> = {
 
 function describeReport({ what, name, detail }: TraceEntry, messageId: MessageId): string | undefined {
   if (what === 'operation')
-    return `sends ${messageId}${isProbe(messageId) ? ', which tests whether the system still works' : ''}`;
+    return `sends ${messageId}${isLivenessProbe(messageId) ? ', which tests whether the system still works' : ''}`;
   if (what !== 'observe') return undefined;
   const [room, position, outcome] = detail as readonly [string, number, Outcome];
   if (name === 'outcome') return `${outcomeWords[outcome]} ${messageId}`;
@@ -176,19 +176,19 @@ function firstOfEachProcess(writes: readonly TraceEntry[], entries: readonly Tra
 }
 
 function writeLine(entry: TraceEntry, messageId: MessageId, { nameOf }: TracedFailure): Line {
-  return { entry, text: `${nameOf(entry.node)} writes ${messageId} to ${entry.inputs?.[0]}` };
+  return { entry, text: `${nameOf(entry.node)} writes ${messageId} to ${entry.diskArguments?.[0]}` };
 }
 
 /** Adds the first sync and the first rename of the written file by the same process. */
 function withSync(write: Line, { entries, nameOf }: TracedFailure): readonly Line[] {
-  const { node, event, inputs } = write.entry;
-  const files = [inputs?.[0]];
+  const { node, event, diskArguments } = write.entry;
+  const files = [diskArguments?.[0]];
   let sync: Line | undefined;
   let rename: Line | undefined;
   for (const entry of entries) {
     if (entry.node !== node || entry.event <= event) continue;
     if (eventKinds[entry.what].endsProcess) break;
-    const [file, newName] = entry.inputs ?? [];
+    const [file, newName] = entry.diskArguments ?? [];
     if (entry.detail !== undefined || !files.includes(file)) continue;
     // A sync covers only the writes that were complete when it was issued, in the event `cause`.
     if (entry.name === 'sync' && entry.cause >= event) sync ??= { entry, text: `${nameOf(node)} syncs ${file}` };
@@ -230,7 +230,7 @@ export function readLines(messageId: MessageId, failure: TracedFailure): readonl
   const messageIds = pages
     .flatMap((page) => (page.entry.node === entry.node ? page.messages : []))
     .map((message) => message.id)
-    .filter((each) => isProbe(messageId) || !isProbe(each));
+    .filter((each) => isLivenessProbe(messageId) || !isLivenessProbe(each));
   const read = isFinal ? 'the final read' : `a read of ${nameOf(entry.node)}`;
   const count = messageIds.length === 1 ? '1 message' : `${messageIds.length} messages`;
   const copies = messageIds.filter((each) => each === messageId).length;

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { entriesAbout } from './mentions.ts';
-import { affectedNodesOf, type TracedFailure, waitsForWorker } from './types.ts';
+import { nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** This many of the latest output lines of the involved processes are shown. */
 const maxPrinted = 3;
@@ -25,11 +25,11 @@ export function latestOutput(failure: TracedFailure, involved: ReadonlySet<NodeI
  * For a job queue, whose messages are jobs: the first line that a worker prints when it last receives the unfinished
  * job. It often says why the worker drops the job.
  */
-export function outputAtReceipts(failure: TracedFailure): readonly TraceEntry[] {
+export function workerOutputOnReceivingJob(failure: TracedFailure): readonly TraceEntry[] {
   const { entries, finding } = failure;
   if (!waitsForWorker(failure) || finding.messageId === undefined) return [];
   const receipts = entriesAbout(entries, finding.messageId).filter(({ what }) => what === 'receive');
-  return affectedNodesOf(failure).flatMap((worker) => {
+  return nodesWithViolation(failure).flatMap((worker) => {
     const receipt = receipts.findLast(({ node }) => node === worker);
     return entries.find((entry) => isOutput(entry) && entry.event === receipt?.event) ?? [];
   });

@@ -121,7 +121,7 @@ function isBefore([first, { id }]: Mention, [second, { id: otherId }]: Mention, 
     const isOneStream = isSegment(a) && isSegment(b) && a.connection === b.connection;
     return isOneStream ? a.sequence < b.sequence : entries.indexOf(first) < entries.indexOf(second);
   }
-  const bytes = [isSegment(a) ? a.bytes : a, ...(first.inputs ?? [])].find((each) => each instanceof Uint8Array);
+  const bytes = [isSegment(a) ? a.bytes : a, ...(first.diskArguments ?? [])].find((each) => each instanceof Uint8Array);
   const ids = bytes === undefined ? [] : messageFinder(entries)(bytes).map((message) => message.id);
   return ids.indexOf(id) <= ids.indexOf(otherId);
 }

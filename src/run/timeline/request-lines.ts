@@ -13,7 +13,7 @@ import { type Connections, type Exchange, opensStream, type Write } from './conn
 import { isDelivery, messageOf, positionOf } from './deliveries.ts';
 import { isTcpAccept } from './fault-lines.ts';
 import { entriesAbout, isSegment } from './mentions.ts';
-import { affectedNodesOf, isMessageMissing, type Line, type TracedFailure } from './types.ts';
+import { isMessageMissing, type Line, nodesWithViolation, type TracedFailure } from './types.ts';
 import { describeWrites } from './write-text.ts';
 
 /** A new connection often has two requests: a handshake, and a subscription with the cursor. */
@@ -49,7 +49,7 @@ export class RequestLines {
       ...entries.filter(isTcpAccept).flatMap((accept) => this.#openingRequestLines(accept)),
       ...(isMessageMissing(this.#failure) ? entries.flatMap((entry) => this.#confirmation(entry)) : []),
       ...entries.filter(isRepeated).flatMap((delivery) => this.#pollLines(delivery)),
-      ...(violating === undefined ? affectedNodesOf(this.#failure).flatMap((node) => this.#lastPoll(node)) : []),
+      ...(violating === undefined ? nodesWithViolation(this.#failure).flatMap((node) => this.#lastPoll(node)) : []),
       ...(violating !== undefined && isDelivery(violating) ? this.#pollLinesWithCursor(violating) : []),
     ];
   }

@@ -12,26 +12,28 @@ import { Connections, connectionOf, opensStream } from './connections.ts';
 import { faultLines, foldCrashLoops, foldFaults, isTcpAccept } from './fault-lines.ts';
 import { mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
-import { latestOutput, outputAtReceipts } from './output-lines.ts';
+import { latestOutput, workerOutputOnReceivingJob } from './output-lines.ts';
 import { overtakingLines } from './overtaking-lines.ts';
 import { RequestLines } from './request-lines.ts';
 import { lineSuffixesOf } from './tags.ts';
 import { isMessageMissing, type Line, type TracedFailure } from './types.ts';
-import { withWorkers } from './workers.ts';
+import { withQueueConsumers } from './workers.ts';
 
 /** How many causes are followed back from the violating event. */
 const maxCauses = 8;
 
 export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
-  const failure = withWorkers(withMissedMessage(given));
+  const failure = withQueueConsumers(withMissedMessage(given));
   const { entries, finding, nameOf } = failure;
   const ofFinding = findingLines(failure);
   const involved = new Set([...finding.nodes, ...ofFinding.map(({ entry }) => entry.node)]);
   const connections = new Connections(failure);
   const faults = faultLines(failure, involved, connections);
-  const context = [...latestOutput(failure, involved), ...outputAtReceipts(failure), ...contextOf(failure)].map(
-    (entry) => plainLine(entry, failure),
-  );
+  const context = [
+    ...latestOutput(failure, involved),
+    ...workerOutputOnReceivingJob(failure),
+    ...contextOf(failure),
+  ].map((entry) => plainLine(entry, failure));
   const last = violatingEntry(failure, ofFinding);
   const requests = new RequestLines(failure, connections, ofFinding);
   const ofRequests = requests.explain([...faults, ...ofFinding], last);

@@ -37,7 +37,7 @@ export function waitsForWorker(failure: TracedFailure): boolean {
 }
 
 /** The nodes whose connections and requests are shown. */
-export function affectedNodesOf(failure: TracedFailure): readonly NodeId[] {
+export function nodesWithViolation(failure: TracedFailure): readonly NodeId[] {
   const { nodes } = failure.finding;
   return waitsForWorker(failure) ? nodes.filter(failure.isClient) : nodes.slice(0, 1);
 }

@@ -2,7 +2,7 @@
  * Chooses which workers of a job queue a timeline shows, since any worker may take a job. A timeline lists the events
  * that led to a finding (a violation, or a stuck run).
  */
-import { isProbe, type NodeId, type Operation } from '../../contract/index.ts';
+import { isLivenessProbe, type NodeId, type Operation } from '../../contract/index.ts';
 import { isDelivery } from './deliveries.ts';
 import { entriesAbout } from './mentions.ts';
 import { type TracedFailure, waitsForWorker } from './types.ts';
@@ -11,7 +11,7 @@ import { type TracedFailure, waitsForWorker } from './types.ts';
 const maxWorkers = 2;
 
 /** Replaces the clients in `finding.nodes` with the workers that were sent the job, latest first, or any workers. */
-export function withWorkers(failure: TracedFailure): TracedFailure {
+export function withQueueConsumers(failure: TracedFailure): TracedFailure {
   const { entries, finding, isClient } = failure;
   if (!waitsForWorker(failure)) return failure;
   const consumers = new Set(entries.filter(isDelivery).map(({ node }) => node));
@@ -19,7 +19,7 @@ export function withWorkers(failure: TracedFailure): TracedFailure {
     entries.some(({ what, node, detail }) => {
       const operation = what === 'operation' && node === client ? (detail as Operation) : undefined;
       // A worker too may send probes: tutti's test messages after the faults end.
-      return operation?.kind === 'broadcast' && !isProbe(operation.message.id);
+      return operation?.kind === 'broadcast' && !isLivenessProbe(operation.message.id);
     });
   const named = finding.nodes.filter((node) => isClient(node) && (consumers.has(node) || !isProducer(node)));
   if (named.length === 0) return failure;

@@ -5,7 +5,7 @@ import { eventKinds } from '../engine/events.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { ProcessTask } from '../nodes/machine.ts';
 import { isSlowed, nodeWithId, type SimNode, type SimNodes, type Slowdown, slowdowns } from '../nodes/node.ts';
-import { type HostParts, ProcessHost } from '../nodes/process-host.ts';
+import { ProcessHost, type SimulatorServices } from '../nodes/process-host.ts';
 import { RunQueue } from '../nodes/run-queue.ts';
 import type { ServiceQueues } from '../nodes/service-queues.ts';
 import { guard } from '../sandbox/guard.ts';
@@ -27,19 +27,19 @@ export class NodeControl {
   readonly #nodes: SimNodes;
   /** The backlog of a paused or slow node: unread packets (`inbox`), and events that it has yet to handle (`work`). */
   readonly #serviceQueues: ServiceQueues;
-  readonly #hostParts: HostParts;
+  readonly #services: SimulatorServices;
   readonly #log: EventLog;
   readonly #runner: HandlerRunner;
   /** When the supervisor next tries to start each node. */
   readonly #startsUs = new Map<NodeId, number>();
   readonly #backoff = new RestartBackoff();
 
-  constructor(nodes: SimNodes, serviceQueues: ServiceQueues, hostParts: HostParts) {
+  constructor(nodes: SimNodes, serviceQueues: ServiceQueues, services: SimulatorServices) {
     this.#nodes = nodes;
     this.#serviceQueues = serviceQueues;
-    this.#hostParts = hostParts;
-    this.#log = hostParts.log;
-    this.#runner = hostParts.runner;
+    this.#services = services;
+    this.#log = services.log;
+    this.#runner = services.runner;
   }
 
   /** Boots a node that is down and not retired (permanently removed). A program first waits for its dependencies. */
@@ -73,23 +73,23 @@ export class NodeControl {
 
   #startProgram(node: SimNode, spec: ProgramNodeSpec): void {
     if (node.machine === undefined) this.#powerOn(node, spec);
-    this.#backoff.started(node.id, this.#hostParts.queue.nowUs);
+    this.#backoff.started(node.id, this.#services.queue.nowUs);
     this.#runner.run(node, 'boot', '', () => node.machine?.kernel.startProcess());
   }
 
   #powerOn(node: SimNode, spec: ProgramNodeSpec): void {
-    const runQueue = new RunQueue(node, this.#hostParts.queue, this.#log, (cause) => {
+    const runQueue = new RunQueue(node, this.#services.queue, this.#log, (cause) => {
       this.#log.recordEvent(eventKinds.timer, node.id, 0, 0, cause, undefined, 'scheduler');
       this.#runner.run(node, 'timer', 'scheduler', () => {});
     });
-    const base = new ProcessHost(node, this.#hostParts);
+    const base = new ProcessHost(node, this.#services);
     const host = Object.assign(base, {
       device: node.disk,
       // A random choice that is recorded for replay. `draw` maps 32 random bits to its value.
       decide: (name: string, draw: (word: number) => number) =>
-        this.#hostParts.decisions.decide(`kernel ${ProcessHost.nextDrawId(base, name)}`, 0, draw),
+        this.#services.decisions.decide(`kernel ${ProcessHost.nextDrawId(base, name)}`, 0, draw),
       schedule: (task: ProcessTask) => runQueue.add(task),
-      nowUs: () => this.#hostParts.queue.nowUs,
+      nowUs: () => this.#services.queue.nowUs,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
       note: (text: string) => ProcessHost.note(base, text),
       exit: (restartUs: number, hasFailed: boolean) =>
@@ -97,7 +97,7 @@ export class NodeControl {
           node,
           0,
           'exit',
-          this.#backoff.exited(node.id, this.#hostParts.queue.nowUs, restartUs, hasFailed),
+          this.#backoff.exited(node.id, this.#services.queue.nowUs, restartUs, hasFailed),
         ),
     });
     node.host = host;
@@ -108,7 +108,8 @@ export class NodeControl {
   }
 
   #bootProtocol(node: SimNode, spec: NodeSpec): void {
-    const host = new ProcessHost(node, this.#hostParts);
+    // The host is the process's API for packets, timers and disk.
+    const host = new ProcessHost(node, this.#services);
     node.host = host;
     this.#runner.run(node, 'boot', '', () => {
       node.process = spec.boot(host);
@@ -246,7 +247,7 @@ export class NodeControl {
   }
 
   #stopAfter(node: SimNode, delayUs: number, how: Ending, restartUs: number): void {
-    const { queue } = this.#hostParts;
+    const { queue } = this.#services;
     const { incarnation } = node;
     queue.schedule(queue.nowUs + delayUs, () => {
       if (node.state === 'down' || node.incarnation !== incarnation) return;
@@ -256,7 +257,7 @@ export class NodeControl {
   }
 
   #restartAfter(id: NodeId, delayUs: number): void {
-    const { queue } = this.#hostParts;
+    const { queue } = this.#services;
     const atUs = queue.nowUs + delayUs;
     this.#startsUs.set(id, atUs);
     queue.schedule(atUs, () => {

@@ -11,7 +11,7 @@ export interface DiskContext {
   readonly decisions: Pick<Decisions, 'decide'>;
   readonly counters: Pick<Counters, 'count'>;
   readonly completions: Pick<DiskCompletions, 'schedule'>;
-  readonly durableChanges?: DurableChangeListener | undefined;
+  readonly durableChangeListener?: DurableChangeListener | undefined;
   /** Called when data is silently corrupted or never written. `file` is set for bit rot. */
   readonly onDamage?: ((node: NodeId, damage: DiskDamage, file?: string) => void) | undefined;
 }
@@ -43,7 +43,7 @@ export type OperationKind = keyof Disk | 'create';
 export interface DiskOutcome {
   readonly kind: OperationKind;
   /** The arguments of the operation. */
-  readonly inputs: readonly unknown[];
+  readonly diskArguments: readonly unknown[];
   /** Digest of the operation and of its outcome. */
   readonly contentHash: number;
   /** Why the operation failed; undefined on success. */
@@ -93,6 +93,6 @@ export interface PowerLoss {
   isKept(decisionId: string): boolean;
   /** Whether only the first half (1) or the second (2) of a sector is new, or all or nothing (0). */
   tornHalf(decisionId: string): 0 | 1 | 2;
-  /** `torn-write`: only a part of a write survives. `lost-name`: a change of a directory is lost. */
-  count(counter: 'lost-sector' | 'kept-sector' | 'torn-sector' | 'torn-write' | 'lost-name'): void;
+  /** `torn-write`: only a part of a write survives. */
+  count(counter: 'lost-sector' | 'kept-sector' | 'torn-sector' | 'torn-write' | 'lost-directory-entry'): void;
 }

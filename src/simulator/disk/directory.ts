@@ -101,7 +101,7 @@ export class DiskDirectory {
         kept.push(change);
       } else {
         for (const name of names) lostNames.add(name);
-        loss.count('lost-name');
+        loss.count('lost-directory-entry');
       }
     }
     const names = this.#makeDurable(kept);

@@ -84,7 +84,7 @@ export class SimDisk {
   /** Whether all data is permanently lost. */
   isWiped = false;
 
-  /** `initial` is durable, and is reported to the listener `context.durableChanges` at once. */
+  /** `initial` is durable, and is reported to the listener `context.durableChangeListener` at once. */
   constructor(options: {
     readonly node: DiskOwner;
     readonly model: DiskModel;
@@ -134,7 +134,7 @@ export class SimDisk {
     changeFeed.renamed(names);
   }
 
-  /** Removes all data, and all operations in flight. The listener `context.durableChanges` is not notified. */
+  /** Removes all data, and all operations in flight. The listener `context.durableChangeListener` is not notified. */
   wipe(): void {
     this.#created?.operations.discardAll();
     this.#created = undefined;

@@ -42,7 +42,7 @@ export interface DiskOperation<Value> {
   /** The file's name with its numbers masked (`log-#`). Part of the ids of the operation's random decisions. */
   readonly maskedName: string;
   /** Its arguments without the callback, for the hash that shows whether two runs are identical. */
-  readonly inputs: readonly unknown[];
+  readonly diskArguments: readonly unknown[];
   /** Called at most once. */
   effect(operationId: string): DiskResult<Value>;
   /** The value that goes with an error. */
@@ -107,7 +107,7 @@ export class DiskOperations {
     const delayUs = this.#context.decisions.decide(`${operationId} latency`, series.defaultUs, series.drawUs);
     const inFlight = { operationId, operation };
     this.#inFlight.add(inFlight);
-    const requestHash = hashAppend(series.kindHash, hashDiskValue(operation.inputs));
+    const requestHash = hashAppend(series.kindHash, hashDiskValue(operation.diskArguments));
     const complete = () => {
       if (this.#stalled !== undefined) {
         this.#stalled.push(completion);
@@ -117,7 +117,13 @@ export class DiskOperations {
       const { error, value } = this.#perform(operation, operationId);
       const resultHash = hashAppend(hashDiskValue(error?.code), hashDiskValue(value));
       const contentHash = hashAppend(requestHash, resultHash);
-      return { kind, inputs: operation.inputs, contentHash, failure: error?.code, done: () => done(error, value) };
+      return {
+        kind,
+        diskArguments: operation.diskArguments,
+        contentHash,
+        failure: error?.code,
+        done: () => done(error, value),
+      };
     };
     const completion: DiskCompletion = { incarnation, requestHash, complete };
     this.#context.completions.schedule(this.#node.id, delayUs, completion, operationId);
@@ -332,9 +338,9 @@ export class DurableChangeFeed {
   readonly #node: DiskOwner;
   readonly #listener: DurableChangeListener | undefined;
 
-  constructor(node: DiskOwner, { durableChanges }: DiskContext) {
+  constructor(node: DiskOwner, { durableChangeListener }: DiskContext) {
     this.#node = node;
-    this.#listener = durableChanges;
+    this.#listener = durableChangeListener;
   }
 
   /** The durable bytes of a file have changed. */

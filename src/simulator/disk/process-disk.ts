@@ -65,7 +65,7 @@ export class ProcessDisk implements Disk {
       {
         kind: 'list',
         maskedName: 'directory',
-        inputs: [],
+        diskArguments: [],
         valueOnError: [],
         effect: () => succeeded(directory.list()),
       },
@@ -81,7 +81,7 @@ export class ProcessDisk implements Disk {
       const found = directory.find(file);
       return found === undefined ? fileMissing(file, 0) : succeeded(found.size);
     };
-    this.#issue({ kind: 'size', maskedName, inputs: [file], valueOnError: 0, effect }, done);
+    this.#issue({ kind: 'size', maskedName, diskArguments: [file], valueOnError: 0, effect }, done);
   };
 
   readonly read = (file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void => {
@@ -98,7 +98,10 @@ export class ProcessDisk implements Disk {
       }
       return succeeded(found.read(offset, length));
     };
-    this.#issue({ kind: 'read', maskedName, inputs: [file, offset, length], valueOnError: noBytes, effect }, done);
+    this.#issue(
+      { kind: 'read', maskedName, diskArguments: [file, offset, length], valueOnError: noBytes, effect },
+      done,
+    );
   };
 
   readonly write = (file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void => {
@@ -122,7 +125,10 @@ export class ProcessDisk implements Disk {
       found.write(offset, copy, operationId, wrongSector);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'write', maskedName, inputs: [file, offset, copy], valueOnError: undefined, effect }, done);
+    this.#issue(
+      { kind: 'write', maskedName, diskArguments: [file, offset, copy], valueOnError: undefined, effect },
+      done,
+    );
   };
 
   readonly truncate = (file: string, size: number, done: DiskCallback): void => {
@@ -139,7 +145,7 @@ export class ProcessDisk implements Disk {
       found.truncate(size, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'truncate', maskedName, inputs: [file, size], valueOnError: undefined, effect }, done);
+    this.#issue({ kind: 'truncate', maskedName, diskArguments: [file, size], valueOnError: undefined, effect }, done);
   };
 
   readonly sync = (file: string, done: DiskCallback): void => {
@@ -168,7 +174,7 @@ export class ProcessDisk implements Disk {
     const fail = (mode: 1 | 2) => {
       if (snapshot !== undefined) found?.failSync(snapshot, mode === 2);
     };
-    this.#issue({ kind: 'sync', maskedName, inputs: [file], valueOnError: undefined, effect, fail }, done);
+    this.#issue({ kind: 'sync', maskedName, diskArguments: [file], valueOnError: undefined, effect, fail }, done);
   };
 
   readonly rename = (from: string, to: string, done: DiskCallback): void => {
@@ -180,7 +186,7 @@ export class ProcessDisk implements Disk {
       directory.rename(from, to, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'rename', maskedName, inputs: [from, to], valueOnError: undefined, effect }, done);
+    this.#issue({ kind: 'rename', maskedName, diskArguments: [from, to], valueOnError: undefined, effect }, done);
   };
 
   readonly remove = (file: string, done: DiskCallback): void => {
@@ -192,7 +198,7 @@ export class ProcessDisk implements Disk {
       directory.remove(file, operationId);
       return succeeded(undefined);
     };
-    this.#issue({ kind: 'remove', maskedName, inputs: [file], valueOnError: undefined, effect }, done);
+    this.#issue({ kind: 'remove', maskedName, diskArguments: [file], valueOnError: undefined, effect }, done);
   };
 
   readonly syncDirectory = (done: DiskCallback): void => {
@@ -207,7 +213,7 @@ export class ProcessDisk implements Disk {
     // The file system's journal keeps unsynced names: the next sync may still make them durable.
     const fail = () => {};
     this.#issue(
-      { kind: 'syncDirectory', maskedName: 'directory', inputs: [], valueOnError: undefined, effect, fail },
+      { kind: 'syncDirectory', maskedName: 'directory', diskArguments: [], valueOnError: undefined, effect, fail },
       done,
     );
   };

@@ -41,7 +41,7 @@ export class EventLog {
 
   /**
    * Begins a new event. `other` is the sender of a packet, or another number that the digest should cover. `cause` is
-   * the number of the event that led to it. The rest is for the trace; `inputs` are the arguments of a disk operation.
+   * the number of the event that led to it. The rest is for the trace.
    */
   recordEvent(
     kind: EventKind<TraceEntry['what']>,
@@ -51,14 +51,24 @@ export class EventLog {
     cause = 0,
     detail?: unknown,
     name?: string,
-    inputs?: readonly unknown[],
+    diskArguments?: readonly unknown[],
   ): void {
     this.event++;
     this.digest.addEvent(this.#queue.nowUs, kind.number, node, other, contentHash);
     if (this.tracer === undefined) return;
     const sender = kind === eventKinds.receive || kind === eventKinds.corrupt ? other : 0;
     const atUs = this.#queue.nowUs;
-    this.tracer.record({ event: this.event, cause, atUs, node, what: kind.name, other: sender, detail, name, inputs });
+    this.tracer.record({
+      event: this.event,
+      cause,
+      atUs,
+      node,
+      what: kind.name,
+      other: sender,
+      detail,
+      name,
+      diskArguments,
+    });
   }
 
   /** Adds an entry to the trace within the current event. */

@@ -106,7 +106,7 @@ export interface TraceEntry {
   /** The name of a timer, an observation or a disk operation; why a packet was lost; the kind of a disk fault. */
   readonly name?: string | undefined;
   /** The arguments of a disk operation, beginning with its file. */
-  readonly inputs?: readonly unknown[] | undefined;
+  readonly diskArguments?: readonly unknown[] | undefined;
 }
 
 /** Whether a sync is complete and reported no error. It may still have lied, and made nothing durable. */

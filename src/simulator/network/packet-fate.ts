@@ -3,11 +3,11 @@
  * minutes later by a copy (a straggler). A link fault affects only packets that are sent while it is active, not those
  * already in flight. Loopback packets take a microsecond and never fail.
  *
- * Each `Aspect` of a packet (loss, latency, …) is a separate random decision. A *word* is 32 random bits, and `Ppm` is
- * a probability in parts per million.
+ * Each `PacketDecisionKind` of a packet (loss, latency, …) is a separate random decision. A *word* is 32 random bits,
+ * and `Ppm` is a probability in parts per million.
  */
 import type { LinkOutage, NodeId, Role } from '../../contract/index.ts';
-import { Aspect, bernoulli, mix32, type PacketDecisions, uniformBelow } from '../../random/index.ts';
+import { bernoulli, mix32, PacketDecisionKind, type PacketDecisions, uniformBelow } from '../../random/index.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { drawDeferrals, type EventQueue } from '../engine/event-queue.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
@@ -108,7 +108,7 @@ export class Network {
   readonly #links: LinkTable;
   readonly #stragglerUs: NetworkModel['stragglerUs'];
   /**
-   * `begin` selects the packet. `resolve(aspect, default, drawn)` returns the drawn value, unless a replay fixes
+   * `begin` selects the packet. `resolve(decisionKind, default, drawn)` returns the drawn value, unless a replay fixes
    * another one. A replay may also use the fault-free defaults in place of a seed.
    */
   readonly #decisions: PacketDecisions;
@@ -197,19 +197,20 @@ export class Network {
     }
     if (!this.#hasNoRandomFaults) {
       const { lossPpm, duplicatePpm, stragglePpm, corruptPpm } = link;
-      if (this.#happens(Aspect.loss, lossPpm)) return this.#lose('drop');
-      if (this.#happens(Aspect.duplicate, duplicatePpm)) {
+      if (this.#happens(PacketDecisionKind.loss, lossPpm)) return this.#lose('drop');
+      if (this.#happens(PacketDecisionKind.duplicate, duplicatePpm)) {
         this.#counters.count('duplicate');
         fate.arrivesNormally = false;
-        fate.copyArrivalUs = waitsUs + this.#drawLatencyUs(link, Aspect.copyLatency, Aspect.copyReorder);
-        if (this.#hasRandomOrder) fate.copyDeferrals = this.#drawDeferrals(Aspect.copyOrder);
-        if (corruptPpm > 0) fate.copyFlips = this.#drawFlips(Aspect.copyCorrupt, corruptPpm);
+        fate.copyArrivalUs =
+          waitsUs + this.#drawLatencyUs(link, PacketDecisionKind.copyLatency, PacketDecisionKind.copyReorder);
+        if (this.#hasRandomOrder) fate.copyDeferrals = this.#drawDeferrals(PacketDecisionKind.copyOrder);
+        if (corruptPpm > 0) fate.copyFlips = this.#drawFlips(PacketDecisionKind.copyCorrupt, corruptPpm);
       }
       if (stragglePpm > 0) fate.stragglerArrivalUs = this.#drawStragglerUs(stragglePpm);
-      if (corruptPpm > 0) fate.flips = this.#drawFlips(Aspect.corrupt, corruptPpm);
+      if (corruptPpm > 0) fate.flips = this.#drawFlips(PacketDecisionKind.corrupt, corruptPpm);
     }
-    fate.arrivalUs = waitsUs + this.#drawLatencyUs(link, Aspect.latency, Aspect.reorder);
-    if (this.#hasRandomOrder) fate.deferrals = this.#drawDeferrals(Aspect.order);
+    fate.arrivalUs = waitsUs + this.#drawLatencyUs(link, PacketDecisionKind.latency, PacketDecisionKind.reorder);
+    if (this.#hasRandomOrder) fate.deferrals = this.#drawDeferrals(PacketDecisionKind.order);
     return fate;
   }
 
@@ -245,23 +246,27 @@ export class Network {
   }
 
   #greyDelayUs({ lossPpm, delayUs: { min, max } }: GreyLink): number {
-    if (this.#happens(Aspect.greyLoss, lossPpm)) return -1;
+    if (this.#happens(PacketDecisionKind.greyLoss, lossPpm)) return -1;
     const decisions = this.#decisions;
-    return decisions.resolve(Aspect.greyDelay, 0, min + uniformBelow(decisions.word(Aspect.greyDelay), max - min + 1));
+    return decisions.resolve(
+      PacketDecisionKind.greyDelay,
+      0,
+      min + uniformBelow(decisions.word(PacketDecisionKind.greyDelay), max - min + 1),
+    );
   }
 
-  /** A Bernoulli trial. `aspect` selects one of the independent random decisions about the current packet. */
-  #happens(aspect: number, ppm: number): boolean {
-    const drawn = ppm > 0 && bernoulli(this.#decisions.word(aspect), ppm) ? 1 : 0;
-    return this.#decisions.resolve(aspect, 0, drawn) !== 0;
+  /** A Bernoulli trial. `decisionKind` selects one of the independent random decisions about the current packet. */
+  #happens(decisionKind: number, ppm: number): boolean {
+    const drawn = ppm > 0 && bernoulli(this.#decisions.word(decisionKind), ppm) ? 1 : 0;
+    return this.#decisions.resolve(decisionKind, 0, drawn) !== 0;
   }
 
   /** The delay of the straggler; -1 if there is none. The random decision records none as 0. */
   #drawStragglerUs(ppm: number): number {
-    const word = this.#decisions.word(Aspect.straggle);
+    const word = this.#decisions.word(PacketDecisionKind.straggle);
     const { min, max } = this.#stragglerUs;
     const drawnUs = bernoulli(word, ppm) ? min + uniformBelow(mix32(word), max - min + 1) : 0;
-    const lateUs = this.#decisions.resolve(Aspect.straggle, 0, drawnUs);
+    const lateUs = this.#decisions.resolve(PacketDecisionKind.straggle, 0, drawnUs);
     if (lateUs === 0) return -1;
     this.#fate.arrivesNormally = false;
     this.#counters.count('straggler');
@@ -269,23 +274,27 @@ export class Network {
   }
 
   /** A random word that selects the bits to flip; 0 for none. */
-  #drawFlips(aspect: number, ppm: number): number {
-    const word = this.#decisions.word(aspect);
-    const flips = this.#decisions.resolve(aspect, 0, bernoulli(word, ppm) ? mix32(word) >>> 0 || 1 : 0);
+  #drawFlips(decisionKind: number, ppm: number): number {
+    const word = this.#decisions.word(decisionKind);
+    const flips = this.#decisions.resolve(decisionKind, 0, bernoulli(word, ppm) ? mix32(word) >>> 0 || 1 : 0);
     if (flips !== 0) this.#fate.arrivesNormally = false;
     return flips;
   }
 
-  #drawDeferrals(aspect: number): number {
+  #drawDeferrals(decisionKind: number): number {
     const decisions = this.#decisions;
-    const deferrals = decisions.resolve(aspect, 0, drawDeferrals(decisions.word(aspect)));
+    const deferrals = decisions.resolve(decisionKind, 0, drawDeferrals(decisions.word(decisionKind)));
     if (deferrals > 0) this.#fate.arrivesNormally = false;
     return deferrals;
   }
 
-  #drawLatencyUs(link: LinkModel, aspect: number, reorder: number): number {
+  #drawLatencyUs(link: LinkModel, decisionKind: number, reorder: number): number {
     const decisions = this.#decisions;
-    const latencyUs = decisions.resolve(aspect, link.latency.medianUs, link.latency.draw(decisions.word(aspect)));
+    const latencyUs = decisions.resolve(
+      decisionKind,
+      link.latency.medianUs,
+      link.latency.draw(decisions.word(decisionKind)),
+    );
     if (this.#hasNoRandomFaults) return latencyUs;
     const drawnUs = link.reorderPpm > 0 ? reorderDelayUs(link, decisions.word(reorder)) : 0;
     const extraUs = decisions.resolve(reorder, 0, drawnUs);

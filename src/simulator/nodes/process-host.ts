@@ -29,7 +29,7 @@ import { isValidDelivery, type ObservationValidator } from './observations.ts';
 import { ProcessTimers, type Timers } from './timers.ts';
 
 /** The parts of the simulator that all hosts share. */
-export interface HostParts {
+export interface SimulatorServices {
   readonly queue: EventQueue;
   readonly log: EventLog;
   readonly runner: HandlerRunner;
@@ -50,7 +50,7 @@ export interface HostParts {
 export class ProcessHost implements Host<AnyPacket>, Observer {
   // First the fields that each delivery reads, so that they share a cache line.
   readonly id: NodeId;
-  readonly #parts: HostParts;
+  readonly #parts: SimulatorServices;
   readonly #mayReportDelivered: boolean;
   readonly #digest: RunDigest;
   readonly #observer: RunObserver;
@@ -64,7 +64,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   /** Created on first use: most clients never touch their disk. */
   #disk?: Disk;
 
-  constructor(node: SimNode, parts: HostParts) {
+  constructor(node: SimNode, parts: SimulatorServices) {
     this.id = node.id;
     this.#node = node;
     this.#parts = parts;
@@ -158,6 +158,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.resumed(this.id, room, cursor);
   }
 
+  /** Retention has removed these messages, so the client skips them. */
   truncated(room: RoomId, from: number, to: number): void {
     if (!this.#accepts('truncated', room, from, to)) return;
     this.#addToDigest('truncated', from, hashAppend(hashString(room), to));

@@ -44,7 +44,7 @@ const traps = new Map<Callable, Callable>();
 let isInstalled = false;
 
 /** Installs the traps, once. */
-export function installGuard(): void {
+export function installNondeterminismGuard(): void {
   if (isInstalled) return;
   isInstalled = true;
   const owners = bans.map((ban) => ownerOf(ban.owner));

@@ -4,7 +4,7 @@
  */
 import type { ContractViolation } from '../../contract/index.ts';
 import { watchBuiltins } from './builtins.ts';
-import { guard, installGuard, runGuarded } from './guard.ts';
+import { guard, installNondeterminismGuard, runGuarded } from './guard.ts';
 import { retryOnSpuriousTimeout, runWithTimeLimit } from './time-limit.ts';
 
 /** The result of protocol code that ran outside any handler. */
@@ -28,7 +28,7 @@ export function runUserCode<Value>(callback: () => Value, limitMs: number): User
 }
 
 function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
-  installGuard();
+  installNondeterminismGuard();
   guard.contractViolations.length = 0;
   let ended: UserCodeResult<Value>['ended'] = 'timed-out';
   let value: Value | undefined;

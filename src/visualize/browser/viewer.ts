@@ -47,7 +47,7 @@ class Viewer {
     const { message, node, level, end } = this.#controls;
     // This CSS class replaces the static SVG with the canvas.
     this.#section.classList.add('live');
-    for (const control of [message, node, level]) control.onchange = () => this.#layOut();
+    for (const control of [message, node, level]) control.onchange = () => this.#buildNodeLayout();
     end.onclick = () => this.#reveal(this.#timeline.rows.length - 1);
     this.#find('form').onsubmit = (event) => {
       event.preventDefault();
@@ -62,8 +62,8 @@ class Viewer {
       else this.#follow(node, this.#diagram.nodeAt(event.offsetX + this.#scroller.scrollLeft));
     };
     matchMedia('(prefers-color-scheme: dark)').onchange = () => this.#paint();
-    new ResizeObserver(() => requestAnimationFrame(() => this.#layOut())).observe(this.#scroller);
-    this.#layOut();
+    new ResizeObserver(() => requestAnimationFrame(() => this.#buildNodeLayout())).observe(this.#scroller);
+    this.#buildNodeLayout();
     if (this.#section === document.body.firstElementChild) this.#scroller.focus();
   }
 
@@ -88,7 +88,7 @@ class Viewer {
       f: () => this.#follow(node, row?.node === -1 ? undefined : row?.node),
       h: () => {
         level.selectedIndex = (level.selectedIndex + 1) % level.length;
-        this.#layOut();
+        this.#buildNodeLayout();
       },
       v: () => end.click(),
       n: () => this.#search(1),
@@ -109,7 +109,7 @@ class Viewer {
   /** Filters by a message or a node. Choosing the same one again clears the filter. */
   #follow(select: HTMLSelectElement, value: string | number = ''): void {
     select.value = select.value === String(value) ? '' : String(value);
-    this.#layOut();
+    this.#buildNodeLayout();
   }
 
   /** Searches hidden rows too, and wraps around. */
@@ -128,10 +128,10 @@ class Viewer {
 
   #reveal(index: number): void {
     this.#selected = index;
-    this.#layOut();
+    this.#buildNodeLayout();
   }
 
-  #layOut(): void {
+  #buildNodeLayout(): void {
     const { rows } = this.#timeline;
     const [message, node, level] = [
       this.#controls.message.value,

@@ -12,7 +12,7 @@ it('explore ends with a table, a file for each red cell, and settings that pass'
   const words = ['explore', 'chat.yaml', '--seeds', '6', '--no-shrink', '--reporter', 'json,html'];
   const { code, out } = await tutti(folder, words, { environment });
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const [{ rows, passing }] = JSON.parse(read('failures/report.json')).survival;
+  const [{ rows, passingSettings }] = JSON.parse(read('failures/report.json')).survival;
   const crashes = rows.find(({ faults }: { faults: string }) => faults === 'crashes');
   expect(code).toBe(1);
   expect(crashes.findings).not.toEqual([]);
@@ -28,7 +28,7 @@ it('explore ends with a table, a file for each red cell, and settings that pass'
   const { programs, heal } = JSON.parse(read('chat.yaml'));
   const lines = [`programs: ${JSON.stringify(programs)}`, `heal: ${JSON.stringify(heal)}`, chaos, guarantees];
   writeFileSync(join(folder, 'chat.yaml'), lines.join('\n'));
-  expect((await tutti(folder, ['explore', 'chat.yaml', '--seeds', String(passing.seeds)])).code).toBe(0);
+  expect((await tutti(folder, ['explore', 'chat.yaml', '--seeds', String(passingSettings.seeds)])).code).toBe(0);
 });
 
 it('a run with two kinds of findings makes two cells red, each with a shrunk failure that replays', async () => {
@@ -65,7 +65,7 @@ it('a failure of a seed with faults counts under "no faults" if it needs none, a
   const { counterexample } = JSON.parse(readFileSync(join(folder, 'failures', name), 'utf8'));
   expect(counterexample.runs).toBeLessThan(30);
   // The random decisions count as one element.
-  expect(counterexample.elementsBefore).toBeLessThan(100);
+  expect(counterexample.sizeBeforeShrinking).toBeLessThan(100);
 });
 
 it('a failure with large messages in its schedule replays', async () => {

@@ -1,4 +1,6 @@
-/** Strangers and lying users on real ports. An exception in a node fails the run, because the nodes share its process. */
+/**
+ * Strangers and lying users on real ports. An exception in a node fails the run, because the nodes share its process.
+ */
 import { once } from 'node:events';
 import net from 'node:net';
 import fc from 'fast-check';
@@ -210,7 +212,7 @@ describe('a user', () => {
       from: number,
       limit: number,
       digest: fc.nat(1),
-      isIncomplete: fc.boolean(),
+      needsRetransmission: fc.boolean(),
       cursor: cursors,
       cursors: fc.array(cursors, { maxLength: 1 }),
       requests: fc.array(fc.string({ unit: 'binary' }).map((text) => message('eve:1', text))),
@@ -238,7 +240,7 @@ describe('a user', () => {
   it.each<[string, number, Packet]>([
     ['many packets', 2_000, hello],
     ['large packets', 100, submit(Array(30).fill(message('eve:1', 'x'.repeat(4_000))))],
-    ['small packets with large answers', 50, { kind: 'ack', ...link, cursor, isIncomplete: true }],
+    ['small packets with large answers', 50, { kind: 'ack', ...link, cursor, needsRetransmission: true }],
   ])('is slowed down for %s', async (_, count, packet) => {
     const world = await running({ limits: { rate: 200 } });
     const texts = numbered(32, 4_000);
@@ -261,7 +263,7 @@ describe('a user', () => {
     const dropped = () => cluster.metric('gw1', 'packets_total{fate="dropped"}');
     const before = await dropped();
     await until(async () => {
-      for (let nth = 0; nth < 10; nth++) send({ kind: 'ack', ...link, cursor, isIncomplete: true });
+      for (let nth = 0; nth < 10; nth++) send({ kind: 'ack', ...link, cursor, needsRetransmission: true });
       send(hello);
       expect(await dropped()).toBeGreaterThan(before + 20);
     });

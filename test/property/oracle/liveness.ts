@@ -3,7 +3,7 @@
  * is due when time has run out after heal.
  */
 import type { MessageId, NodeId, RoomId } from '../../../src/contract/index.ts';
-import { isProbe } from '../../../src/workload/probes.ts';
+import { isLivenessProbe } from '../../../src/workload/probes.ts';
 import type { HistoryView } from './history-view.ts';
 
 /** Every contract violation, in a sentence. */
@@ -24,7 +24,7 @@ export function* livenessBreaches(view: HistoryView): Generator<string> {
       .filter((each) => each.room === operation.room && each.messageId === messageId && each.at > at);
     if (outcomes.length === 0) yield `${messageId} has no outcome`;
     // "a probe broadcast per room is accepted and delivered": by one of those who lack it, where there are any
-    if (!isProbe(messageId) || view.isDeleted(operation.room, overdue)) continue;
+    if (!isLivenessProbe(messageId) || view.isDeleted(operation.room, overdue)) continue;
     if (!outcomes.some(({ outcome }) => outcome === 'accepted')) yield `probe ${messageId} was not accepted`;
     if (!view.isDeliveredAnywhere(operation.room, messageId) && isLacked(view, operation.room, messageId))
       yield `probe ${messageId} was not delivered`;

@@ -1,6 +1,6 @@
 /** The state of a random history while it is made: its setup, clients and replicas, and the facts so far. */
 import type { ObservationName, RoomId } from '../../../src/contract/index.ts';
-import { isProbe } from '../../../src/workload/probes.ts';
+import { isLivenessProbe } from '../../../src/workload/probes.ts';
 import type { Choices } from './choices.ts';
 import { type Broadcast, type Client, Clients } from './clients.ts';
 import { Cluster, type Replica } from './cluster.ts';
@@ -90,7 +90,7 @@ export class HistoryModel {
 
   /** A pending broadcast gets its outcome. */
   resolve(): void {
-    const pending = this.clients.broadcasts.filter((each) => this.isPending(each) && !isProbe(each.message.id));
+    const pending = this.clients.broadcasts.filter((each) => this.isPending(each) && !isLivenessProbe(each.message.id));
     const broadcast = this.choices.pick(pending);
     if (broadcast === undefined) return;
     const { room, message, sender } = broadcast;

@@ -1,5 +1,5 @@
 /** What may go wrong with outcomes and reads. */
-import { isProbe } from '../../../src/workload/probes.ts';
+import { isLivenessProbe } from '../../../src/workload/probes.ts';
 import type { Choices } from './choices.ts';
 import { altered, type Found, find, insert, pick, remove, replace } from './edit.ts';
 import type { Fact, History } from './facts.ts';
@@ -18,7 +18,7 @@ export const answerMutations: readonly Mutation[] = [
     name: 'a probe is not accepted',
     breaks: 'liveness',
     apply(history, choices) {
-      const outcome = pick(history, choices, 'outcome', ({ messageId }) => isProbe(messageId));
+      const outcome = pick(history, choices, 'outcome', ({ messageId }) => isLivenessProbe(messageId));
       return (
         outcome && replace(history, outcome.at, { ...outcome.fact, outcome: choices.once(2) ? 'refused' : 'unknown' })
       );
@@ -32,7 +32,7 @@ export const answerMutations: readonly Mutation[] = [
         history,
         choices,
         'outcome',
-        (fact) => fact.outcome === 'accepted' && !isProbe(fact.messageId),
+        (fact) => fact.outcome === 'accepted' && !isLivenessProbe(fact.messageId),
       );
       return outcome && replace(history, outcome.at, { ...outcome.fact, outcome: 'unknown' });
     },

@@ -1,5 +1,5 @@
 /** The end of a random history: heal, probes, everything due, and read-backs. */
-import { isProbe } from '../../../src/workload/probes.ts';
+import { isLivenessProbe } from '../../../src/workload/probes.ts';
 import { Choices } from './choices.ts';
 import type { Broadcast } from './clients.ts';
 import type { Replica } from './cluster.ts';
@@ -69,7 +69,7 @@ export class PostHeal {
       }
     }
     const isWanted = ({ message, sender, incarnation }: Broadcast) =>
-      isProbe(message.id) || sender.isDurable || sender.incarnation === incarnation;
+      isLivenessProbe(message.id) || sender.isDurable || sender.incarnation === incarnation;
     for (
       let next = this.#model.clients.appendable.find(isWanted);
       next !== undefined;

@@ -69,7 +69,7 @@ describe('explore()', () => {
     };
     // The run under way comes to its end.
     const explored = await explore(talk, { protocol: { ...relay, layout }, signal: controller.signal });
-    expect(explored).toMatchObject({ isInterrupted: true, asExpected: false, lost: [] });
+    expect(explored).toMatchObject({ isInterrupted: true, asExpected: false, runsWithoutResult: [] });
     expect(explored.batches[0]).toMatchObject({ verdict: 'held', runs: [{ seed: '1' }] });
     const nothing = await explore(talk, { protocol: relay, signal: AbortSignal.abort() });
     expect(nothing).toMatchObject({ isInterrupted: true, asExpected: false, batches: [], failing: [] });

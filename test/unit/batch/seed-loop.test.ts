@@ -162,10 +162,10 @@ describe('a seed loop', () => {
     const pool = new HeldPool();
     const loop = loopOn(pool, false);
     const done = loop.run(seedRequests(2));
-    await pool.answer(0, () => ({ kind: 'lost', why: 'out of memory' }));
+    await pool.answer(0, () => ({ kind: 'worker-died', why: 'out of memory' }));
     await pool.answer(0, replyTo);
     await done;
-    expect(loop.lost).toEqual([{ testCase: 0, seedIndex: 0, seed: '1', why: 'out of memory' }]);
+    expect(loop.runsWithoutResult).toEqual([{ testCase: 0, seedIndex: 0, seed: '1', why: 'out of memory' }]);
     expect(loop.runs.map(({ seedIndex }) => seedIndex)).toEqual([1]);
   });
 });

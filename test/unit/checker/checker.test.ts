@@ -173,10 +173,10 @@ describe('PropertyChecker', () => {
 
   it('lists checks that are not possible', () => {
     const notCheckedWith = (observes: readonly 'applied'[], disks: boolean) =>
-      checkScript('', { properties: commonProperties, observes, disks }).notChecked.map(
+      checkScript('', { properties: commonProperties, observes, disks }).skippedChecks.map(
         (description) => description.split(':')[0],
       );
-    expect(checkScript('', { properties: commonProperties, disks: true }).notChecked).toEqual([]);
+    expect(checkScript('', { properties: commonProperties, disks: true }).skippedChecks).toEqual([]);
     expect(notCheckedWith(['applied'], true)).not.toContain('ordered');
     expect(notCheckedWith([], false)).toEqual([
       'ordered',

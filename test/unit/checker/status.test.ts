@@ -109,7 +109,7 @@ describe('a room makes no progress', () => {
   const placed = 'c1 broadcasts a b\n s1 s2 s3 write a b epoch 1\n s1 s2 s3 apply a b at 1\n c1 delivers a b at 1';
   const all = `${placed}\n c2 c3 deliver a b at 1`;
   const wanting = (history: string, awaited: string) =>
-    statusOf(history).missingStepIn('general', awaited.split(' ').filter(Boolean));
+    statusOf(history).unfinishedBroadcastIn('general', awaited.split(' ').filter(Boolean));
 
   it('and the first missing position is named', () => {
     expect(wanting(`${placed}\n c2 delivers a at 1`, '')).toEqual({ client: 3, position: 1, message: 'a' });

@@ -21,7 +21,7 @@ describe('a failure file of the same name', () => {
     expect(keptOf(shrunk, fresh)).toBe(failureText(shrunk));
     const half = {
       ...shrunk,
-      counterexample: { ...shrunk.counterexample, elements: [], elementsBefore: 1, runs: 1, isMinimal: false },
+      counterexample: { ...shrunk.counterexample, elements: [], sizeBeforeShrinking: 1, runs: 1, isMinimal: false },
     };
     expect(keptOf(shrunk, half)).toBe(failureText(shrunk));
     expect(keptOf(half, shrunk)).toBe(failureText(shrunk));

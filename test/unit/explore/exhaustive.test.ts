@@ -5,7 +5,7 @@ import {
   StateTracer,
   signatureOfExecution,
 } from '../../../src/explore/exhaustive/branch.ts';
-import { endOfRun, withOutageRules } from '../../../src/explore/exhaustive/deviations.ts';
+import { endOfRun, withOutageFaults } from '../../../src/explore/exhaustive/deviations.ts';
 import {
   defaultOrder,
   type SearchOptions,
@@ -66,8 +66,8 @@ describe('an exhaustive search', () => {
   });
 
   it.each(['chat-server', 'rooms'])('knows what follows from a state: %s', (protocol) => {
-    const { nodes, lastEffectUs: healAtUs } = defaultOrder(withOutageRules(world(protocol), []));
-    const withFaults = withOutageRules(
+    const { nodes, lastEffectUs: healAtUs } = defaultOrder(withOutageFaults(world(protocol), []));
+    const withFaults = withOutageFaults(
       world(protocol),
       nodes.flatMap((node) => [{ verb: 'crash', node } as const, { verb: 'power-loss', node } as const]),
     );

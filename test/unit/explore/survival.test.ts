@@ -77,7 +77,7 @@ describe('the table', () => {
     survivalOf(testCase, results, ({ row, column }) => `${column}-${row}.json`);
 
   it('advises nothing for CI if only the runs without faults hold', () => {
-    expect(tableOf(explore(8, (classes) => (classes.length > 0 ? 'lost' : undefined))).passing).toBeUndefined();
+    expect(tableOf(explore(8, (classes) => (classes.length > 0 ? 'lost' : undefined))).passingSettings).toBeUndefined();
   });
 
   it('reads as the answer to "what does my system survive?"', () => {
@@ -111,7 +111,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
     ['a mix', (classes) => (classes.includes('network') && classes.includes('disconnects') ? 'lost' : undefined), 2],
   ])('names settings whose runs were all made and have held, if %s fails', (_, system, suspects) => {
     const results = explore(80, system);
-    const { chaos, seeds } = tableOf(results).passing!;
+    const { chaos, seeds } = tableOf(results).passingSettings!;
     const again = explore(seeds, system, { ...testCase, faultClasses: chaos });
     expect([chaos.length, seeds > 10]).toEqual([faultClasses.length - suspects, true]);
     expect(results.filter(({ verdict }) => verdict === 'held')).toEqual(expect.arrayContaining(again));
@@ -140,12 +140,12 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
     expect(text).toMatch(/no faults +2 +1 .* failures\/\S+-7-/);
     expect(text).not.toMatch(/disk-errors +\d/);
     expect(text).toContain('disk-errors: the failure of seed 7 also happens without faults');
-    expect(table.passing).toBeUndefined();
+    expect(table.passingSettings).toBeUndefined();
   });
 
   it('suspects every class of a failed mix, unless shrinking has removed it', () => {
     const leftOut = (left?: readonly string[]) =>
-      faultClasses.filter((name) => !summaryWith('10', left).table.passing?.chaos.includes(name));
+      faultClasses.filter((name) => !summaryWith('10', left).table.passingSettings?.chaos.includes(name));
     expect(leftOut()).toEqual(['power-loss', 'disk-errors']);
     expect(leftOut(['power-loss'])).toEqual(['power-loss']);
     expect(summaryWith('10', ['power-loss']).text).toMatch(/power-loss +2 +1 .* failures/);
@@ -169,11 +169,11 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
   });
 
   it('names the first seed if the exploration began later', () => {
-    expect(tableOf(['18', '19', '23'].map((seed) => runOf(seed, unsynced))).passing).toMatchObject({
+    expect(tableOf(['18', '19', '23'].map((seed) => runOf(seed, unsynced))).passingSettings).toMatchObject({
       firstSeed: 18,
       seeds: 1,
     });
-    expect(tableOf([runOf('6', unsynced)]).passing).toBeUndefined();
+    expect(tableOf([runOf('6', unsynced)]).passingSettings).toBeUndefined();
   });
 
   it('does not pass vacuous runs off as proof', () => {
@@ -194,13 +194,13 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
     expect(text).toMatch(/crashes +3 /);
     expect(text).toContain('deploys: not tested, because every run was vacuous');
     expect(text).toContain('not counted: deploys (2 runs), crashes (1 run); `tutti run --seed 4` says why');
-    const { chaos, seeds } = table.passing!;
+    const { chaos, seeds } = table.passingSettings!;
     expect(chaos).toEqual(faultClasses.filter((name) => name !== 'deploys'));
     const again = withVacuous(explore(seeds, sound, { ...testCase, faultClasses: chaos }));
     expect(results).toEqual(expect.arrayContaining(again));
   });
 
   it('names no settings if the system fails without faults', () => {
-    expect(tableOf(explore(10, () => 'altered'))).toMatchObject({ passing: undefined });
+    expect(tableOf(explore(10, () => 'altered'))).toMatchObject({ passingSettings: undefined });
   });
 });

@@ -146,7 +146,7 @@ describe('a recorded history', () => {
   });
 
   it('says what it could not check', () => {
-    expect(checkLogs(['a delivered 1', 'a delivered 2\nb joined'], { isUnfinished: true }).notChecked).toEqual([
+    expect(checkLogs(['a delivered 1', 'a delivered 2\nb joined'], { isUnfinished: true }).skippedChecks).toEqual([
       'whether anyone sent delivered messages: no line has their event `broadcast`',
       'whether confirmed messages are kept: no line has the event `accepted`',
       'whether messages are altered: no line has a `body`',
@@ -160,9 +160,9 @@ describe('a recorded history', () => {
 
   it('names messages that may be missing or invented', () => {
     const lines = ['a broadcast 1=one', 'a delivered 1', 'a left', '1 accepted', 'b joined', 'b delivered 2'];
-    const { violations, notChecked } = checkLogs([lines.join('\n')]);
+    const { violations, skippedChecks } = checkLogs([lines.join('\n')]);
     expect(violations).toEqual([]);
-    expect(notChecked).toEqual([
+    expect(skippedChecks).toEqual([
       'whether anyone sent 2: no line has their event `broadcast`',
       'whether anything is missing before 2: no node was there before and after',
     ]);
@@ -196,9 +196,9 @@ describe('a recorded history', () => {
   it('excuses a loss under at-most-once, unless the log has all faults', () => {
     const log = ['b joined\na broadcast 1\na broadcast 2\nb delivered 2'];
     const guarantees = { delivery: 'at-most-once' } as const;
-    const { verdict, counts, notChecked } = checkLogs(log, { guarantees });
+    const { verdict, counts, skippedChecks } = checkLogs(log, { guarantees });
     expect([verdict, counts.tolerated]).toEqual(['held', { lost: 1 }]);
-    expect(notChecked).toContain('whether messages are lost without a fault: log all faults, and use --complete');
+    expect(skippedChecks).toContain('whether messages are lost without a fault: log all faults, and use --complete');
     expect(checkLogs(log, { guarantees, isComplete: true }).counts.violated).toEqual({ lost: 1 });
   });
 

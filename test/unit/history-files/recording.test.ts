@@ -66,9 +66,9 @@ describe('a log', () => {
     expect(checkHistory(read(...lines, next, last), { isUnfinished: false }).verdict).toBe('violated');
     const recording = read(...lines, next, last, '{"event":"deliv');
     expect(recording.errors).toEqual([]);
-    const { verdict, notChecked } = checkHistory(recording, { isUnfinished: false });
+    const { verdict, skippedChecks } = checkHistory(recording, { isUnfinished: false });
     expect(verdict).toBe('held');
-    expect(notChecked).toContain('whether the last messages reach everyone: chat.jsonl:6 is cut off');
+    expect(skippedChecks).toContain('whether the last messages reach everyone: chat.jsonl:6 is cut off');
     expect(errorsOf(...lines, '{"event":"deliv', last)).toHaveLength(1);
   });
 });

@@ -25,8 +25,11 @@ it('does not say that everything holds with fewer deviations if a worker died', 
   });
   const found = result.found.map((each) => ({ replay: replay(each.failure, each.prepared), file: 'a.json' }));
   const report = { ...search, scenario: 'a', protocol: 'chat-server', mutant: null, notes: [], found, wallMs: 1 };
-  const textWith = (lost: readonly string[]) =>
-    exhaustiveText({ ...report, result: { ...result, lost } }, colorsAt(0), { command: 'explore', file: 'a.yaml' });
+  const textWith = (workerDeaths: readonly string[]) =>
+    exhaustiveText({ ...report, result: { ...result, workerDeaths } }, colorsAt(0), {
+      command: 'explore',
+      file: 'a.yaml',
+    });
   expect(textWith([])).toContain('everything holds');
   expect(textWith(['out of memory'])).not.toContain('everything holds');
   expect(textWith(['out of memory'])).toContain('a worker died');

@@ -21,7 +21,7 @@ const failure: Failure = {
   },
   counterexample: {
     elements: [{ kind: 'fault', description: 'q1 crashes', resultWithout: 'held' }],
-    elementsBefore: 1_200,
+    sizeBeforeShrinking: 1_200,
     runs: 9,
     isMinimal: true,
   },

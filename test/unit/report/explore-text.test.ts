@@ -25,7 +25,7 @@ const bad: Partial<ExplorationResults> = {
   testCases: [testCaseWith({ reachable }), testCaseWith({ name: 'steady', file: 's/steady.yaml', reachable })],
   runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
   recorded: [recordedAt(failing, ['crash-leader #1'])],
-  lost: [{ testCase: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
+  runsWithoutResult: [{ testCase: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
   mutationChecks: [
     { ...mutationCheck, isCaught: false, description: 'persisted should have been violated, and the run held' },
   ],
@@ -129,7 +129,11 @@ describe('an exploration as JSON', () => {
   });
 
   it('names files and seeds of failures', () => {
-    const { failures, lost, measured } = explorationReport(strange, { exitCode: 1, errors: [], out: 'f/' });
+    const { failures, runsWithoutResult, measured } = explorationReport(strange, {
+      exitCode: 1,
+      errors: [],
+      out: 'f/',
+    });
     expect(failures).toMatchObject([
       {
         seed: '2',
@@ -138,7 +142,7 @@ describe('an exploration as JSON', () => {
         counterexample: { isMinimal: true },
       },
     ]);
-    expect(lost).toMatchObject([{ scenario: 'steady', seed: '2' }]);
+    expect(runsWithoutResult).toMatchObject([{ scenario: 'steady', seed: '2' }]);
     expect(measured).toEqual({ wallMs: 2_000, workers: 2, runsPerS: 1.5, eventsPerS: 121_851 });
   });
 });

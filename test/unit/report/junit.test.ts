@@ -34,7 +34,7 @@ const everything: Partial<ExplorationResults> = {
   testCases: [testCaseWith({ name: hostile, file: hostile }), testCaseWith({ name: 'steady' }), testCaseWith()],
   runs: [ranAt(0), failing, ranAt(0, {}, 1), failingAt(1, 'ordered/gap', 7, 1)],
   recorded: [{ ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } }],
-  lost: [
+  runsWithoutResult: [
     { testCase: 1, seedIndex: 2, seed: '3', why: hostile },
     { testCase: 2, seedIndex: 0, seed: '1', why: 'out of memory' },
   ],
@@ -62,7 +62,7 @@ describe('the JUnit report', () => {
     });
     const { results } = mergeShards([
       part(1, {}),
-      part(2, { runs: [ranAt(3), failingAt(2, 'ordered/gap', 9)], lost: [] }),
+      part(2, { runs: [ranAt(3), failingAt(2, 'ordered/gap', 9)], runsWithoutResult: [] }),
     ]);
     expect(await mistakesIn(junitText(summarize(results), errors, 'failures'))).toEqual([]);
   });

@@ -107,8 +107,8 @@ describe('a batch that held', () => {
   });
 
   it('lists unchecked parts only if everything is requested', () => {
-    const notChecked = ['fresh: a: no', 'fresh: b: no', 'ordered: c: no', 'ordered: d: no'];
-    const batch = evaluateBatch(held, [resultWith({ notChecked })]);
+    const skippedChecks = ['fresh: a: no', 'fresh: b: no', 'ordered: c: no', 'ordered: d: no'];
+    const batch = evaluateBatch(held, [resultWith({ skippedChecks })]);
     expect(text(batch, { detail: 'full' })).not.toContain('unchecked');
     expect(text(batch, { detail: 'everything' })).toContain('  unchecked   fresh: a: no\n              fresh: b: no\n');
   });
@@ -133,7 +133,7 @@ describe('a batch that held', () => {
   });
 
   it('names the random faults that a single run missed', () => {
-    const unmet = [{ kind: 'random-fault', name: 'failed-sync', found: 0, wanted: 1, ofPpm: 0 }] as const;
+    const unmet = [{ kind: 'fault-setting', name: 'failed-sync', found: 0, wanted: 1, ofPpm: 0 }] as const;
     const missing = resultWith({ unmet });
     const note = '  note        with this seed these faults never happened: failed-sync\n';
     expect(text(evaluateBatch(held, [missing]), { detail: 'full' })).toContain(note);

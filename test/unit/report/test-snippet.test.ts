@@ -63,7 +63,7 @@ describe('a failure as a test', () => {
 
   it('escapes line ends in comments', () => {
     const element = { kind: 'fault', description: 'one\ntwo', resultWithout: 'held' } as const;
-    const counterexample = { elements: [element], elementsBefore: 3, runs: 9, isMinimal: true };
+    const counterexample = { elements: [element], sizeBeforeShrinking: 3, runs: 9, isMinimal: true };
     const snippet = testSnippet({ ...failure, counterexample }, { protocolFile: undefined });
     expect(snippet).toContain('\n//   one two (without this: held)\n');
   });

@@ -170,7 +170,7 @@ describe('many seeds that must hold', () => {
 
   it('may miss a random fault with each seed but one, whether or not other faults happened', () => {
     const rare = (ofPpm: number): UnmetExpectation => ({
-      kind: 'random-fault',
+      kind: 'fault-setting',
       name: 'failed-sync',
       found: 0,
       wanted: 1,

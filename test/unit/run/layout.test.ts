@@ -7,7 +7,7 @@ import {
   type Protocol,
 } from '../../../src/contract/index.ts';
 import { SafeDiskReader } from '../../../src/run/disk-readers.ts';
-import { checkCommands, checkNodeNames, layOut, SetupError } from '../../../src/run/layout.ts';
+import { buildNodeLayout, checkCommands, checkNodeNames, SetupError } from '../../../src/run/layout.ts';
 import type { FaultRule, Target } from '../../../src/scenario/index.ts';
 import { scenarioWith } from '../../support/results.ts';
 
@@ -20,9 +20,9 @@ function protocolOf(nodes: () => readonly NodeSpec[], rest: Partial<Protocol> = 
   return { name: 'mine', summary: '', layout: nodes, ...rest };
 }
 
-describe('layOut', () => {
+describe('buildNodeLayout', () => {
   it('finds nodes by name, and lists clients in order', () => {
-    const layout = layOut(
+    const layout = buildNodeLayout(
       protocolOf(() => [server, client]),
       topology,
     );
@@ -38,15 +38,15 @@ describe('layOut', () => {
     ['a role that is none', () => [{ ...server, role: 'boss' as 'client' }], 'the role "boss"; roles are client'],
     ['no boot', () => [{ name: 's1', role: 'replica' } as unknown as NodeSpec], 'gives s1 no boot function'],
   ])('rejects %s', (_what, nodes, message) => {
-    expect(() => layOut(protocolOf(nodes), topology)).toThrow(SetupError);
-    expect(() => layOut(protocolOf(nodes), topology)).toThrow(message);
+    expect(() => buildNodeLayout(protocolOf(nodes), topology)).toThrow(SetupError);
+    expect(() => buildNodeLayout(protocolOf(nodes), topology)).toThrow(message);
   });
 
   it('reports why a protocol rejects a topology', () => {
     const wants = () => {
       throw new LayoutError('three replicas at least');
     };
-    expect(() => layOut(protocolOf(wants), topology)).toThrow('mine: three replicas at least');
+    expect(() => buildNodeLayout(protocolOf(wants), topology)).toThrow('mine: three replicas at least');
   });
 
   const fails = () => {
@@ -57,7 +57,7 @@ describe('layOut', () => {
     ['format', protocolOf(() => [{ ...server, initialFiles: fails }, client])],
     ['diskReader', protocolOf(() => [server, client], { diskReader: fails })],
   ])('names the place where %s throws', (_what, protocol) => {
-    expect(() => layOut(protocol, topology)).toThrow(
+    expect(() => buildNodeLayout(protocol, topology)).toThrow(
       /^mine cannot be laid out: it throws Error: no luck \(.*layout.test.ts/,
     );
   });
@@ -66,7 +66,9 @@ describe('layOut', () => {
     const spins = () => {
       for (;;);
     };
-    expect(() => layOut(protocolOf(spins), topology, { timeLimitMs: 50 })).toThrow('it did not end within 50 ms');
+    expect(() => buildNodeLayout(protocolOf(spins), topology, { timeLimitMs: 50 })).toThrow(
+      'it did not end within 50 ms',
+    );
   });
 
   it('returns no nodes after a banned call, even if its error was caught', () => {
@@ -76,7 +78,7 @@ describe('layOut', () => {
       } catch {}
       return new Map<string, Uint8Array>();
     };
-    const { nodes, contractViolations } = layOut(
+    const { nodes, contractViolations } = buildNodeLayout(
       protocolOf(() => [{ ...server, initialFiles }, client]),
       topology,
     );
@@ -110,7 +112,7 @@ describe('SafeDiskReader', () => {
 });
 
 describe('checkNodeNames', () => {
-  const layout = layOut(
+  const layout = buildNodeLayout(
     protocolOf(() => [server, client]),
     topology,
   );
@@ -137,7 +139,7 @@ describe('checkCommands', () => {
     const protocol = protocolOf(() => [server, client], commands && { commands });
     const operation = { kind: 'command', name, arguments: {} } as const;
     const operations = [{ atUs: 1, node: 's1', operation }];
-    checkCommands({ ...scenarioWith({ kind: 'held' }), operations }, layOut(protocol, topology), protocol);
+    checkCommands({ ...scenarioWith({ kind: 'held' }), operations }, buildNodeLayout(protocol, topology), protocol);
   };
 
   it('rejects a command to a node of the wrong role', () => {

@@ -4,7 +4,7 @@ import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
 import { networkOf, topologyOf } from '../../../src/run/config.ts';
 import { knownNamesOf, run } from '../../../src/run/index.ts';
-import { layOut, nodesByRegionOf } from '../../../src/run/layout.ts';
+import { buildNodeLayout, nodesByRegionOf } from '../../../src/run/layout.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
 
 function scenario(network: string) {
@@ -16,7 +16,7 @@ function scenario(network: string) {
 
 function zones(regions: string) {
   const told = scenario(`{ regions: ${regions} }`);
-  const layout = layOut(rooms, topologyOf(told, rooms));
+  const layout = buildNodeLayout(rooms, topologyOf(told, rooms));
   const found = nodesByRegionOf(told, layout);
   const names = [...found].map(([region, ids]) => {
     return `${region}: ${ids.map((id) => layout.nodes[id - 1]?.name).join(' ')}`;

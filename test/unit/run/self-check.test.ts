@@ -3,7 +3,7 @@ import { type AnyPacket, type NodeSpec, type Protocol, scheduleOfSeed } from '..
 import { loadProtocol } from '../../../src/loader/load.ts';
 import type { RunOptions } from '../../../src/run/index.ts';
 import { run } from '../../../src/run/index.ts';
-import { describeNonDeterminism, selfCheck } from '../../../src/run/self-check.ts';
+import { checkDeterminism, describeNonDeterminism } from '../../../src/run/self-check.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const few = 'topology: { clients: 3 }, workload: { broadcasts: 8, every: 20ms }';
@@ -26,7 +26,7 @@ async function optionsFor(name: string): Promise<Omit<RunOptions, 'protocol'> & 
 describe('a self-check', () => {
   it('finds nothing in a correct protocol', async () => {
     const options = await optionsFor('relay');
-    expect(selfCheck(options, run(options))).toEqual({ seed: '1', divergence: undefined });
+    expect(checkDeterminism(options, run(options))).toEqual({ seed: '1', divergence: undefined });
   });
 
   it.each(['newsfeed', 'chat-server', 'rooms'])('finds nothing in %s, whatever goes wrong', (name) => {
@@ -37,12 +37,12 @@ describe('a self-check', () => {
     };
     const found = run(options);
     expect(found.faults.get('restart')).toBeGreaterThan(0);
-    expect(selfCheck(options, found).divergence).toBeUndefined();
+    expect(checkDeterminism(options, found).divergence).toBeUndefined();
   });
 
   it('finds state shared by processes, and the first event that differs', async () => {
     const options = await optionsFor('counts-boots');
-    const { divergence } = selfCheck(options, run(options));
+    const { divergence } = checkDeterminism(options, run(options));
     // All four nodes boot in events 1 to 4. The second one sees that another booted before.
     expect(divergence).toEqual({
       cause: 'shared',
@@ -76,7 +76,7 @@ describe('a self-check', () => {
       `protocol: chat-server, ${few}, faults: [{ at: 90ms, crash: replica, restart: 10ms }]`,
     );
     const options = { ...crashing, protocol: forgetful, schedule: scheduleOfSeed('1') };
-    const { divergence } = selfCheck(options, run(options));
+    const { divergence } = checkDeterminism(options, run(options));
     expect(divergence).toMatchObject({
       cause: 'shared',
       firstDifference: { first: { text: 's1 reports sometimes back' }, second: { text: 's1 boots, and nothing more' } },
@@ -85,7 +85,7 @@ describe('a self-check', () => {
 
   it('finds state that survives a run, and the first event that differs', async () => {
     const options = await optionsFor('counts-runs');
-    const { divergence } = selfCheck(options, run(options));
+    const { divergence } = checkDeterminism(options, run(options));
     expect(divergence).toMatchObject({
       cause: 'unrepeatable',
       firstDifference: {
@@ -101,7 +101,7 @@ describe('a self-check', () => {
     const other: Protocol = { ...protocol, layout: (topology) => protocol.layout(topology).map(silenced) };
     let made = 0;
     const once = { ...options, protocol, reload: () => (made++ === 0 ? other : protocol) };
-    expect(selfCheck(once, run(once)).divergence).toEqual({ cause: 'unrepeatable', firstDifference: undefined });
+    expect(checkDeterminism(once, run(once)).divergence).toEqual({ cause: 'unrepeatable', firstDifference: undefined });
   });
 });
 

@@ -5,7 +5,7 @@ import { failureOf } from '../../../src/failures/failure.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
-import { selfCheck } from '../../../src/run/self-check.ts';
+import { checkDeterminism } from '../../../src/run/self-check.ts';
 import { shrink } from '../../../src/shrink/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { runUnguarded } from '../../../src/simulator/sandbox/guard.ts';
@@ -73,7 +73,7 @@ describe('a run during which the machine sleeps', () => {
 
   it('passes its self-check', () => {
     const sleepy = { ...options, protocol: withDelay(protocol, sleepsOnce) };
-    expect(selfCheck(sleepy, undisturbed)).toEqual({ seed: '1', divergence: undefined });
+    expect(checkDeterminism(sleepy, undisturbed)).toEqual({ seed: '1', divergence: undefined });
   });
 });
 

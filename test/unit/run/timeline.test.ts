@@ -27,7 +27,7 @@ function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, opt
 
 const message = makeMessage('c1-1', 'hi');
 const sent: Entry = { node: 2, what: 'operation', detail: { kind: 'broadcast', room: 'general', message } };
-const written: Entry = { name: 'write', inputs: ['data/log', 0, message.bytes] };
+const written: Entry = { name: 'write', diskArguments: ['data/log', 0, message.bytes] };
 const report = (node: number, name: string, ...detail: unknown[]): Entry => ({ node, what: 'observe', name, detail });
 const lost = { kind: 'lost', messageId: 'c1-1', room: 'general', nodes: [3] } as const;
 
@@ -40,7 +40,7 @@ describe('the timeline', () => {
       written,
       report(2, 'outcome', 'general', 'c1-1', 'accepted'),
       { what: 'power-loss' },
-      { name: 'sync', inputs: ['data/log'] },
+      { name: 'sync', diskArguments: ['data/log'] },
       { what: 'heal', node: 0 },
       { what: 'operation', node: 3, detail: { kind: 'read', room: 'general', read: firstReadNumber } },
       report(3, 'readReturned', firstReadNumber, 1, [makeMessage('c1-12', 'hi')]),
@@ -98,7 +98,7 @@ describe('the timeline', () => {
   });
 
   it('counts only a sync that was issued after the write, and succeeded', () => {
-    const sync = { name: 'sync', inputs: ['data/log'] };
+    const sync = { name: 'sync', diskArguments: ['data/log'] };
     expect(linesOf([written, sync], { ...lost, atUs: 1 })).toContain('q1 syncs data/log');
     for (const useless of [{ cause: 0 }, { detail: 'io' }]) {
       expect(linesOf([written, { ...sync, ...useless }], lost)[0]).toMatch(/without a sync$/);
@@ -328,7 +328,7 @@ describe('a message that overtakes the missing one', () => {
   });
   const stores = (...ids: string[]): Entry[] => [
     ...ids.map((id) => packet(api, store, `rpush ${id} x`)),
-    { node: store, name: 'write', inputs: ['log', 0, Buffer.from(ids.join(' '))] },
+    { node: store, name: 'write', diskArguments: ['log', 0, Buffer.from(ids.join(' '))] },
   ];
   const publishes = (id: string) => packet(api, store, `publish ${id} x`);
   const forwards = (id: string, to = api, segment = {}) => packet(store, to, `[${id} x]`, segment);

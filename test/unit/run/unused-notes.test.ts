@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { runText, simulate } from '../../../src/index.ts';
 import { topologyOf } from '../../../src/run/config.ts';
-import { layOut } from '../../../src/run/layout.ts';
-import { unusedNotes } from '../../../src/run/unused-notes.ts';
+import { buildNodeLayout } from '../../../src/run/layout.ts';
+import { notesOnUnusedSettings } from '../../../src/run/unused-notes.ts';
 import { prepareText } from '../../support/failures.ts';
 
 /** `other` replaces the protocol of the scenario. */
@@ -12,8 +12,8 @@ function notes(protocol: string, rest: string, other?: string): readonly string[
     { file: 'x.yaml', text },
     other === undefined ? {} : { protocol: other },
   ).prepared;
-  const { nodes } = layOut(tried, topologyOf(scenario, tried));
-  return unusedNotes(
+  const { nodes } = buildNodeLayout(tried, topologyOf(scenario, tried));
+  return notesOnUnusedSettings(
     scenario,
     tried,
     nodes.map((spec) => ({ spec })),

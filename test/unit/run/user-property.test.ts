@@ -66,7 +66,7 @@ describe("a user's property", () => {
       where,
       message: expect.stringMatching(/throws RangeError: nothing here \(test\/unit/),
     });
-    expect(() => runWith({ notChecked: missing })).toThrow('the property mine cannot be made: it throws RangeError');
+    expect(() => runWith({ skippedChecks: missing })).toThrow('the property mine cannot be made: it throws RangeError');
   });
 
   it.each([

@@ -53,7 +53,7 @@ export class FakeDiskContext {
           this.#submissions.push({ dueUs: this.nowUs + delayUs, completion });
         },
       },
-      durableChanges: {
+      durableChangeListener: {
         changed: (_node, ...change) => this.changed(...change),
         removed: (_node, file) => this.removed(file),
         synced: () => this.synced(),

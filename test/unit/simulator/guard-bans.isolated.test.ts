@@ -18,9 +18,9 @@ import tls from 'node:tls';
 import v8 from 'node:v8';
 import workerThreads from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
-import { BannedCall, guard, installGuard, runGuarded } from '../../../src/simulator/sandbox/guard.ts';
+import { BannedCall, guard, installNondeterminismGuard, runGuarded } from '../../../src/simulator/sandbox/guard.ts';
 
-installGuard();
+installNondeterminismGuard();
 
 afterEach(() => {
   guard.isGuarding = false;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RoomSpec } from '../../../src/contract/index.ts';
 import { Decisions, scheduleOfSeed, type TimedOperation } from '../../../src/random/index.ts';
-import { finalReads, isProbe, nextPage, probes } from '../../../src/workload/index.ts';
+import { finalReads, isLivenessProbe, nextPage, probes } from '../../../src/workload/index.ts';
 
 const clients = Array.from({ length: 60 }, (_, index) => 100 + index);
 const crowd: RoomSpec = { name: 'crowd', members: clients.map((_, index) => index + 1) };
@@ -60,8 +60,8 @@ describe('probes', () => {
   });
 
   it('can be recognized by their ids', () => {
-    expect(isProbe('probe-general-c3')).toBe(true);
-    expect(isProbe('c3-12')).toBe(false);
+    expect(isLivenessProbe('probe-general-c3')).toBe(true);
+    expect(isLivenessProbe('c3-12')).toBe(false);
   });
 });
 

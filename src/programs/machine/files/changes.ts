@@ -31,7 +31,7 @@ export class ChangeNotifier {
   }
 
   /** Runs a system call that may change files. */
-  during<Value>(call: () => Value): Value {
+  notifyAfter<Value>(call: () => Value): Value {
     this.nowUs = this.#wallClockUs();
     const result = call();
     this.flush();

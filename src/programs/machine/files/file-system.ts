@@ -91,7 +91,7 @@ export class FileSystem {
     read: (file, offset, length) => this.#overlay.read(file, offset, length),
     open: (node, flags) => this.#register(new OpenFile(node, flags, this.#overlay, this.#changes)),
     opened: (file) => this.#files.get(file)!,
-    createAnonymous: (name) => this.#changes.during(() => this.#createAnonymous(name)),
+    createAnonymous: (name) => this.#changes.notifyAfter(() => this.#createAnonymous(name)),
     setAttributes: (node, attributes) => this.#setAttributes(node, attributes),
     watch: (node, listener) => this.#changes.watch(node, listener),
     mkfifo: (path, mode) => this.#byName(() => this.#directories.mkfifo(path, mode)),
@@ -111,7 +111,7 @@ export class FileSystem {
 
   /** The socket files of Unix sockets. Both functions return an inode number. */
   readonly socketFiles = {
-    create: (path: string) => this.#changes.during(() => this.#directories.bind(path)),
+    create: (path: string) => this.#changes.notifyAfter(() => this.#directories.bind(path)),
     find: (path: string) => this.#withNode({ path, follows: true }, (node) => node.metadata.ino),
   };
 
@@ -123,12 +123,14 @@ export class FileSystem {
 
   /** For calls that take a path. The path is resolved again when the disk completes the call. */
   #byName<Value>(plan: () => Plan<Value>): Answer<Value> {
-    return this.#changes.during(() => this.#dispatcher.answer(replanAtCompletion(plan)));
+    return this.#changes.notifyAfter(() => this.#dispatcher.answer(replanAtCompletion(plan)));
   }
 
   #withFile<Value>(file: number, plan: (open: OpenFile) => Plan<Value>): Answer<Value> {
     const open = this.#files.get(file);
-    return open === undefined ? { errno: 'EBADF' } : this.#changes.during(() => this.#dispatcher.answer(plan(open)));
+    return open === undefined
+      ? { errno: 'EBADF' }
+      : this.#changes.notifyAfter(() => this.#dispatcher.answer(plan(open)));
   }
 
   #withNode<Value>(target: FileTarget, use: (node: Inode) => Value): Value | Failure {
@@ -209,7 +211,7 @@ export class FileSystem {
   #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 {
     Object.assign(node.metadata, attributes);
     this.#overlay.markChanged(node);
-    this.#changes.during(() => this.#changes.attributesChanged(node));
+    this.#changes.notifyAfter(() => this.#changes.attributesChanged(node));
     return 0;
   }
 }

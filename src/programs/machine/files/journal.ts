@@ -70,8 +70,7 @@ export class Journal {
       if (loss.isKept(decisions[middle]!)) kept = middle + 1;
       else firstLost = middle;
     }
-    // `lost-name` counts the lost changes for the statistics of the run.
-    for (const _ of this.#open.splice(kept)) loss.count('lost-name');
+    for (const _ of this.#open.splice(kept)) loss.count('lost-directory-entry');
     this.commit(this.#lastSequence);
   }
 }

@@ -77,7 +77,7 @@ export class DiskDispatcher {
       kind: work.kind,
       // The operation's id is built from this: `log-#`, or `old>new` for a rename.
       maskedName: names.map(maskedNameOf).join('>'),
-      inputs: [...names, ...work.tracedArguments],
+      diskArguments: [...names, ...work.tracedArguments],
       valueOnError: { errno: 'EIO' },
       effect: (operationId) =>
         this.#resultOf(this.#cancelled.has(pending) ? { errno: 'EINTR' } : work.effect(operationId)),

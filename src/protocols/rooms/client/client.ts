@@ -69,6 +69,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
       connection: this.#connection,
     });
     if (!isDurable) {
+      // `skipped`: ranges of messages that retention removed before the client got them.
       this.#rooms.restore(undefined, { cursors: options.cursors ?? [], skipped: [] });
       this.#connection.connect();
       return;

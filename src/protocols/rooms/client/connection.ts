@@ -5,7 +5,7 @@
  * back off exponentially, with jitter.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
-import type { ConnectionStamp } from '../gateway/clients.ts';
+import type { GatewayIdAndEpoch } from '../gateway/clients.ts';
 import type { Settings } from '../state/settings.ts';
 import type { Cursor, Packet, PacketOf } from '../wire/packets.ts';
 
@@ -86,7 +86,7 @@ export class ClientConnection {
   }
 
   /** Whether a packet for all members of a room was sent after this connection was accepted. */
-  isSentSinceAccept({ gatewayId, connectionEpoch }: ConnectionStamp): boolean {
+  isSentSinceAccept({ gatewayId, connectionEpoch }: GatewayIdAndEpoch): boolean {
     return this.#isUp && gatewayId === this.#gatewayId && connectionEpoch >= this.#connectionEpoch;
   }
 
@@ -129,10 +129,16 @@ export class ClientConnection {
     this.#host.send(this.#gateway, packet);
   }
 
-  /** `isIncomplete`: messages after the cursor are missing. */
-  acknowledge(cursor: Cursor, isIncomplete: boolean): void {
+  /** `needsRetransmission`: messages after the cursor are missing. */
+  acknowledge(cursor: Cursor, needsRetransmission: boolean): void {
     if (this.#isUp)
-      this.send({ kind: 'ack', nonce: this.#nonce, connectionNumber: this.#connectionNumber, cursor, isIncomplete });
+      this.send({
+        kind: 'ack',
+        nonce: this.#nonce,
+        connectionNumber: this.#connectionNumber,
+        cursor,
+        needsRetransmission,
+      });
   }
 
   /** Typing and presence. Dropped while disconnected. */

@@ -41,8 +41,8 @@ export interface ClientRoomsOptions {
   /** Most messages that a gateway sends beyond the acknowledged cursor. */
   readonly window: number;
   readonly connection: {
-    /** `isIncomplete`: messages after the cursor are missing. */
-    acknowledge(cursor: Cursor, isIncomplete: boolean): void;
+    /** `needsRetransmission`: messages after the cursor are missing. */
+    acknowledge(cursor: Cursor, needsRetransmission: boolean): void;
   };
 }
 

@@ -79,14 +79,14 @@ export class Connection implements ClientProcess {
 }
 
 /** A gateway puts these on packets, so that a client can ignore packets for its earlier connections. */
-export interface ConnectionStamp {
+export interface GatewayIdAndEpoch {
   /** Names the gateway's process. Random, below 2^31. */
   readonly gatewayId: number;
   /** How many connections the process has accepted. */
   readonly connectionEpoch: number;
 }
 
-export class GatewayClients implements ConnectionStamp {
+export class GatewayClients implements GatewayIdAndEpoch {
   readonly gatewayId: number;
   connectionEpoch = 0;
   readonly #host: Host<Packet>;

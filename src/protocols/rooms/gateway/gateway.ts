@@ -103,7 +103,7 @@ export class Gateway implements Process<Packet> {
       case 'ack': {
         const { room, joinNumber, position } = packet.cursor;
         if (this.#clients.current(from, packet) === undefined) break;
-        this.#rooms.get(room)?.acknowledge(from, joinNumber, position, packet.isIncomplete);
+        this.#rooms.get(room)?.acknowledge(from, joinNumber, position, packet.needsRetransmission);
         break;
       }
       case 'openSession':
@@ -295,7 +295,12 @@ export class Gateway implements Process<Packet> {
     let room = this.#rooms.get(name);
     if (room === undefined) {
       const requestPage = (packet: PacketOf<'fetch'>) => this.#routes.to(name).send(packet);
-      const shared = { host: this.#host, settings: this.#settings, rules: this.#rules, connectionStamp: this.#clients };
+      const shared = {
+        host: this.#host,
+        settings: this.#settings,
+        rules: this.#rules,
+        gatewayIdAndEpoch: this.#clients,
+      };
       room = new GatewayRoom({ room: name, requestPage, ...shared });
       this.#rooms.set(name, room);
     }

@@ -11,7 +11,7 @@ import type { Member } from '../state/entry.ts';
 import type { DeliveryRules } from '../state/rules.ts';
 import type { Settings } from '../state/settings.ts';
 import type { Cursor, Packet, PacketOf, Page } from '../wire/packets.ts';
-import type { Connection, ConnectionStamp } from './clients.ts';
+import type { Connection, GatewayIdAndEpoch } from './clients.ts';
 
 /** A member that is connected here, and how far it has got. A position numbers the messages of a room, from 1. */
 interface Subscriber {
@@ -46,7 +46,7 @@ export interface GatewayRoomOptions {
    * The id of the gateway's process, and the number of connections that it has accepted (`connectionEpoch`). Each page
    * carries both, so that a client can ignore pages for its earlier connections.
    */
-  readonly connectionStamp: ConnectionStamp;
+  readonly gatewayIdAndEpoch: GatewayIdAndEpoch;
   readonly requestPage: (packet: PacketOf<'fetch'>) => void;
 }
 
@@ -147,12 +147,12 @@ export class GatewayRoom {
     subscriber.connection.rooms = subscriber.connection.rooms.filter((name) => name !== this.#options.room);
   }
 
-  /** `isIncomplete`: the client misses messages after `cursor`. */
-  acknowledge(client: NodeId, joinNumber: number, cursor: number, isIncomplete: boolean): void {
+  /** `needsRetransmission`: the client misses messages after `cursor`. */
+  acknowledge(client: NodeId, joinNumber: number, cursor: number, needsRetransmission: boolean): void {
     const subscriber = this.#subscribers.get(client);
     if (subscriber?.joinNumber !== joinNumber) return;
     advanceCursor(subscriber, cursor);
-    if (isIncomplete) subscriber.sent = subscriber.acknowledged;
+    if (needsRetransmission) subscriber.sent = subscriber.acknowledged;
     this.#sendPagesTo(subscriber);
   }
 
@@ -245,8 +245,8 @@ export class GatewayRoom {
 
   /** Undefined if the messages have to be fetched. */
   #pageFor({ connection, joinNumber, since }: Subscriber, from: number, limit: number): PacketOf<'page'> | undefined {
-    const { room, connectionStamp } = this.#options;
-    const { gatewayId, connectionEpoch } = connectionStamp;
+    const { room, gatewayIdAndEpoch } = this.#options;
+    const { gatewayId, connectionEpoch } = gatewayIdAndEpoch;
     // A page also tells the client how many of its own requests are committed.
     const progress = connection.progressIn(room);
     const latest = this.#latestPage;

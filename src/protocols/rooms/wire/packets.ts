@@ -25,6 +25,7 @@ import { messageOf } from '../../../bytes/index.ts';
 import type { Message } from '../../../contract/index.ts';
 import { type Entry, effectFormat, memberFormat, readEntry, requestFormat, senderFormat } from '../state/entry.ts';
 
+/** A log entry. An invalid one, such as one with a wrong checksum, makes the whole packet invalid. */
 const entry = validating<Entry>(
   (writer, { frame: encoded }) => writer.bytes(encoded),
   (reader) => readEntry(reader.bytes(), 0),
@@ -207,10 +208,10 @@ const directPackets = {
   /** Gateway to client: connect to another gateway. */
   redirect: { nonce: u32, connectionNumber: u53 },
   /**
-   * Client to gateway: how far it has delivered in one room. `isIncomplete`: later messages are missing; retransmit
-   * them.
+   * Client to gateway: how far it has delivered in one room. `needsRetransmission`: later messages are missing;
+   * retransmit them.
    */
-  ack: { nonce: u32, connectionNumber: u53, isIncomplete: flag, cursor },
+  ack: { nonce: u32, connectionNumber: u53, needsRetransmission: flag, cursor },
   /**
    * Gateway to client: the next messages of a room, and the progress of the client's session, if it has one there.
    * Valid for every connection that the gateway had accepted by `connectionEpoch`, so that one packet serves all

@@ -177,7 +177,7 @@ describe('tutti replay', () => {
     const elements = [{ kind: 'fault', description: 'chat1 loses power', resultWithout: 'held' }] as const;
     const { printed } = await replayed({
       ...failure,
-      counterexample: { elements, elementsBefore: 96, runs: 40, isMinimal: true },
+      counterexample: { elements, sizeBeforeShrinking: 96, runs: 40, isMinimal: true },
     });
     expect(printed).toContain('shrunk      from 96 elements to 1, and each one is needed');
     expect(printed).toContain('chat1 loses power (without this: held)');

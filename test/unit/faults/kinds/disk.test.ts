@@ -9,7 +9,10 @@ const s3: Target = { kind: 'named', names: ['s3'] };
 const replicas: Target = { kind: 'all', role: 'replica' };
 const lasts = (us: number) => ({ durationUs: { min: us, max: us } });
 
-/** A world of three replicas, two of them with files, and a client; the act is planned for 500 µs, and what is decided otherwise is plain. */
+/**
+ * A world of three replicas, two of them with files, and a client; the act is planned for 500 µs, and what is decided
+ * otherwise is plain.
+ */
 function strike(
   act: DiskAction,
   decided: readonly (readonly [string, number])[] = [],
@@ -18,7 +21,10 @@ function strike(
   const label = `fault ${act.verb}-${act.target.kind === 'named' ? act.target.names[0] : 'replicas'} #1`;
   const simulator = new FakeSimulator(
     's1 s2 s3 c1',
-    byHand([[`${label} happens`, 1], ...decided.map(([aspect, value]) => [`${label} ${aspect}`, value] as const)]),
+    byHand([
+      [`${label} happens`, 1],
+      ...decided.map(([decisionKind, value]) => [`${label} ${decisionKind}`, value] as const),
+    ]),
   );
   const files = new Map([
     ['log', 40],

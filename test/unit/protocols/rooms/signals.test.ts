@@ -25,7 +25,7 @@ function scene(members: readonly NodeId[], settings: Parameters<typeof knobs>[0]
     ...shared,
     rules: correctDeliveryRules,
     room: 'general',
-    connectionStamp: clients,
+    gatewayIdAndEpoch: clients,
     requestPage: () => {},
   });
   for (const client of [...members, stranger]) {

@@ -86,7 +86,7 @@ describe('DiskDirectory', () => {
     names.losePower(loss);
     expect(names.list()).toEqual(['a', 'c']);
     expect(loss.asked).toEqual(['d1 name kept', 'w1 name kept', 'w2 name kept']);
-    expect(loss.counted).toEqual(['lost-name', 'lost-name']);
+    expect(loss.counted).toEqual(['lost-directory-entry', 'lost-directory-entry']);
   });
 
   it('keeps no change without the earlier ones of the same names', () => {

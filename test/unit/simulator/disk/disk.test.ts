@@ -136,7 +136,7 @@ describe('names', () => {
     world.decided.set('write s1 a #1 name kept', 0);
     world.losePower();
     expect([world.files(), world.told]).toEqual([{}, []]);
-    expect(world.counters).toEqual(new Map([['lost-name', 1]]));
+    expect(world.counters).toEqual(new Map([['lost-directory-entry', 1]]));
   });
 
   it('a file is told whole when its name becomes durable', () => {

@@ -160,14 +160,14 @@ describe('a wiped disk', () => {
       return { receive: () => undefined };
     };
     const removed: string[] = [];
-    const durableChanges = {
+    const durableChangeListener = {
       changed: () => undefined,
       removed: (_node: number, file: string) => void removed.push(file),
       synced: () => undefined,
     };
     const { simulator, notes } = testSimulator([boot], {
       initialFiles: [new Map([['f', Uint8Array.of(7)]])],
-      durableChanges,
+      durableChangeListener,
     });
     simulator.schedule(15, () => simulator.nodeControl.slowDown(1, 'slow', 50));
     simulator.schedule(20, () => {

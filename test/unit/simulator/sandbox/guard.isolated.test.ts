@@ -4,9 +4,15 @@ import fs, { readFileSync } from 'node:fs';
 import os from 'node:os';
 import timers from 'node:timers';
 import { afterEach, describe, expect, it } from 'vitest';
-import { BannedCall, guard, installGuard, runGuarded, runUnguarded } from '../../../../src/simulator/sandbox/guard.ts';
+import {
+  BannedCall,
+  guard,
+  installNondeterminismGuard,
+  runGuarded,
+  runUnguarded,
+} from '../../../../src/simulator/sandbox/guard.ts';
 
-installGuard();
+installNondeterminismGuard();
 
 afterEach(() => {
   guard.isGuarding = false;
@@ -136,7 +142,7 @@ describe('a guard that does not watch', () => {
   it('is not laid twice', () => {
     const getter = () => Object.getOwnPropertyDescriptor(Object.getPrototypeOf(performance), 'timeOrigin')?.get;
     const before = [Date.now, getter()];
-    installGuard();
+    installNondeterminismGuard();
     expect([Date.now, getter()]).toEqual(before);
   });
 });

@@ -4,7 +4,7 @@
  */
 import type { CachedCode } from '../../modules/calls.ts';
 import { beforeEachWaitForEvent, binding, internal, type NodeInternal, simulator, simulatorOneWay } from '../system.ts';
-import { keepDefaultExport } from './typescript.ts';
+import { withTypeScriptDefaultExport } from './typescript.ts';
 
 const { compileFunctionForCJSLoader } = binding('contextify');
 const { ModuleWrap, setImportModuleDynamicallyCallback } = binding('module_wrap');
@@ -101,7 +101,9 @@ function compileEsModule(args: NodeInternal[]): object {
 }
 
 export const moduleWrapBinding = {
-  ModuleWrap: new Proxy(ModuleWrap, { construct: (_target, args) => compileEsModule(keepDefaultExport(args)) }),
+  ModuleWrap: new Proxy(ModuleWrap, {
+    construct: (_target, args) => compileEsModule(withTypeScriptDefaultExport(args)),
+  }),
   // Cached code may lack the id of its loader (V8's host-defined option). The last argument names the importer.
   setImportModuleDynamicallyCallback(load: (...args: unknown[]) => unknown) {
     setImportModuleDynamicallyCallback((loaderId: unknown, ...args: string[]) =>

@@ -54,7 +54,7 @@ export function withExtension(path: string): string | undefined {
  * Adapts the arguments of a `ModuleWrap`. Node imports all of a CommonJS module as its default export, but the author
  * of a file that tutti compiled to CommonJS means its `export default`.
  */
-export function keepDefaultExport(args: NodeInternal[]): NodeInternal[] {
+export function withTypeScriptDefaultExport(args: NodeInternal[]): NodeInternal[] {
   const [url, , , evaluate, module] = args;
   if (typeof evaluate !== 'function' || !/\.(?:ts|[tj]sx)$/.test(url)) return args;
   return args.with(3, function evaluateCompiled(this: NodeInternal) {

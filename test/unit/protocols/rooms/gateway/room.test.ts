@@ -19,7 +19,7 @@ function scene() {
     rules: correctDeliveryRules,
     settings: knobs({ cache: 2, page: 2, window: 4 }),
     room: 'general',
-    connectionStamp: { gatewayId: 7, connectionEpoch: 1 },
+    gatewayIdAndEpoch: { gatewayId: 7, connectionEpoch: 1 },
     requestPage: ({ from }) => fetched.push(`fetches from ${from}`),
   });
   const connection = new Connection(9, { kind: 'hello', nonce: 5, connectionNumber: 1, cursors: [] });
