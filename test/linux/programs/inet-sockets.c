@@ -89,6 +89,21 @@ static void edges(void) {
   wait(NULL);
 }
 
+// A connection that stays in the accept queue is no new edge.
+static void listener_edges(void) {
+  int epoll = epoll_create1(0);
+  listener = bound(SOCK_STREAM);
+  listen(listener, 5);
+  watch(epoll, EPOLL_CTL_ADD, listener, EPOLLIN | EPOLLET);
+  for (int round = 0; round < 2; round++) {
+    for (int i = 0; i < 2; i++) connect(socket(AF_INET, SOCK_STREAM, 0), &name, sizeof name);
+    usleep(1000);
+    SHOW(next_events(epoll, -1));
+    accept(listener, NULL, NULL);
+    SHOW(next_events(epoll, 1));
+  }
+}
+
 static void discarding(void) {
   listener = bound(SOCK_STREAM);
   listen(listener, 1);
@@ -160,6 +175,7 @@ int main(void) {
   connecting();
   closing();
   edges();
+  listener_edges();
   discarding();
   datagrams();
   wildcard_after_loopback();

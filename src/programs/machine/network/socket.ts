@@ -14,6 +14,8 @@ export class Socket {
   /** Only for a listener: its SYN queue and its accept queue. */
   readonly handshakes = new Set<Socket>();
   readonly acceptQueue: Socket[] = [];
+  /** All connections that have entered the accept queue. */
+  connectionCount = 0;
   /** Whether the process gets an event when the socket is ready. */
   readonly notifyWhen = { readable: true, writable: false };
   /** `status.progress` at the last `takeEvents`. It grows with each arrival, so a change is an epoll edge. */
@@ -31,7 +33,7 @@ export class Socket {
       isReadable: this.acceptQueue.length > 0,
       isWritable: false,
       hasEnded: false,
-      progress: this.acceptQueue.length,
+      progress: this.connectionCount,
       hasError: false,
       unreadBytes: 0,
       unacknowledgedBytes: 0,

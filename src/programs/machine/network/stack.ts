@@ -155,7 +155,7 @@ export class NetworkStack {
 
   #accept(listener: Socket): SocketId | Failure {
     if (!listener.isListening) return { errno: 'EINVAL' };
-    listener.notifyWhen.readable = true;
+    if (!listener.options.reportsEdges) listener.notifyWhen.readable = true;
     const socket = listener.acceptQueue.shift();
     if (socket === undefined) return { errno: 'EAGAIN' };
     this.#options.diagnostics.hasUsedNetwork = true;
@@ -182,7 +182,10 @@ export class NetworkStack {
     this.#table.watch(connection, () => {
       if (connection.state === 'syn-received') return;
       listener.handshakes.delete(socket);
-      if (connection.state === 'established') listener.acceptQueue.push(socket);
+      if (connection.state === 'established') {
+        listener.acceptQueue.push(socket);
+        listener.connectionCount++;
+      }
       this.#table.watch(connection, () => this.#notify(socket));
       this.#notify(listener);
     });
