@@ -51,6 +51,22 @@ static void robust_mutex(int protocol) {
   SHOW(status_of(child, 0));
 }
 
+static void *exit_clearing(void *word) {
+  syscall(SYS_set_tid_address, word);
+  usleep(2000);
+  return (void *)syscall(SYS_exit, 0);
+}
+
+// The exit of a thread wakes a waiter in another process.
+static void shared_tid_address(void) {
+  int *word = mmap(NULL, sizeof *word, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  *word = 1;
+  pid_t child = CHILD(pthread_create(&(pthread_t){0}, NULL, exit_clearing, word); pause());
+  SHOW(futex(word, FUTEX_WAIT, 1, (long)&(struct timespec){60}, NULL, 0) < 0 && errno == ETIMEDOUT);
+  SHOW(*word);
+  kill(child, SIGKILL);
+}
+
 static void shared_memory(void) {
   struct shmid_ds status;
   int id = shmget(IPC_PRIVATE, 100, 0600);
@@ -82,6 +98,18 @@ static void semaphores(void) {
   SHOW(semctl(id, 0, IPC_RMID));
 }
 
+// IPC_NOWAIT counts only on the first operation that cannot proceed.
+static void mixed_nowait(void) {
+  int id = semget(IPC_PRIVATE, 2, 0600);
+  SHOW(semop(id, (struct sembuf[]){{0, 1}, {0, 0, IPC_NOWAIT}, {1, -1}}, 3));
+  CHILD(usleep(2000); semop(id, &(struct sembuf){1, 1}, 1));
+  SHOW(semop(id, (struct sembuf[]){{0, 0, IPC_NOWAIT}, {1, -1}}, 2));
+  CHILD(usleep(2000); semop(id, &(struct sembuf){1, 1}, 1));
+  SHOW(semop(id, (struct sembuf[]){{1, -1}, {0, -1, IPC_NOWAIT}}, 2));
+  SHOW(semctl(id, 1, GETVAL));
+  SHOW(semctl(id, 0, IPC_RMID));
+}
+
 static void messages(void) {
   struct { long type; char text[8]; } message = {5, "hello"};
   int id = msgget(IPC_PRIVATE, 0600);
@@ -99,7 +127,9 @@ int main(void) {
   operations();
   robust_mutex(PTHREAD_PRIO_NONE);
   robust_mutex(PTHREAD_PRIO_INHERIT);
+  shared_tid_address();
   shared_memory();
   semaphores();
+  mixed_nowait();
   messages();
 }

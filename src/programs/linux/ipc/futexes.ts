@@ -125,7 +125,7 @@ export class Futexes implements Subsystem {
   /** set_tid_address(2) */
   #clearTid(thread: Thread): void {
     if (thread.clearTidAddress === 0 || thread.process.isDying) return;
-    const futex = new Futex(thread, thread.clearTidAddress, true);
+    const futex = new Futex(thread, thread.clearTidAddress, false);
     futex.value = 0;
     this.wake(futex, 1);
   }

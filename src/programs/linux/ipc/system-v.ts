@@ -5,20 +5,22 @@
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { errno, ProgramViolation } from '../kernel/errno.ts';
 import type { Subsystem } from '../kernel/kernel.ts';
-import { array, chars, encode, i32, i64, struct, timespec, u16 } from '../kernel/struct.ts';
+import { array, chars, encode, i16, i32, i64, struct, timespec, u16, type ValueOf } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 import { deadlineAfter } from '../time/time-values.ts';
 import { maxMemoryMb } from '../tracer/watchdog.ts';
 import { ipcTimes, pageBytes } from '../x86-64.ts';
 
 const IPC_STAT = 2;
+const GETVAL = 12;
 const [MSG_STAT, MSG_STAT_ANY] = [11, 13];
 const [SHM_STAT, SHM_INFO, SHM_STAT_ANY] = [13, 14, 15];
 const [SEM_STAT, SEM_STAT_ANY] = [18, 20];
 const IPC_NOWAIT = 0o4000;
 
 const shmInfo = struct({ segments: i32, totalPages: i64, residentPages: i64, rest: chars(24) });
-const sembuf = struct({ index: u16, change: u16, flags: u16 });
+const sembuf = struct({ index: u16, change: i16, flags: u16 });
+type SemaphoreOperation = ValueOf<typeof sembuf>;
 
 /**
  * `passed`: the real kernel runs the call. With an errno name, the call fails. With `injectSyscall`, a handler makes
@@ -83,8 +85,24 @@ function semop(call: Call, deadlineNs: number | undefined): Blocking<Result> {
   const operations = call.memory.get(call.pointer(1), array(sembuf, call.uint(2)));
   const attempt = () =>
     call.injectSyscall('semtimedop', call.int(0), call.pointer(1), call.uint(2), encode(timespec, {}));
-  const neverWaits = operations.some(({ flags }) => flags & IPC_NOWAIT);
-  return retry(call, attempt, neverWaits ? 0 : deadlineNs, { isInterruptedByStop: true });
+  const mayWait = () => !operations.some(hasNoWait) || !hasNoWait(firstBlockedOperation(call, operations));
+  return retry(call, attempt, mayWait, { deadlineNs, isInterruptedByStop: true });
+}
+
+function hasNoWait(operation: SemaphoreOperation | undefined): boolean {
+  return operation !== undefined && (operation.flags & IPC_NOWAIT) !== 0;
+}
+
+/** Each operation sees the changes of the earlier ones. */
+function firstBlockedOperation(call: Call, operations: readonly SemaphoreOperation[]): SemaphoreOperation | undefined {
+  const values = new Map<number, number>();
+  for (const operation of operations) {
+    const { index, change } = operation;
+    const value = values.get(index) ?? call.injectSyscall('semctl', call.int(0), index, GETVAL);
+    if (change === 0 ? value !== 0 : value + change < 0) return operation;
+    values.set(index, value + change);
+  }
+  return undefined;
 }
 
 /** msgop(2). The flags are the last argument. */
@@ -95,7 +113,7 @@ function msgop(flagsIndex: number): Handler {
     return retry(
       call,
       () => call.injectSyscall(call.name, ...others, flags | IPC_NOWAIT),
-      flags & IPC_NOWAIT ? 0 : undefined,
+      () => !(flags & IPC_NOWAIT),
     );
   };
 }
@@ -103,13 +121,13 @@ function msgop(flagsIndex: number): Handler {
 function* retry(
   call: Call,
   attempt: () => Result,
-  deadlineNs: number | undefined,
-  { isInterruptedByStop = false } = {},
+  mayWait: () => boolean,
+  { deadlineNs, isInterruptedByStop = false }: { deadlineNs?: number | undefined; isInterruptedByStop?: boolean } = {},
 ): Blocking<Result> {
   const { changes } = call.kernel.get(SystemV);
   let result = attempt();
   while (result === -errno.EAGAIN || result === -errno.ENOMSG) {
-    if (deadlineNs !== undefined && deadlineNs <= call.kernel.clock.nowNs) return result;
+    if (!mayWait() || (deadlineNs !== undefined && deadlineNs <= call.kernel.clock.nowNs)) return result;
     const wakeup = yield { queues: [changes], deadlineNs, interruption: 'eintr', isInterruptedByStop };
     if (wakeup === 'signal' || wakeup === 'stop') return -errno.EINTR;
     result = attempt();

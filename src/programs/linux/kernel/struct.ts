@@ -35,6 +35,7 @@ export const u16 = scalar(
   (bytes, at) => bytes.readUInt16LE(at),
   (bytes, at, value) => bytes.writeUInt16LE(value & 0xffff, at),
 );
+export const i16 = scalar(2, (bytes, at) => bytes.readInt16LE(at), u16.encodeInto);
 export const i32 = scalar(
   4,
   (bytes, at) => bytes.readInt32LE(at),
