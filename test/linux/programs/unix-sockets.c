@@ -77,7 +77,20 @@ static void credentials(int room) {
   SHOW(control.sender.pid == getpid());
 }
 
+static void negative_timeout(void) {
+  struct timeval timeout = {-1};
+  socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
+  SHOW(setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout));
+  SHOW(getsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &timeout, &(socklen_t){sizeof timeout}) ?: timeout.tv_sec);
+  SHOW(read(ends[0], buffer, 1));
+  setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
+  pid_t writer = CHILD(usleep(2000); write(ends[1], "a", 1));
+  SHOW(read(ends[0], buffer, 1));
+  status_of(writer, 0);
+}
+
 int main(void) {
+  negative_timeout();
   pairs(SOCK_STREAM);
   pairs(SOCK_DGRAM);
   pairs(SOCK_SEQPACKET);

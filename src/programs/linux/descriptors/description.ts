@@ -29,7 +29,7 @@ export abstract class OpenDescription {
   readonly changes = new WaitQueue();
   /** The argument of the latest `notify`. */
   changedEvents = 0;
-  /** `SO_RCVTIMEO` and `SO_SNDTIMEO`. 0 is no limit. */
+  /** `SO_RCVTIMEO` and `SO_SNDTIMEO`. 0 is no limit. A negative timeout expires at once. */
   readonly timeoutsNs = { read: 0, write: 0 };
   #references = 0;
 

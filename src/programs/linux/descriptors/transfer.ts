@@ -81,8 +81,8 @@ export class Transfer {
     const timeoutNs = description.timeoutsNs[direction];
     this.#call = call;
     this.#description = description;
-    this.#options = options;
-    this.#deadlineNs = timeoutNs === 0 ? undefined : call.kernel.clock.nowNs + timeoutNs;
+    this.#options = timeoutNs < 0 ? { ...options, neverWaits: true } : options;
+    this.#deadlineNs = timeoutNs <= 0 ? undefined : call.kernel.clock.nowNs + timeoutNs;
   }
 
   /** Repeats `attempt` until it has a result. The description stays open, even if another thread closes it. */

@@ -54,7 +54,7 @@ function optionBytes(socket: Socket, name: OptionName): Buffer {
       return Buffer.alloc(0);
     case 'SO_RCVTIMEO':
     case 'SO_SNDTIMEO': {
-      const timeoutUs = socket.timeoutsNs[timeoutDirections[name]] / 1e3;
+      const timeoutUs = Math.max(0, socket.timeoutsNs[timeoutDirections[name]]) / 1e3;
       return encode(timeval, { seconds: Math.floor(timeoutUs / 1e6), microseconds: timeoutUs % 1e6 });
     }
     default:
@@ -79,7 +79,7 @@ function setsockopt(call: Call): Result {
 }
 
 function timeoutNsOf({ seconds, microseconds }: ValueOf<typeof timeval>): number {
-  return microseconds < 0 || microseconds >= 1e6 ? fail('EDOM') : Math.max(0, seconds * 1e9 + microseconds * 1e3);
+  return microseconds < 0 || microseconds >= 1e6 ? fail('EDOM') : seconds * 1e9 + microseconds * 1e3;
 }
 
 function checkedValue(name: OptionName, value: number): number {
