@@ -40,6 +40,18 @@ it.each([
   expect(JSON.stringify(result.violations)).toMatch(/fails here.*main\.ts:13:/);
 });
 
+it.each([
+  ['ES2021', 'false'],
+  ['ES2022', 'true'],
+  ['ES2025', 'true'],
+])('defines class fields as tsc does with the target %s', (target, isDefined) => {
+  const folder = temporaryFolder({
+    'tsconfig.json': JSON.stringify({ compilerOptions: { target } }),
+    'main.ts': "class A { field?: number } console.log('field' in new A());",
+  });
+  expect(runAlone(folder, 'main.ts').lines).toEqual([isDefined]);
+});
+
 it('runs the circular imports and callable namespaces of NestJS projects', () => {
   const service = (name: string, other: string) => `import { ${other} } from './${other}';
     @((target) => target) export class ${name} { constructor(other: ${other}) {} }`;

@@ -47,9 +47,14 @@ function isCommonJs(code: string): boolean {
 }
 
 const usesDefaultExport = /\bimport\s+[\w$]+\s*(?:,|from\b)|\bdefault\b/;
+const beforeEs2022 = /^es(?:\d|201\d|202[01])$/i;
 
 function swcOptions({ file, source, format, options }: CompileInput): Options {
-  const { experimentalDecorators = false, target, useDefineForClassFields = target === undefined } = options;
+  const {
+    experimentalDecorators = false,
+    target = 'esnext',
+    useDefineForClassFields = !beforeEs2022.test(target),
+  } = options;
   const transform = {
     legacyDecorator: experimentalDecorators,
     decoratorVersion: experimentalDecorators ? '2021-12' : '2022-03',
