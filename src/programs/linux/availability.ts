@@ -29,7 +29,7 @@ const obstacles = {
   },
   limits: {
     message: '`exec` needs 8 MB of stack and sparse files of any size, and a resource limit forbids that',
-    remedy: 'raise the limits: ulimit -s 8192; ulimit -f unlimited',
+    remedy: 'raise the hard limits, which needs root: ulimit -s 8192; ulimit -f unlimited',
   },
   namespaces: {
     message: '`exec` needs user namespaces, and the sandbox cannot be built',

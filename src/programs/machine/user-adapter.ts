@@ -106,7 +106,7 @@ export class UserAdapter {
 
 /**
  * A message's sequence number in its room; 0 without one. Database drivers return 64-bit ids as strings or bigints. An
- * id that is not a safe integer is ignored.
+ * integer beyond 2^53 is ignored. An id that is no integer is passed on, and reported as a misuse.
  */
 function positionOf(id: number | bigint | string | undefined): number {
   const position = Number(id ?? 0);

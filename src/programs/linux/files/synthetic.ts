@@ -1,4 +1,4 @@
-/** The files of /proc and /sys. They are read-only, and their content is fixed when they are opened. */
+/** The files of /proc, /sys and /dev/fd. They are read-only, and their content is fixed when they are opened. */
 import { posix } from 'node:path';
 import type { FileKind, FileStatus } from '../../machine/files/calls.ts';
 import { childPath, inodeNumberOf } from '../../machine/files/source-tree.ts';

@@ -83,7 +83,7 @@ export abstract class Socket extends OpenDescription {
 
   onOptionsChanged?(): void;
 
-  protected unsentBytes?(): number;
+  protected unacknowledgedBytes?(): number;
 
   override read(_call: Call, length: number): Uint8Array | undefined {
     const message = length === 0 ? endOfStream : this.receive(length, false);
@@ -97,7 +97,7 @@ export abstract class Socket extends OpenDescription {
 
   override ioctl(call: Call, request: number): Result | undefined {
     if (request !== SIOCOUTQ) return interfaceIoctl(call, request);
-    call.memory.set(call.pointer(2), i32, this.unsentBytes?.() ?? 0);
+    call.memory.set(call.pointer(2), i32, this.unacknowledgedBytes?.() ?? 0);
     return 0;
   }
 }

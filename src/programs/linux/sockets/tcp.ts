@@ -144,7 +144,7 @@ export class TcpSocket extends Socket {
     });
   }
 
-  protected override unsentBytes(): number {
+  protected override unacknowledgedBytes(): number {
     return this.#status.unacknowledgedBytes;
   }
 

@@ -39,7 +39,7 @@ export class RemoteMemory extends Memory {
     }
   }
 
-  /** False also for a bad address. */
+  /** False also for a bad address. `bytes` must fit into one chunk. */
   hasBytesAt(address: number, bytes: Buffer): boolean {
     return (
       this.#copy(libc().process_vm_readv, address, bytes.length) &&

@@ -1,6 +1,7 @@
 /**
- * An open file description: read(2), write(2), ftruncate(2) and fsync(2). A failed write has no effect. A call returns
- * a `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it.
+ * An open file description: read(2), write(2), ftruncate(2) and fsync(2). A failed write has no effect, unless only
+ * its sync (O_DSYNC) failed. A call returns a `Plan`: its result, or the `DiskWork` that takes effect when the disk
+ * completes it.
  */
 import { openFlags } from './calls.ts';
 import type { ChangeNotifier } from './changes.ts';

@@ -3,7 +3,7 @@
  * and the project (the user's source folder) at its mount point. `/node_modules` merges the `node_modules` above the
  * project, so that packages resolve as they really do. A symbolic link that leaves the project appears as its target,
  * like a bind mount. Nothing else of the real disk is visible, and neither are its times, owners and inode numbers. A
- * Linux program also gets a `SystemLayer`.
+ * Linux program also gets a `SystemLayer`, whose files keep their real mtime.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import type { FileKind, FileStatus } from './calls.ts';
@@ -40,7 +40,7 @@ const defaultModes = { file: 0o644, directory: 0o755, symlink: 0o777, device: 0o
 
 export const blockBytes = 4_096;
 
-/** The timestamp of the files in this tree: 2020-01-01. */
+/** The timestamp of everything but system files: 2020-01-01. */
 const sourceTimeUs = 1_577_836_800_000_000;
 
 /** A tmpfs: its files never reach the disk, get no disk faults, and are gone after a power loss. */

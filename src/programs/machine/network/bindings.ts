@@ -50,7 +50,7 @@ export class Bindings {
     this.#paths.delete(socket);
   }
 
-  /** With `SO_REUSEADDR`, an address is in use only if a socket listens on it. */
+  /** As if every socket had `SO_REUSEADDR`: an address is in use only if a socket listens on it. */
   isTaken({ options }: Socket, { address, port }: InetAddress): boolean {
     return this.#listenersOn(port).some(
       ([other, bound]) =>

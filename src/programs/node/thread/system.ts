@@ -20,7 +20,7 @@ export function internal<Exports = NodeInternal>(id: string): Exports {
   return BuiltinModule.map.get(id).compileForInternalLoader();
 }
 
-// This module warns when it loads.
+// `internal/test/binding` warns when it loads.
 const { emitWarning } = process;
 process.emitWarning = () => undefined;
 const { internalBinding } = internal('internal/test/binding');

@@ -42,7 +42,7 @@ export function afterRealPromise(name: string, real: Promise<unknown>, extraUs =
 /** Follows CompressionStream of node_zlib.cc: a failed write calls only `onerror`, and a close waits for the write. */
 function replaceCompression(prototype: NodeInternal): void {
   const { init, writeSync, close } = prototype;
-  const states = new WeakMap<object, { onWritten: Callback; isWriting: boolean; isClosed: boolean }>();
+  const states = new WeakMap<object, { onWritten: Callback; isWriting: boolean; isClosePending: boolean }>();
   const tryWrite = (handle: NodeInternal, args: unknown[]) => {
     const { onerror } = handle;
     let failure: unknown[] | undefined;
@@ -54,7 +54,7 @@ function replaceCompression(prototype: NodeInternal): void {
   replace(prototype, {
     init(...args: NodeInternal[]) {
       const onWritten = args.find((each) => typeof each === 'function');
-      states.set(this, { onWritten, isWriting: false, isClosed: false });
+      states.set(this, { onWritten, isWriting: false, isClosePending: false });
       return init.apply(this, args);
     },
     write(this: NodeInternal, ...args: unknown[]) {
@@ -63,14 +63,14 @@ function replaceCompression(prototype: NodeInternal): void {
       queueWork('zlib', () => {
         const failure = tryWrite(this, args);
         state.isWriting = false;
-        if (state.isClosed) close.call(this);
+        if (state.isClosePending) close.call(this);
         if (failure === undefined) state.onWritten.call(this);
         else this.onerror(...failure);
       });
     },
     close() {
       const state = states.get(this);
-      if (state?.isWriting) state.isClosed = true;
+      if (state?.isWriting) state.isClosePending = true;
       else close.call(this);
     },
   });

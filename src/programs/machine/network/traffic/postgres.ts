@@ -38,7 +38,7 @@ const messages: Readonly<Record<string, (body: string) => string>> = {
   X: () => 'Terminate',
   Z: () => 'ReadyForQuery',
 };
-/** Acknowledgements and column descriptions, which traces leave out. */
+/** Traces leave out messages without application data, such as acknowledgements and column descriptions. */
 const omittedTypes = /^[123GHIKTWcnst]/;
 
 export const decodePostgres: Decoder = (bytes) => {

@@ -12,6 +12,7 @@ const withoutNodeNames = (stack: string): string => stack.replace(/^( +at ).* \(
 
 export function installStacks(): void {
   const { prepareStackTraceCallback } = internal('internal/errors');
+  // All code of the thread is one bundle.
   const ownFolder = import.meta.dirname;
   binding('errors').setPrepareStackTraceCallback((global: object, error: Error, frames: NodeJS.CallSite[]) => {
     const visible = frames.filter((frame) => !frame.getFileName()?.startsWith(ownFolder));

@@ -52,7 +52,7 @@ export function withExtension(path: string): string | undefined {
 
 /**
  * Adapts the arguments of a `ModuleWrap`. Node imports all of a CommonJS module as its default export, but the author
- * of a file that tutti compiled to CommonJS means its `export default`.
+ * of a file that tutti compiled to CommonJS means its `export default`. A `.cts` file keeps Node's rule.
  */
 export function withTypeScriptDefaultExport(args: NodeInternal[]): NodeInternal[] {
   const [url, , , evaluate, module] = args;
