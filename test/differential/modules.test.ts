@@ -43,6 +43,15 @@ it('sees a package change, on the real disk or on the simulated one', () => {
   expect(print()).toBe('3');
 });
 
+it('sees the exports of a CommonJS module change', () => {
+  const main = `import * as names from './names.cjs'; console.log(Object.keys(names).includes(process.argv[2]));`;
+  const folder = temporaryFolder({ 'main.mjs': main, 'names.cjs': 'exports.a = 1;' });
+  const isExported = (name: string) => runAlone(folder, 'main.mjs', { program: { args: [name] } }).lines[0];
+  expect([isExported('a'), isExported('a'), isExported('b')]).toEqual(['true', 'true', 'false']);
+  writeFileSync(join(folder, 'names.cjs'), 'exports.b = 1;');
+  expect([isExported('a'), isExported('b')]).toEqual(['false', 'true']);
+});
+
 it('has the dates, formats, contexts and random values of a Node in UTC', () => {
   expectSameOutput('globals.cjs');
 });

@@ -7,7 +7,7 @@ import { resetBuiltin } from '../builtins.ts';
 import { BuiltinModule, binding, internal, type NodeInternal, processSpec, whenLoaded } from '../system.ts';
 import { compileCommonJs, installCodeCache, moduleWrapBinding } from './code-cache.ts';
 import { readNodeOptions } from './node-options.ts';
-import { memoize, readText } from './package-cache.ts';
+import { cjsLexer, memoize, parseExports, readText } from './package-cache.ts';
 import { fsBinding, modulesBinding, pathOf, realPathOf } from './packages.ts';
 import { providedModules } from './provided.ts';
 import { compile, importsLikeTypeScript, isTypeScript, resolveTypeScript, withExtension } from './typescript.ts';
@@ -40,6 +40,7 @@ function resetLoaders(options: Readonly<Record<string, unknown>>): void {
   const require = withOverrides(internal, {
     fs: { readFileSync: readSource, realpathSync: realPathOf },
     'internal/fs/promises': { exports: { readFile: readSource } },
+    [cjsLexer]: { parse: parseExports },
     // The loader adds a property to this class, which only works once.
     'internal/bootstrap/realm': { BuiltinModule: class extends BuiltinModule {} },
     'internal/options': { getOptionValue: (name: string) => options[name] ?? getOptionValue(name) },

@@ -44,3 +44,19 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
 }
 
 export const readText = (path: string): string => memoize(path, 'text', () => readFileSync(path, 'utf8'));
+
+export const cjsLexer = 'internal/deps/cjs-module-lexer/lexer';
+
+/**
+ * The names that a CommonJS module exports to `import`. They depend on the source alone, so the source is the key.
+ * Before Node 24 the lexer is JavaScript, and V8 would optimize it again in each process.
+ */
+export function parseExports(source: string): unknown {
+  cache ??= simulator.modules.loadLookups();
+  // The keys of `memoize` begin with a path.
+  const key = `exports\0${source}`;
+  if (cache.has(key)) return cache.get(key);
+  const parsed = internal(cjsLexer).parse(source);
+  simulatorOneWay.modules.saveLookup(key, parsed, undefined);
+  return parsed;
+}
