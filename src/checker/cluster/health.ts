@@ -181,7 +181,9 @@ class Sessions {
     return this.#waiting;
   }
 
+  /** A client may report `disconnected` after each failed attempt to connect. Its wait continues. */
   #startWaiting(client: NodeId, nowUs: number): void {
+    if (this.#waiting.has(client)) return;
     this.#waitingSinceUs[client] = nowUs;
     this.#waiting.add(client);
   }

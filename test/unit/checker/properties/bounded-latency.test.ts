@@ -125,6 +125,11 @@ describeProperty(
     ),
     rejects(
       'bounded-latency/connected-late',
+      'six seconds to reconnect, with a report of each failed attempt',
+      'c1 connects to g1\n c1 disconnects\n waits 3000\n c1 disconnects\n waits 3000\n c1 connects to g1',
+    ),
+    rejects(
+      'bounded-latency/connected-late',
       'a client that gives up after six seconds',
       'waits 6000\n c1 wants disconnect',
     ),
@@ -286,7 +291,7 @@ describeProperty(
     accepts('a client that is not to be connected', `${connected}\n c2 disconnects\n c2 wants disconnect`),
     accepts(
       'a late delivery in a deleted room, and none',
-      `${almost.replace('c2 ', '')}\n s1 wants delete\n s1 deletes behind 1\n waits 60000\n c3 delivers a at 1\n c2 disconnects\n c2 connects to g1`,
+      `${almost.replace('c1 c2 deliver', 'c1 delivers')}\n s1 wants delete\n s1 deletes behind 1\n waits 60000\n c3 delivers a at 1\n c2 disconnects\n c2 connects to g1`,
     ),
   ],
 );
