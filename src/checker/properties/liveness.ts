@@ -249,15 +249,17 @@ class Liveness extends BuiltInProperty<Check> {
     if (pending === undefined || pending.client !== client) return;
     if (pending.operation.kind !== kind || pending.operation.room !== room) return;
     this.#requests.delete(request);
-    this.#checkPending();
     this.#recordAnswer(pending.atUs);
   }
 
+  /** Restarts the deadlines of later requests. They can be overdue only if the answered request is old enough. */
   #recordAnswer(requestedUs: number): void {
+    const { nowUs, deadlines } = this.context;
+    if (nowUs() - requestedUs > deadlines.responseUs) this.#checkPending();
     const answers = this.#answers;
     while ((answers.at(-1)?.requestedUs ?? -1) >= requestedUs) answers.pop();
     if (this.#broadcasts.size === 0) answers.length = 0;
-    else answers.push({ requestedUs, atUs: this.context.nowUs() });
+    else answers.push({ requestedUs, atUs: nowUs() });
   }
 
   /** Runs before a deadline restarts: reports the requests whose deadline has already passed. */
@@ -265,7 +267,7 @@ class Liveness extends BuiltInProperty<Check> {
     const { nowUs, deadlines } = this.context;
     for (const broadcast of this.#broadcasts) {
       const { request } = broadcast;
-      if (request === undefined || nowUs() - request.atUs <= deadlines.responseUs) break;
+      if (request === undefined || nowUs() - this.#lastProgressUs(request.atUs) <= deadlines.responseUs) break;
       this.#checkLateness(broadcast, request);
     }
   }
@@ -273,12 +275,16 @@ class Liveness extends BuiltInProperty<Check> {
   #checkLateness({ messageId }: BroadcastRecord, { sender, room, atUs }: BroadcastRequest): void {
     const { nowUs, deadlines } = this.context;
     if (nowUs() - atUs <= deadlines.responseUs) return;
-    const earlierAnswerUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
-    const sinceUs = Math.max(atUs, earlierAnswerUs, room.lastCopyToNewShardUs, this.#healthySinceUs(sender));
+    const sinceUs = Math.max(this.#lastProgressUs(atUs), room.lastCopyToNewShardUs, this.#healthySinceUs(sender));
     const waitedUs = nowUs() - sinceUs;
     if (waitedUs <= deadlines.responseUs) return;
     const description = `${this.nameOf(sender)} waited ${formatMs(waitedUs)} for the outcome of ${messageId}, although nothing failed; the limit is ${formatMs(deadlines.responseUs)} (deadlines.response)`;
     this.context.reportViolation('late', { description, nodes: [sender], room: room.name, messageId });
+  }
+
+  /** The time of a request, or of the last answer to an earlier one. It never decreases with `atUs`. */
+  #lastProgressUs(atUs: number): number {
+    return Math.max(atUs, this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0);
   }
 
   /** Since when nothing fails that this client depends on, while its user wants it to be connected. */

@@ -18,6 +18,11 @@ describeProperty(
       'an outcome after six seconds in which only a later request is answered',
       'c1 broadcasts a\n waits 1\n c2 broadcasts b\n waits 3000\n c2 learns b refused\n waits 3000\n c1 learns a refused',
     ),
+    rejects(
+      late,
+      'no outcome for six seconds, then an answer to an earlier request of a client that was paused',
+      'c1 broadcasts a\n c1 pauses\n waits 1\n c2 broadcasts b\n waits 6000\n c1 unpauses\n c1 learns a refused\n c2 learns b refused',
+    ),
     rejects(late, 'a refusal that comes after six seconds', 'c1 broadcasts a\n waits 6000\n c1 learns a refused'),
     rejects(
       late,
