@@ -30,7 +30,7 @@ const constructors = [
 // Saved before the code under test can replace them.
 const { defineProperty, deleteProperty, get, getOwnPropertyDescriptor, ownKeys } = Reflect;
 const { keys: enumerableKeys } = Object;
-const { rawListeners: listenersOf, removeListener } = process;
+const { rawListeners: listenersOf, addListener, removeListener }: NodeJS.EventEmitter = process;
 
 let builtins: readonly Builtin[] | undefined;
 
@@ -88,11 +88,7 @@ export function watchBuiltins(): () => readonly string[] {
       changed.push(`Object.prototype.${key}`);
     }
     for (const [nth, event] of processEvents.entries()) {
-      for (const listener of listenersOf.call(process, event)) {
-        if (listeners[nth]?.includes(listener)) continue;
-        removeListener.call(process, event, listener as () => void);
-        changed.push(`the listeners of process for "${event}"`);
-      }
+      if (restoreListeners(event, listeners[nth]!)) changed.push(`the listeners of process for "${event}"`);
     }
     if (process.exitCode !== exitCode) {
       process.exitCode = exitCode;
@@ -100,6 +96,16 @@ export function watchBuiltins(): () => readonly string[] {
     }
     return changed;
   };
+}
+
+/** Returns whether a listener was added or removed. */
+function restoreListeners(event: string, before: readonly unknown[]): boolean {
+  const current: readonly unknown[] = listenersOf.call(process, event);
+  const added = current.filter((listener) => !before.includes(listener));
+  const removed = before.filter((listener) => !current.includes(listener));
+  for (const listener of added) removeListener.call(process, event, listener as () => void);
+  for (const listener of removed) addListener.call(process, event, listener as () => void);
+  return added.length + removed.length > 0;
 }
 
 function read({ owner, key }: Builtin): unknown {

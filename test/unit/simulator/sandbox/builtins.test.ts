@@ -71,6 +71,16 @@ it.each(changes)('a module that changes %s does not change it for others', (_, c
   expect({ ended, contractViolations, undone }).toEqual({ ended: 'returned', contractViolations: [], undone: true });
 });
 
+it('a handler that removes a listener of process breaks the contract, and the listener is restored', () => {
+  const listener = () => undefined;
+  process.on('beforeExit', listener);
+  const { contractViolations } = outcomeOf(() => void process.off('beforeExit', listener));
+  const isRestored = process.listeners('beforeExit').includes(listener);
+  process.off('beforeExit', listener);
+  expect(isRestored).toBe(true);
+  expect(contractViolations).toContainEqual(expect.stringContaining('the listeners of process for "beforeExit"'));
+});
+
 it('new functions stay, as polyfills add them', () => {
   const extended = Array.prototype as { newest?: unknown };
   const add = () => {
