@@ -151,7 +151,7 @@ const diskFaults = entriesOf('disk', [
     setting: 'follows from crash and power-loss',
     decisionId: 'OPERATION NODE FILES #n landed',
     isCounted: false,
-    causes: ['crash'],
+    causes: ['crash', 'power-loss'],
     scenario: 'single-replica',
   },
   {
@@ -323,7 +323,7 @@ const networkFaults = entriesOf('network', [
     summary: 'A packet is delayed by one to four additional latencies, so that later ones overtake it.',
     setting: 'network: { reorder: 1% }',
     default: '0%',
-    decisionId: 'send FROM>TO KIND [KEY] #n reorder',
+    decisionId: 'send FROM>TO KIND [KEY] #n reorder, … copy 2 reorder',
     scenario: 'flaky-network',
   },
   {
@@ -483,8 +483,8 @@ const nodeFaults = entriesOf('node', [
   {
     name: 'restart',
     summary: 'A new process boots on a node that was down.',
-    setting: 'follows from crash, power-loss and roll-back',
-    causes: ['crash', 'power-loss', 'roll-back'],
+    setting: 'follows from crash, power-loss, roll-back, signal and deploy',
+    causes: ['crash', 'power-loss', 'roll-back', 'signal', 'deploy'],
     scenario: 'leader-crash',
   },
   {

@@ -114,10 +114,8 @@ export class OrderCheck {
       ({ deliveries }) => (deliveries.get(message) ?? Number.NaN) < (deliveries.get(earlier) ?? Number.NaN),
     )?.node;
     const other = witness === undefined ? 'other deliveries put' : `${nameOfNode(witness)} got`;
-    return {
-      description: `${got}, but ${other} ${late} first${witness === node ? ' earlier' : ''}`,
-      nodes: [node, witness],
-    };
+    const conflict = witness === node ? 'it had got them in the opposite order before' : `${other} ${late} first`;
+    return { description: `${got}, but ${conflict}`, nodes: [node, witness] };
   }
 }
 
