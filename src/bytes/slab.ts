@@ -27,7 +27,7 @@ export function newBytes(length: number): Uint8Array {
 }
 
 /**
- * A copy of `from` (inclusive, by default 0) to `to` (exclusive, by default the end).
+ * Copies the bytes between the offsets `from` (inclusive, by default 0) and `to` (exclusive, by default the end).
  *
  * @example
  * copyOf(Uint8Array.of(1, 2, 3), 1); // Uint8Array.of(2, 3)

@@ -4,7 +4,7 @@
  * no message is altered, invented or delivered in another room.
  */
 
-/** The first value of each key is its default. */
+/** The first value of each key is its default, except that `to: one` has `order: none`. */
 export const guaranteeValues = {
   delivery: ['exactly-once', 'at-least-once', 'at-most-once'],
   order: ['total', 'per-sender', 'none'],

@@ -174,13 +174,13 @@ function unexpectedViolations(expect: Expectation, runs: readonly RunResult[], u
   });
 }
 
-/** The properties that a run violates, or with a rule that it got stuck before checking (`undecidedCheck`). */
+/** The properties that a run violates, and the one whose check was still open when it got stuck. */
 export function violatedPropertiesOf({ violations, undecidedCheck }: RunResult): readonly string[] {
   const violated = violations.flatMap(({ property, consequences: alsoViolated = [] }) => [property, ...alsoViolated]);
   return undecidedCheck === null ? violated : [...violated, undecidedCheck.property];
 }
 
-/** The expectations that the batch did not meet. Runs that a violation ended early are left out. */
+/** The expectations that the batch did not meet. Runs that ended early are left out. */
 function unmetByBatch(all: readonly RunResult[], unit: BatchDimension): string[] {
   const runs = all.filter(({ endedEarly }) => !endedEarly);
   const seedsByExpectation = new Map<string, { readonly expectation: UnmetExpectation; readonly seeds: string[] }>();

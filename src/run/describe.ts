@@ -206,9 +206,12 @@ function describeLinks(detail: unknown, nameOf: NameOf): string {
   return `${describeNodes(from, nameOf)} to ${describeNodes(to, nameOf)}`;
 }
 
+/** The most node names that one text lists. */
+const maxNamed = 6;
+
 function describeNodes(nodes: readonly NodeId[], nameOf: NameOf): string {
-  const names = nodes.slice(0, 6).map(nameOf).join(', ');
-  return nodes.length > 6 ? `${names} and ${nodes.length - 6} more` : names;
+  const names = nodes.slice(0, maxNamed).map(nameOf).join(', ');
+  return nodes.length > maxNamed ? `${names} and ${nodes.length - maxNamed} more` : names;
 }
 
 function describeValue(value: unknown): string {
@@ -227,9 +230,6 @@ function isMessage(value: object): value is Message {
 function truncateText(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
-
-/** The most node names that one text lists. */
-const maxNamed = 6;
 
 /**
  * Why a room makes no progress: `r2 and r3 are down since 1.2s; c7 lacks general#41`. `general#41` is the 41st message

@@ -89,11 +89,6 @@ export class SafeDiskReader implements DiskReader {
   }
 }
 
-/**
- * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
- * reader that gets the whole disk at once, and `holds` must be true for the slot of every message in `contents`. A
- * mistake that both readers make is left to the check of the guarantee *persisted*.
- */
 export interface DiskReaderCheckOptions {
   readonly protocol: SystemUnderTest;
   readonly layout: Layout;
@@ -107,7 +102,13 @@ export interface DiskReaderCheckOptions {
   onContractViolation(node: NodeId, violation: ContractViolation): void;
 }
 
-/** Reports the first wrong or missing answer of each reader as `misread`. Returns whether all are correct. */
+/**
+ * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
+ * reader that gets the whole disk at once, and `holds` must be true for the slot of every message in `contents`. A
+ * mistake that both readers make is left to the check of the guarantee *persisted*.
+ *
+ * Reports the first wrong or missing answer of each reader as `misread`. Returns whether all are correct.
+ */
 export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
   let areCorrect = true;
   const { protocol, layout, simulator, diskReaders, messages, timeLimitMs } = options;

@@ -7,8 +7,8 @@ import type { TimelineStep } from './result.ts';
 import { isFault, sidesOf } from './timeline/fault-lines.ts';
 import { mentions } from './timeline/mentions.ts';
 
-/** A longer trace keeps only its latest entries. */
-const maxEntries = 2_000_000;
+/** A trace of twice this length drops its older half. */
+const keptEntries = 2_000_000;
 
 /** One line of the list. `violating` is the number of the event that broke a guarantee. */
 export function stepOf(entry: TraceEntry, nameOf: NameOf, violating: number | undefined): TimelineStep {
@@ -55,7 +55,7 @@ export function eventListOf(
   let entries: TraceEntry[] = [];
   const record = (entry: TraceEntry) => {
     if (entry.event <= (violating ?? entry.event)) entries.push(entry);
-    if (entries.length >= 2 * maxEntries) entries = entries.slice(maxEntries);
+    if (entries.length >= 2 * keptEntries) entries = entries.slice(keptEntries);
   };
   const { simulator } = execute({ ...options, keepGoing: false }, { tracer: { record } });
   const nodes = simulator.nodes.flatMap((node) => (node === undefined ? [] : [node.name]));

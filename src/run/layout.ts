@@ -49,7 +49,7 @@ export interface Layout {
   /** By node: the initial files and the parser of the node's files (its disk reader), if the protocol has them. */
   readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
-  /** In order of client numbers. Without final readers: extra clients that read the persisted messages at the end. */
+  /** In order of client numbers. Excludes the extra clients that read the persisted messages at the end. */
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
   /** Contract violations while the protocol's module loaded, or while it listed its nodes. */

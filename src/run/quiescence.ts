@@ -33,7 +33,7 @@ export interface QuiescenceOptions {
 }
 
 export class QuiescenceWatch {
-  /** Long enough for each timer that is set to fire, even if its delay varies. */
+  /** Long enough for each timer that is set to fire, even if its delay varies. At most `maxQuietPeriodUs`. */
   readonly quietPeriodUs: number;
   readonly #options: QuiescenceOptions;
   readonly #servers: { readonly id: NodeId; sizeBytes: number; logLength: number }[];

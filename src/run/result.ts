@@ -165,7 +165,7 @@ export interface RunResult {
   readonly undecidedCheck: { readonly property: string; readonly check: string } | null;
   /** Whether this run, taken alone, matches the scenario's `expect`. */
   readonly asExpected: boolean;
-  /** In order of events; empty unless violated. */
+  /** In order of events, except that one of `RunOptions.leadingKind` comes first. Empty unless violated. */
   readonly violations: readonly RunViolation[];
   /** A hash of all events: 16 hex digits. */
   readonly digest: string;
@@ -184,7 +184,7 @@ export interface RunResult {
   /** The protocol's coverage points (`sometimes`) that were never reached. */
   readonly neverReached: readonly string[];
   readonly unmet: readonly UnmetExpectation[];
-  /** Whether a violation ended the run early, so that unmet expectations might still have been met. */
+  /** Whether a violation or an event's timeout ended the run, so that unmet expectations might still have been met. */
   readonly endedEarly: boolean;
   /** Faults beyond what the protocol claims to survive. They excuse late and missing messages. */
   readonly beyondBudget: readonly string[];

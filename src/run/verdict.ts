@@ -21,16 +21,16 @@ interface VerdictInput {
 }
 
 /** The verdict, its reason, and whether the scenario expects it of a single seed. */
-export function decideVerdict(findings: VerdictInput): Pick<RunResult, 'verdict' | 'reason' | 'asExpected'> {
-  const unmet = unmetByOneRun(findings.unmet);
-  const verdict = verdictOf(findings, unmet);
+export function decideVerdict(run: VerdictInput): Pick<RunResult, 'verdict' | 'reason' | 'asExpected'> {
+  const unmet = unmetByOneRun(run.unmet);
+  const verdict = verdictOf(run, unmet);
   const reason =
     verdict === 'stuck'
-      ? (findings.limit ?? findings.stuck ?? null)
+      ? (run.limit ?? run.stuck ?? null)
       : verdict === 'vacuous'
         ? unmet.map(describeUnmet).join('; ')
         : null;
-  return { verdict, reason, asExpected: isExpected(verdict, findings) };
+  return { verdict, reason, asExpected: isExpected(verdict, run) };
 }
 
 function verdictOf({ violations, limit, stuck }: VerdictInput, unmet: readonly UnmetExpectation[]): Verdict {
@@ -89,7 +89,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   // injected restart, but not for a server that exits by itself, as after a disk error.
   const isTestable = !isQueue || restartingFaults.some((name) => runCounts.faults.has(name));
   if (runCounts.isPersistenceUntestable && isTestable) require('persistence', isQueue ? 'queue' : 'history', 0);
-  const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / allSeedsPpm);
+  const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / 1_000_000);
   if (runCounts.refused > refusedAtMost) {
     const counts = { found: runCounts.refused, wanted: refusedAtMost };
     unmet.push({ kind: 'refused', name: 'refused', ...counts, ofPpm: allSeedsPpm });

@@ -69,7 +69,7 @@ export class Episodes {
     this.#clients = nodesHitBy({ hits: 'client' }, options.profile).map(({ name }) => name);
     this.#mainTarget = random.oneOf(this.#clients);
     const others = options.senders.filter(({ client }) => client !== this.#mainTarget);
-    // With the feature `lurker`, that client never sends.
+    // With the feature `lurker`, the main target never sends.
     this.#senders = options.swarm.has('lurker') && others.length > 0 ? others : options.senders;
   }
 

@@ -1,7 +1,7 @@
 /**
- * The outages of each fault class: faults with a start and a duration. Each is an entry of `faults:` in a scenario
- * file, without its start time. A `clog` keeps packets and delivers them later. In a `storm` many clients reconnect at
- * once.
+ * The outages of each fault class: faults with a start and, mostly, a duration. Each is an entry of `faults:` in a
+ * scenario file, without its start time. A `clog` keeps packets and delivers them later. In a `storm` many clients
+ * reconnect at once.
  */
 import { type FaultClass, formatDuration } from '../../scenario/index.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';

@@ -103,7 +103,7 @@ function drawRestartedAtEnd(
   const servers = nodesHitBy(kind, profile).filter(({ isQueueWorker }) => !isQueueWorker);
   const backends = servers.filter(({ isBackend }) => isBackend);
   if (seedsBefore % 2 === 0 && backends.length > 0 && backends.length < servers.length) return backends;
-  // A job queue (`to: one`) always gets this restart, because no other restart is sure to happen while jobs wait.
+  // A persisted job queue (`to: one`) needs this restart, because no other is sure to happen while jobs wait.
   const { persisted, to } = scenario.guarantees;
   return persisted && (to === 'one' || random.chance(60)) ? servers : [];
 }

@@ -29,10 +29,10 @@ const rulesOf: Partial<Record<Feature, (rules: RuleGenerator) => readonly Scenar
 export function drawFaults(random: RandomStream, context: RuleContext): readonly ScenarioFragment[] {
   const { swarm } = context;
   const generatorOf = (name: string) => new RuleGenerator(random.fork(name), context);
-  const frequent = [...swarm.features].sort().flatMap((feature) => rulesOf[feature]?.(generatorOf(feature)) ?? []);
+  const featureRules = [...swarm.features].sort().flatMap((feature) => rulesOf[feature]?.(generatorOf(feature)) ?? []);
   // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
-  const count = Math.max(0, random.integer(1, 3) - frequent.length);
+  const count = Math.max(0, random.integer(1, 3) - featureRules.length);
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
   // `atLeast: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
-  return [...frequent, ...others].map((rule) => ({ ...rule, atLeast: 0 }));
+  return [...featureRules, ...others].map((rule) => ({ ...rule, atLeast: 0 }));
 }

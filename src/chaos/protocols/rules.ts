@@ -1,5 +1,5 @@
 /**
- * Draws single rules of a fault plan, mostly aimed at one role of nodes (`swarm.role`). All times are multiples
+ * Draws single rules of a fault plan, mostly aimed at one role of nodes (`swarm.role`). Most times are multiples
  * of the protocol's failover time, which a short run has measured (the *profile*), or of its `broadcastUs`: the time
  * from sending a message to its first delivery.
  *

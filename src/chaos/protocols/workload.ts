@@ -15,8 +15,8 @@ const maxProfiledEvents = 4_000;
 
 /**
  * The workload takes 6 to 30 times `failoverUs` (the measured time to deliver again after a server crashes), unless the
- * scenario states its rate. `stated` is the `workload:` section that the user wrote. `eventGapUs` is the mean time
- * between two events.
+ * scenario states its rate. Limits on events and virtual time may shorten it. `stated` is the `workload:` section that
+ * the user wrote. `eventGapUs` is the mean time between two events.
  */
 export function drawWorkload(
   random: RandomStream,
@@ -162,8 +162,8 @@ function drawReplicas(context: CommandContext): readonly boolean[] {
   const { random } = context;
   const replicas = replicasOf(context);
   const chosen = random.oneOf(replicas);
-  // With bit rot (`rot`), all replicas but one are named. Then the number of voters is even: half of them are no
-  // quorum, and a damaged copy matters most.
+  // With bit rot (`rot`), all replicas but one are named. Of an odd number, that leaves an even number of
+  // voters: half of them are no quorum, and a damaged copy matters most.
   if (context.swarm.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
   const percent = random.oneOf([0, 0, 40, 100, 100]);
   return replicas.map((replica) => random.chance(percent) || replica === chosen);

@@ -1,6 +1,6 @@
 /**
  * Tracks which nodes run at normal speed, which links work, and since when. Derived from events of the simulator, not
- * from reports of the protocol. Times are virtual microseconds, and `Infinity` if the condition does not hold now.
+ * from reports of the protocol. Times are virtual microseconds, and `Infinity` for a node or link that fails now.
  * Single lost packets do not matter: the time limits for deliveries and responses allow for retries. A node is
  * *degraded* while it runs, but too slowly or with a faulty disk or clock.
  */
@@ -90,7 +90,7 @@ export class Connectivity {
     return this.#runningSinceUs[node] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Since when the node is down, paused or degraded; 0 if it never failed. */
+  /** When the node last went down, was paused or was degraded; 0 if it never failed. */
   failingSinceUs(node: NodeId): number {
     return this.#failingSinceUs[node] ?? 0;
   }

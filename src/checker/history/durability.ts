@@ -88,7 +88,7 @@ export class QuorumDurability {
 
   /**
    * The voters of the room's log: two sets during a joint configuration. Undefined until one of its
-   * messages is durable.
+   * messages is applied or durable.
    */
   voterSetsOf(room: RoomRecord): readonly (readonly NodeId[])[] | undefined {
     const log = this.#logOfRoom.get(room.name);

@@ -54,7 +54,7 @@ export class RoomRecord {
   highestRead = 0;
   /** The room is deleted after this position; undefined if it is not deleted. */
   end: number | undefined;
-  /** Other rooms exist once a node reports something in them. */
+  /** Whether the room exists before the run starts. Other rooms exist from their first message or change of members. */
   existsFromStart = false;
   acceptedCount = 0;
   /** A room migrates to another shard message by message. This is when the latest copy became durable there. */

@@ -38,7 +38,7 @@ export interface Anomaly {
   describe(): { readonly description: string; readonly nodes: readonly (NodeId | undefined)[] };
 }
 
-/** An anomaly is only a consequence if one of its messages also has an anomaly of these kinds. */
+/** An anomaly is left out as a consequence if one of its messages also has an anomaly of these kinds. */
 const causes: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'out-of-order': ['duplicated'],
   'not-delivered': ['lost', 'unexpected'],

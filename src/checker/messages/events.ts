@@ -100,7 +100,7 @@ export interface MessageCounts {
 }
 
 /**
- * `not-exercised`: no server restarted after a message was confirmed or delivered.
+ * `not-exercised`: no server crashed after a message was confirmed or delivered.
  * `untestable`: one did, and neither a read nor a later delivery could show whether messages survive.
  */
 export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestable';

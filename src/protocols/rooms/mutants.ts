@@ -187,7 +187,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
     rules: { resumeCursor: (_delivered, newest) => newest },
   },
   'short-page-is-end': {
-    summary: 'A client takes a full page for the end of the room (matrix sliding-sync#56).',
+    summary: 'A client takes the end of a page for the end of the room (matrix sliding-sync#56).',
     breaks: ['all-or-nothing'],
     rules: { cursorAfterPage: (_lastOfPage, head) => head },
   },

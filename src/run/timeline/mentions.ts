@@ -66,7 +66,7 @@ export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Arra
       .flatMap((id) => messages.get(id) ?? []);
 }
 
-/** `c1-12` and `c1-1.2` do not contain `c1-1`. */
+/** `c1-12` and `c1-1.2` do not contain `c1-1`. Any byte may precede an id, such as its length in a binary format. */
 function contains(bytes: Uint8Array, messageId: MessageId): boolean {
   const codes = Array.from(messageId, (character) => character.charCodeAt(0));
   const [first = -1] = codes;

@@ -90,7 +90,7 @@ function firstConnectionLines(failure: TracedFailure, ofFinding: readonly Line[]
 
 /**
  * A stuck run names no message. Its timeline follows the first one that was sent after the stuck client's last
- * delivery, while it was online. In a job queue, the delivery of any worker counts.
+ * delivery, in the same room, while it was online. In a job queue, the delivery of any worker counts.
  */
 function withMissedMessage(failure: TracedFailure): TracedFailure {
   const { entries, finding, isQueue } = failure;

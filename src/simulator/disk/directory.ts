@@ -55,7 +55,7 @@ export class DiskDirectory {
   }
 
   /** Adds a file that is durable from the start, as when the disk is formatted. */
-  format(name: string, file: DiskFile): void {
+  addDurable(name: string, file: DiskFile): void {
     file.durableName = name;
     this.#current.set(name, file);
     this.#durable.set(name, file);

@@ -296,7 +296,7 @@ export class SimDisk {
     // Throws if the name is invalid.
     names.maskedNameOf(name);
     const file = new DiskFile(sectorBytes, bytes);
-    directory.format(name, file);
+    directory.addDurable(name, file);
     changeFeed.changed(file, [file.uncorruptedContent()]);
   }
 

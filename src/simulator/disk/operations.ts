@@ -222,7 +222,7 @@ export class DiskOperations {
 export interface DiskFaults {
   /** `read`, `size` and `list` fail. */
   readonly failReadPpm: number;
-  /** `write`, `truncate`, `rename` and `remove` fail, with or without their effect. */
+  /** `create`, `write`, `truncate`, `rename` and `remove` fail, with or without their effect. */
   readonly failWritePpm: number;
   /** Syncs fail, and the sectors are never made durable unless they are written again. */
   readonly failSyncPpm: number;

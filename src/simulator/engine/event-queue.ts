@@ -273,8 +273,8 @@ export function drawDeferrals(word: number): number {
  *
  * Events of the same microsecond are handled in insertion order, unless the run randomizes that order. Then each
  * packet, timer and disk completion may be deferred: it moves behind the other events of its microsecond, up to three
- * times. This can produce any order, from independent random decisions about single events. Callbacks, and events that
- * wait for a paused or slow node, are not deferred.
+ * times. This can produce any order of up to four events, from independent random decisions about single events.
+ * Callbacks, and events that wait for a paused or slow node, are not deferred.
  */
 export class EventQueue extends TimingWheel {
   /** Whether the order within a microsecond is random. */

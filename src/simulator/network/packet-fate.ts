@@ -30,9 +30,9 @@ export class LinkQueues {
     const waitsUs = Math.max(0, (this.#drainedUs.get(link) ?? 0) - nowUs);
     const waitingBytes = Math.ceil((waitsUs * bytesPerS) / 1_000_000);
     if (waitsUs > 0 && waitingBytes + sizeBytes > bufferBytes) return -1;
-    const leftUs = waitsUs + Math.ceil((sizeBytes * 1_000_000) / bytesPerS);
-    this.#drainedUs.set(link, nowUs + leftUs);
-    return leftUs;
+    const leavesInUs = waitsUs + Math.ceil((sizeBytes * 1_000_000) / bytesPerS);
+    this.#drainedUs.set(link, nowUs + leavesInUs);
+    return leavesInUs;
   }
 
   /** When the buffer is empty, if no more packets come. */
@@ -83,13 +83,13 @@ class FullBuffers {
 /** Why a packet was lost: at random, by a partition, by a grey (slow and lossy) link, by a full buffer. */
 export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
 
-/** The fate of one packet. Arrival times are in microseconds from now; -1 is never. */
+/** The fate of one packet. A delay is the time until its arrival; -1 is never. */
 export interface Fate {
-  arrivalUs: number;
+  delayUs: number;
   /** Whether the packet arrives once, unchanged and not deferred. If so, ignore the fields below. */
   arrivesNormally: boolean;
-  copyArrivalUs: number;
-  stragglerArrivalUs: number;
+  copyDelayUs: number;
+  stragglerDelayUs: number;
   lossReason: LossReason | undefined;
   /** A clog is a link fault that holds the packet and its copies until the fault ends. */
   clog: Clog | undefined;
@@ -122,10 +122,10 @@ export class Network {
   #sizeBytes = 0;
   /** Overwritten by each call of `decide`. */
   readonly #fate: Fate = {
-    arrivalUs: 0,
+    delayUs: 0,
     arrivesNormally: true,
-    copyArrivalUs: -1,
-    stragglerArrivalUs: -1,
+    copyDelayUs: -1,
+    stragglerDelayUs: -1,
     lossReason: undefined,
     clog: undefined,
     flips: 0,
@@ -177,7 +177,7 @@ export class Network {
     const fate = this.#fate;
     if (!fate.arrivesNormally) resetFate(fate);
     if (from === to) {
-      fate.arrivalUs = 1;
+      fate.delayUs = 1;
       return fate;
     }
     const decisions = this.#decisions;
@@ -201,15 +201,15 @@ export class Network {
       if (this.#happens(PacketDecisionKind.duplicate, duplicatePpm)) {
         this.#counters.count('duplicate');
         fate.arrivesNormally = false;
-        fate.copyArrivalUs =
+        fate.copyDelayUs =
           waitsUs + this.#drawLatencyUs(link, PacketDecisionKind.copyLatency, PacketDecisionKind.copyReorder);
         if (this.#hasRandomOrder) fate.copyDeferrals = this.#drawDeferrals(PacketDecisionKind.copyOrder);
         if (corruptPpm > 0) fate.copyFlips = this.#drawFlips(PacketDecisionKind.copyCorrupt, corruptPpm);
       }
-      if (stragglePpm > 0) fate.stragglerArrivalUs = this.#drawStragglerUs(stragglePpm);
+      if (stragglePpm > 0) fate.stragglerDelayUs = this.#drawStragglerUs(stragglePpm);
       if (corruptPpm > 0) fate.flips = this.#drawFlips(PacketDecisionKind.corrupt, corruptPpm);
     }
-    fate.arrivalUs = waitsUs + this.#drawLatencyUs(link, PacketDecisionKind.latency, PacketDecisionKind.reorder);
+    fate.delayUs = waitsUs + this.#drawLatencyUs(link, PacketDecisionKind.latency, PacketDecisionKind.reorder);
     if (this.#hasRandomOrder) fate.deferrals = this.#drawDeferrals(PacketDecisionKind.order);
     return fate;
   }
@@ -217,7 +217,7 @@ export class Network {
   #lose(reason: LossReason): Readonly<Fate> {
     this.#counters.count(reason);
     this.#fate.arrivesNormally = false;
-    this.#fate.arrivalUs = -1;
+    this.#fate.delayUs = -1;
     this.#fate.lossReason = reason;
     return this.#fate;
   }
@@ -226,10 +226,10 @@ export class Network {
   #queueDelayUs(from: NodeId, to: NodeId, bandwidth: Bandwidth): number {
     const { nowUs } = this.#queue;
     const isBusy = this.#linkQueues.drainedUs(from, to) > nowUs;
-    const leavesUs = this.#linkQueues.enqueue(from, to, this.#sizeBytes, bandwidth, nowUs);
-    if (leavesUs < 0) this.#fullBuffers.report(from, to);
+    const leavesInUs = this.#linkQueues.enqueue(from, to, this.#sizeBytes, bandwidth, nowUs);
+    if (leavesInUs < 0) this.#fullBuffers.report(from, to);
     else if (isBusy) this.#counters.count('queued');
-    return leavesUs;
+    return leavesInUs;
   }
 
   /** The delay by a grey link; -1 if that link loses the packet. Also notes in `#fate` if the packet is held. */
@@ -310,8 +310,8 @@ function reorderDelayUs({ reorderPpm, latency }: LinkModel, word: number): numbe
 
 function resetFate(fate: Fate): void {
   fate.arrivesNormally = true;
-  fate.copyArrivalUs = -1;
-  fate.stragglerArrivalUs = -1;
+  fate.copyDelayUs = -1;
+  fate.stragglerDelayUs = -1;
   fate.lossReason = undefined;
   fate.clog = undefined;
   fate.flips = 0;

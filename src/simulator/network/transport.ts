@@ -161,7 +161,7 @@ export class Transport {
     this.onSend?.(from, to, packet.kind);
     if (fate.arrivesNormally) {
       this.#log.trace('send', from, to, this.#log.event, packet);
-      this.#transmit(from, to, wirePacket, contentHash, fate.arrivalUs);
+      this.#transmit(from, to, wirePacket, contentHash, fate.delayUs);
     } else this.#sendWithFaults(from, to, packet, wirePacket, contentHash, fate);
   }
 
@@ -211,11 +211,11 @@ export class Transport {
     {
       lossReason,
       clog,
-      arrivalUs,
+      delayUs,
       flips,
-      copyArrivalUs,
+      copyDelayUs,
       copyFlips,
-      stragglerArrivalUs,
+      stragglerDelayUs,
       deferrals,
       copyDeferrals,
     }: Readonly<Fate>,
@@ -226,14 +226,14 @@ export class Transport {
       return;
     }
     log.trace('send', from, to, log.event, packet);
-    this.#transmit(from, to, withFlips(wirePacket, flips), contentHash, arrivalUs, deferrals, clog);
-    if (copyArrivalUs >= 0) {
+    this.#transmit(from, to, withFlips(wirePacket, flips), contentHash, delayUs, deferrals, clog);
+    if (copyDelayUs >= 0) {
       log.trace('duplicate', from, to, log.event, packet);
-      this.#transmit(from, to, withFlips(wirePacket, copyFlips), contentHash, copyArrivalUs, copyDeferrals, clog);
+      this.#transmit(from, to, withFlips(wirePacket, copyFlips), contentHash, copyDelayUs, copyDeferrals, clog);
     }
-    if (stragglerArrivalUs >= 0) {
+    if (stragglerDelayUs >= 0) {
       log.trace('straggler', from, to, log.event, packet);
-      this.#transmit(from, to, wirePacket, contentHash, stragglerArrivalUs, 0, clog);
+      this.#transmit(from, to, wirePacket, contentHash, stragglerDelayUs, 0, clog);
     }
   }
 

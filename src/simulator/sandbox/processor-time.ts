@@ -16,7 +16,7 @@ interface Usage {
   readonly system: number;
 }
 
-/** Available from Node 22.16 and 23.9. */
+/** Available from Node 22.19 and 23.9. */
 type ThreadUsage = { readonly threadCpuUsage?: () => Usage };
 
 const msOf = ({ user, system }: Usage): number => (user + system) / 1_000;

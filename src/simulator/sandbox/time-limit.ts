@@ -44,7 +44,7 @@ let timeoutFactor = minTimeoutFactor;
 
 /**
  * A batch reads the clock only once per this many events, because a read takes half as long as an event. If a batch
- * of several events times out, the retry reads the clock after each event, to find the slow handler.
+ * of several events times out, the retry and all later runs read the clock after each event, to find the slow handler.
  */
 let clockInterval = 64;
 

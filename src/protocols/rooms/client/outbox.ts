@@ -1,6 +1,6 @@
 /**
  * A client's unanswered requests to one room. They are numbered within a session of the room, and repeated, through any
- * front-end server, until they are known to be committed. If the session has expired, the client asks which of its
+ * gateway, until they are known to be committed. If the session has expired, the client asks which of its
  * requests were applied, and sends the others in a new session. An outcome stays unknown only if the room no longer
  * keeps the messages of that time. Confirmations carry a digest (a running hash) of the requests, because another
  * process may have used the same numbers. `observe.sometimes` marks rare paths, to measure test coverage.
@@ -172,7 +172,8 @@ export class Outbox {
       if (through >= this.#first) observe.sometimes('found-applied');
       else if (this.#inFlight > 0) observe.sometimes('found-not-applied');
       this.#acceptThrough(packet);
-      // The room no longer keeps the messages that would show what was applied.
+      // The room no longer keeps the messages that would show what was applied. If it keeps one of the session
+      // (`through > 0`), it also keeps all later ones.
       if (!isComplete && through === 0) this.#settle(this.#messagesInFlight, 'unknown');
       if (!isExact) this.#settleMembership(joinRequest);
       this.#endSession();

@@ -70,8 +70,8 @@ export class ClientStore {
         if (hasSkipped) skipped.push({ room, from: before.position + 1, to: position });
         store.#cursors.set(room, { room, joinNumber, position });
       }
-      // Written again, because the previous process may have failed to sync it.
       const stored = { cursors: [...store.#cursors.values()], skipped };
+      // Written again, because the previous process may have failed to sync it.
       store.#rewrite(found.subarray(0, end), () => done(store, stored));
     };
     disk.size(storeFile, (error, size) => {

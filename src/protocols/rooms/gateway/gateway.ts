@@ -359,7 +359,7 @@ export class GatewaySignals {
     if (packet.kind === 'typing' || packet.kind === 'presenceResponse') return;
     if (clients.current(from, packet) === undefined || room?.has(from) !== true) return;
     if (packet.kind === 'presence') {
-      if (!this.#hasBudget(1 + this.#otherGateways.length)) return;
+      if (!this.#trySpendBudget(1 + this.#otherGateways.length)) return;
       host.send(from, presenceOf(room, packet));
       for (const other of this.#otherGateways) host.send(other, packet);
       return;
@@ -379,7 +379,7 @@ export class GatewaySignals {
     const { clients } = this.#options;
     this.#renewWindow();
     const known = this.#shownTyping.get(packet.room) ?? new Set();
-    if (known.has(packet.client) || known.size >= maxNames || !this.#hasBudget(room.size)) return false;
+    if (known.has(packet.client) || known.size >= maxNames || !this.#trySpendBudget(room.size)) return false;
     this.#shownTyping.set(packet.room, known.add(packet.client));
     room.showTyping({ ...packet, gatewayId: clients.gatewayId, connectionEpoch: clients.connectionEpoch });
     return true;
@@ -395,8 +395,8 @@ export class GatewaySignals {
     this.#shownTyping.clear();
   }
 
-  /** Whether this many more packets may go to clients in the current window. */
-  #hasBudget(packets: number): boolean {
+  /** Counts packets to clients against the limit of the current window. Returns false if they do not fit. */
+  #trySpendBudget(packets: number): boolean {
     const { host, settings } = this.#options;
     const { signals: maxPackets } = settings;
     this.#renewWindow();

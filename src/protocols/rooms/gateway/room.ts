@@ -139,7 +139,7 @@ export class GatewayRoom {
     if (!connection.rooms.includes(room)) connection.rooms = [...connection.rooms, room];
   }
 
-  /** Ends the membership with this join number, or any if none is given. */
+  /** Ends the membership unless its join number is higher than `joinNumber`. */
   removeMember(client: NodeId, joinNumber = Number.POSITIVE_INFINITY): void {
     const subscriber = this.#subscribers.get(client);
     if (subscriber === undefined || subscriber.joinNumber > joinNumber) return;

@@ -37,11 +37,11 @@ export class GatewayShard {
   /** Packets sent to the leader since it was last heard. */
   readonly #unanswered: Packet[] = [];
   #term = 0;
-  /** Subscriptions since the leader was last heard. Starts at the limit, because the leader is unknown. */
+  /** Periodic subscriptions since the leader was last heard. Starts at the limit, because the leader is unknown. */
   #unansweredCount = maxUnanswered;
   /** Whether effects have arrived since the last heartbeat. */
   #hadEffects = false;
-  /** Heartbeats since the last subscription. */
+  /** Heartbeats since the last periodic subscription. */
   #heartbeats = 0;
   /** Whether it has subscribed without waiting for the next heartbeat. It does so at most once per heartbeat. */
   #hasSubscribedEarly = false;

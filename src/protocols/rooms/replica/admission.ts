@@ -1,8 +1,8 @@
 /**
  * Decides which client requests a leader appends to its log. A client process, identified by a random `nonce`, numbers
  * its requests to a room within a session. Only the request that follows the session's newest one in the log is
- * appended; duplicates are answered or dropped. Requests that could not be appended are not answered, and the client
- * repeats them. Requests and answers pass through a `gateway`, the server that the client is connected to.
+ * appended; duplicates are answered or dropped. Other requests get `busy`, `unknownSession` or no answer, and the
+ * client repeats them. Requests and answers pass through a `gateway`, the server that the client is connected to.
  * `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';

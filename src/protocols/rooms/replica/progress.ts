@@ -66,7 +66,7 @@ export class ProgressTracker {
   }
 
   /**
-   * A round that skips followers which need none: they have all entries, and have answered a round since the
+   * Repeats the current round. Skips followers that have all entries and have answered a round that began since the
    * last heartbeat.
    */
   sendHeartbeat(): void {

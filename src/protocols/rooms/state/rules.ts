@@ -198,6 +198,7 @@ export const correctRules: Rules = {
   isInEveryQuorum: (configurations, nodes) => {
     const isNeeded = (voters: readonly NodeId[]) =>
       voters.filter((voter) => !nodes.has(voter)).length * 2 <= voters.length;
+    // After a joint configuration, the new voters alone may have committed entries that `configurations` lacks.
     return (
       configurations.every((sets) => sets.some(isNeeded)) && configurations.at(-1)?.slice(-1).some(isNeeded) === true
     );

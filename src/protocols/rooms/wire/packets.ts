@@ -163,7 +163,7 @@ const signalPackets = {
   typing: { room: text, gatewayId: u32, connectionEpoch: u53, client: u32 },
   /** Client to gateway, and on to the other gateways: asks which members of the room are connected. */
   presence: roomConnection,
-  /** The answer of each gateway: how many members are connected to it, and the names of some. */
+  /** The answer of each gateway: how many members are connected to it, and the ids of some. */
   presenceResponse: { ...roomConnection, memberCount: u32, members: list(u32) },
 };
 export type SignalPacket = VariantsOf<typeof signalPackets>;
@@ -175,7 +175,7 @@ const directPackets = {
 
   // Between gateways and replicas.
   /**
-   * Gateway to replica: subscribes to the effects (changes to rooms) of entries after `after`; undefined if it has none
+   * Gateway to leader: subscribes to the effects (changes to rooms) of entries after `after`; undefined if it has none
    * yet.
    */
   subscribe: { after: optional(u53) },
@@ -236,7 +236,7 @@ const directPackets = {
    * and no others will be; undefined if the room no longer remembers.
    */
   roomDeleted: { ...processId, room: text, session: u53, digest: u32, through: optional(u53) },
-  /** Client to replica: asks for the state of a session, and of its requests since position `floor`. */
+  /** Client to leader: asks for the state of a session, and of its requests since position `floor`. */
   sessionStatus: { ...processId, room: text, session: u53, floor: u53 },
   /**
    * The answer, a linearizable read. `isOpen`: the session is still in use. Otherwise the requests up to `through` were
@@ -255,7 +255,7 @@ const directPackets = {
     /** The id of the client's join request; undefined if it is not a member. */
     joinRequest: optional(text),
   },
-  /** Client to replica: reads a room's history. */
+  /** Client to leader: reads a room's history. */
   read: { ...processId, readId: u53, room: text, from: u53, limit: u53 },
   readResponse: { ...processId, readId: u53, from: u53, head: u53, oldest: u53, items: list(byteString) },
 

@@ -21,8 +21,8 @@ describe('DiskDirectory', () => {
   it('tells of a replacing rename as both names gone and one given', () => {
     const names = new DiskDirectory();
     const [old, fresh] = [file(), file()];
-    names.format('log', old);
-    names.format('log.tmp', fresh);
+    names.addDurable('log', old);
+    names.addDurable('log.tmp', fresh);
     names.rename('log.tmp', 'log', 'r1');
     expect(names.find('log')).toBe(fresh);
     const { removed, added } = names.makeDurable(names.snapshot());
@@ -41,7 +41,7 @@ describe('DiskDirectory', () => {
   it('tells nothing of a name that has its old file back, nor of a rename to itself', () => {
     const names = new DiskDirectory();
     const a = file();
-    names.format('a', a);
+    names.addDurable('a', a);
     names.rename('a', 'b', 'r1');
     names.rename('b', 'a', 'r2');
     expect(names.makeDurable(names.snapshot())).toEqual({ removed: [], added: new Map() });
@@ -66,8 +66,8 @@ describe('DiskDirectory', () => {
   it('gives a file its new name when names swap', () => {
     const names = new DiskDirectory();
     const [a, b] = [file(), file()];
-    names.format('a', a);
-    names.format('b', b);
+    names.addDurable('a', a);
+    names.addDurable('b', b);
     names.rename('a', 'c', 'r1');
     names.rename('b', 'a', 'r2');
     names.rename('c', 'b', 'r3');
@@ -78,7 +78,7 @@ describe('DiskDirectory', () => {
   it('keeps or loses each change at a power loss', () => {
     const names = new DiskDirectory();
     const [a, b, c] = [file(), file(), file()];
-    names.format('a', a);
+    names.addDurable('a', a);
     names.remove('a', 'd1');
     names.create('b', b, 'w1');
     names.create('c', c, 'w2');
@@ -92,7 +92,7 @@ describe('DiskDirectory', () => {
   it('keeps no change without the earlier ones of the same names', () => {
     const names = new DiskDirectory();
     const [old, fresh] = [file(), file()];
-    names.format('a', old);
+    names.addDurable('a', old);
     names.rename('a', 'b', 'r1');
     names.create('a', fresh, 'w1');
     names.remove('b', 'd1');
