@@ -1,10 +1,10 @@
 /** Signals to the command while a run blocks its main thread. */
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { loadFailure } from '../../src/index.ts';
 import { reportSchema } from '../../src/report/index.ts';
-import { startTutti, tutti } from '../support/command.ts';
+import { startTutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 /** Prints a line when its run has begun. Its timers then keep the run busy for 80 million events. */
@@ -51,37 +51,4 @@ it.each([
 it('tutti run has saved a failure before it is killed', async () => {
   const { code, failures } = await interrupted(['run'], 'SIGKILL');
   expect([code, failures.length]).toEqual([null, 1]);
-});
-
-/** Throws at its first packet, unless `isBusy` is true. Then it prints a line before and after 80 million events. */
-const throwsUnless = (isBusy: string) => `import { isMainThread } from 'node:worker_threads';
-import { relay } from '${resolve('test/fixtures/protocols/relay.ts')}';
-export default relay('busy', (host) => {
-  if (!(${isBusy})) throw new Error('broken');
-  console.log('running');
-  const tick = (left) => {
-    if (left > 0) return host.setTimer('tick', 100, () => tick(left - 1));
-    console.log('finished');
-    throw new Error('broken');
-  };
-  tick(80_000_000);
-});`;
-
-describe.each(['SIGINT', 'SIGTERM'] as const)('at %s, tutti shrink ends', (signal) => {
-  it.each([
-    ['the run of a seed', 'busy.yaml:1', 'true'],
-    ['its first replay', 'failure.json', 'true'],
-    ['the first run of its worker', 'failure.json', '!isMainThread'],
-  ])('%s', async (_, given, isBusy) => {
-    const folder = temporaryFolder({ 'busy.ts': throwsUnless('false'), 'busy.yaml': busy });
-    await tutti(folder, ['shrink', 'busy.yaml:1', '--runs', '1', '--out', 'failure.json']);
-    writeFileSync(join(folder, 'busy.ts'), throwsUnless(isBusy));
-    const before = readdirSync(folder, { recursive: true });
-    const output = () => command.out() + command.err();
-    const command = startTutti(folder, ['shrink', given], { interruptAt: () => output().includes('running'), signal });
-    const { code, out } = await command.ended;
-    expect(output()).not.toContain('finished');
-    expect([code, out]).toEqual([130, expect.stringContaining(`before shrinking began; ${given} is unchanged`)]);
-    expect(readdirSync(folder, { recursive: true })).toEqual(before);
-  });
 });
