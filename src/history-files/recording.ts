@@ -161,7 +161,7 @@ export class Recording {
       if (mistake === undefined) continue;
       const error = errorAt({ file, line, column: 1 }, mistake.message, mistake.remedy);
       // A program that is killed may leave half a line at the end.
-      if (/^\{.*[^}]$/.test(text)) cutOff = error;
+      if (isUnclosedObject(text)) cutOff = error;
       else this.errors.push(error);
       if (this.errors.length >= maxErrors) return;
     }
@@ -321,4 +321,10 @@ export class Recording {
   countOf(kind: EventKind): number {
     return this.#counts.get(kind) ?? 0;
   }
+}
+
+function isUnclosedObject(text: string): boolean {
+  const withoutStrings = text.replace(/\\./g, '').replace(/"[^"]*"?/g, '');
+  const count = (brace: string) => withoutStrings.split(brace).length - 1;
+  return text.startsWith('{') && count('{') > count('}');
 }

@@ -71,4 +71,19 @@ describe('a log', () => {
     expect(skippedChecks).toContain('whether the last messages reach everyone: chat.jsonl:6 is cut off');
     expect(errorsOf(...lines, '{"event":"deliv', last)).toHaveLength(1);
   });
+
+  it('may end at any character of its last line', () => {
+    const line = JSON.stringify({ event: 'read', node: 'ann', messages: [{ message: 'm1', body: '\\"}{' }] });
+    for (let length = 1; length < line.length; length++) {
+      const { errors, files } = read(shown, line.slice(0, length));
+      expect([errors, files[0]?.cutOffLine], line.slice(0, length)).toEqual([[], 2]);
+    }
+  });
+
+  it.each(['{event: "joined"}', '{"event":"joined","node":"bob"},', '{"event":"{"}'])(
+    'reports a mistake in the complete last line %s',
+    (line) => {
+      expect(errorsOf(shown, line)).toHaveLength(1);
+    },
+  );
 });
