@@ -9,6 +9,7 @@ import {
   appendFileSync,
   closeSync,
   constants,
+  fchmodSync,
   fstatSync,
   fsyncSync,
   mkdirSync,
@@ -123,6 +124,8 @@ function tempPathOf(target: string): string {
 function writeChunks(path: string, chunks: Iterable<string>, mode?: number): void {
   const file = openSync(path, 'w', mode);
   try {
+    // The umask may have cleared bits. Checked first, because some file systems refuse every chmod.
+    if (mode !== undefined && (mode & ~fstatSync(file).mode & 0o777) !== 0) fchmodSync(file, mode);
     for (const chunk of chunks) writeFileSync(file, chunk);
   } catch (error) {
     closeSync(file);

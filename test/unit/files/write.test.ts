@@ -23,11 +23,11 @@ describe('writing a whole file', () => {
     expect(readFileSync(join(folder, 'f'), 'utf8')).toBe('old');
   });
 
-  it('keeps the permissions of the old one', () => {
+  it.each(['600', '666'])('keeps the permissions %s of the old one, despite the umask', (mode) => {
     const file = join(temporaryFolder({ f: 'old' }), 'f');
-    chmodSync(file, 0o600);
+    chmodSync(file, mode);
     writeAtomically(file, ['new']);
-    expect(lstatSync(file).mode & 0o777).toBe(0o600);
+    expect((lstatSync(file).mode & 0o777).toString(8)).toBe(mode);
   });
 
   it('does not mix its text with that of a concurrent writer', () => {
