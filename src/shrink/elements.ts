@@ -105,7 +105,7 @@ export function withoutElements(schedule: Schedule, removed: ReadonlySet<string>
   };
 }
 
-/** Unique in the schedule, because `message.id`, `request` and `read` are ids. */
+/** `message.id`, `request` and `read` are ids. Other operations share a name only if equal and simultaneous. */
 export function operationName({ atUs, node, operation }: NonNullable<Schedule['operations']>[number]): string {
   switch (operation.kind) {
     case 'broadcast':
@@ -116,6 +116,6 @@ export function operationName({ atUs, node, operation }: NonNullable<Schedule['o
     case 'read':
       return `${node} read ${operation.read}`;
     default:
-      return `${node} ${operation.kind} at ${atUs}`;
+      return `${node} ${JSON.stringify(operation)} at ${atUs}`;
   }
 }

@@ -94,8 +94,8 @@ export class Trials implements TrialRunner {
   /** The most events of a single run. Ends runs that seem endless. */
   #eventLimit = Number.POSITIVE_INFINITY;
   /**
-   * How the runs of rejected candidates ended: `held` (nothing failed), the violated rule, or `cannot be run`. The key
-   * is the candidate's hash, plus `maxEvents` if a longer run might end differently.
+   * How the runs of rejected candidates ended. The key is the candidate's hash, plus `maxEvents` if a longer run might
+   * end differently.
    */
   readonly #verdicts = new Map<string, string>();
   /** By scenario, the kind of its failure without faults and operations. */
@@ -209,8 +209,8 @@ export class Trials implements TrialRunner {
   }
 
   /**
-   * `held` if nothing failed, or the violated rule, such as `persisted/accepted-lost`. Undefined if the candidate was
-   * not rejected, or if a longer run might end differently.
+   * `held`, `cannot be run`, `runs too long`, or the violated rule, such as `persisted/accepted-lost`. The original's
+   * rule has the prefix `another`. Undefined if the candidate was not rejected, or was tried only with a lower limit.
    */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate));
@@ -279,7 +279,8 @@ function timesOf(
 }
 
 function verdictOf(tried: TrialRun | undefined): string {
-  return tried === undefined || tried.isCutShort ? 'cannot be run' : (signatureOf(tried.result) ?? 'held');
+  if (tried === undefined) return 'cannot be run';
+  return tried.isCutShort ? 'runs too long' : (signatureOf(tried.result) ?? 'held');
 }
 
 function hashOf({ prepared, schedule }: Candidate): string {

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { failureOf } from '../../../src/failures/failure.ts';
+import { prepare } from '../../../src/loader/prepare.ts';
+import { scheduleOfSeed } from '../../../src/random/index.ts';
+import { Trials } from '../../../src/shrink/trials.ts';
+import { relay } from '../../fixtures/protocols/relay.ts';
+
+it('says that a candidate runs too long if the event limit of the shrinker ends it', () => {
+  const protocol = relay('busy', (host) => {
+    if (host.random('throws') === 0) throw new Error('broken');
+    const tick = () => host.setTimer('tick', 50, tick);
+    tick();
+  });
+  const text = '{ protocol: busy, topology: { clients: 2, rooms: 1 }, workload: { broadcasts: 2, every: 10s } }';
+  const prepared = prepare(
+    { file: 'x.yaml', text },
+    { protocolSpecifier: 'busy', protocol, contractViolations: [], fingerprint: '' },
+  );
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  const busy = { prepared, schedule: scheduleOfSeed('1') };
+  const schedule = { ...busy.schedule, overrides: [{ decision: 'random s1/1 throws #1', value: 0 }] };
+  const trials = new Trials(failureOf(prepared, schedule, 'tutti 0')!, { runs: 10, isStopped: () => false });
+  expect(trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
+  expect(trials.reproduce(busy, Number.POSITIVE_INFINITY)).toBeUndefined();
+  expect(trials.verdict(busy)).toBe('runs too long');
+});
