@@ -68,7 +68,11 @@ function toJsonValue(_key: string, value: unknown): unknown {
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (value instanceof Uint8Array) return cachedText(value);
-  return Array.isArray(value) ? value.filter((item) => item !== undefined) : value;
+  if (!Array.isArray(value)) return value;
+  // Leaves out the missing last arguments of an observation.
+  let { length } = value;
+  while (length > 0 && value[length - 1] === undefined) length--;
+  return value.slice(0, length);
 }
 
 function cachedText(bytes: Uint8Array): string {

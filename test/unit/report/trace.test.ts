@@ -49,6 +49,10 @@ describe('a trace', () => {
     expect(detailOf(['general', 'c1-1', undefined])).toEqual(['general', 'c1-1']);
   });
 
+  it('keeps the index of items after an undefined one', () => {
+    expect(detailOf({ votes: [undefined, 2, undefined, 4] })).toEqual({ votes: [null, 2, null, 4] });
+  });
+
   it('shows values that JSON lacks', () => {
     expect(detailOf([10n, Number.POSITIVE_INFINITY, 1])).toEqual(['10n', 'Infinity', 1]);
   });
