@@ -73,15 +73,17 @@ function describeOutcome(replay: Replay): string {
     case 'fails':
       return `fails${violation?.signature === failure.violation.signature ? ' again' : ''}, but should hold`;
     case 'not-reproduced':
-      return `not reproduced${divergence === undefined ? '' : `, the run differs from ${describeRange(divergence)}`}`;
+      return `not reproduced${divergence === undefined ? '' : `, the run differs ${describeRange(divergence)}`}`;
     case 'diverged':
-      return `reproduced, but the run differs${divergence === undefined ? '' : ` from ${describeRange(divergence)}`}`;
+      return `reproduced, but the run differs${divergence === undefined ? '' : ` ${describeRange(divergence)}`}`;
   }
 }
 
 /** The runs are the same up to event `after`, and have diverged by event `by`. */
 function describeRange({ after, by }: NonNullable<Replay['divergence']>): string {
-  return by - after === 1 ? `event ${formatCount(by)}` : `between events ${formatCount(after)} and ${formatCount(by)}`;
+  return by - after === 1
+    ? `from event ${formatCount(by)}`
+    : `between events ${formatCount(after)} and ${formatCount(by)}`;
 }
 
 function replayHeadline(replay: Replay, colors: Colors): string {

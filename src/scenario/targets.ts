@@ -67,7 +67,7 @@ const shardMinority: z.ZodType<Target> = mapping({
   minority: ofShard.describe('As many replicas of the shard as it can lose.'),
 }).transform((input): Target => ({ kind: 'minority', shard: input.minority.shard }));
 const shardMajority: z.ZodType<Target> = mapping({
-  majority: ofShard.describe('One replica more than the shard can lose.'),
+  majority: ofShard.describe('More than half of the replicas of the shard.'),
 }).transform((input): Target => ({ kind: 'majority', shard: input.majority.shard }));
 
 /** Clients are always `c1`, `c2` and so on. The system under test names the other nodes. */

@@ -17,7 +17,7 @@ protocol: ./echo-room.ts
 topology: { clients: 6, rooms: [general] }
 network:
   latency: { p50: 1ms, p90: 1ms, p99: 1ms, max: 1ms, min: 1ms }
-  # A network that surprises: packets overtake each other. Take the line above away, and this one in.
+  # A network that surprises: packets overtake each other. Replace the line above with the one below.
   # latency: mobile
   loss: 0%
 workload: { broadcasts: 200, every: 5ms..15ms }

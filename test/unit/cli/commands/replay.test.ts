@@ -134,6 +134,12 @@ describe('tutti replay', () => {
     expect(lost.printed).toContain(`recorded    ${violation.signature} at 0.080893s, event 42`);
   });
 
+  it('names the range of events in which the runs begin to differ', async () => {
+    const checkpoints = { every: 64, digests: '' };
+    const { printed } = await replayed({ ...failure, digest: '0'.repeat(16), checkpoints });
+    expect(printed).toMatch(/^✗ {2}reproduced, but the run differs between events \d+ and \d+ /);
+  });
+
   it('exits with 1 if changed code has the same violation in another run', async () => {
     const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), digest: '0'.repeat(16) });
     expect([code, printed]).toEqual([1, expect.stringContaining('reproduced, but the run differs')]);
