@@ -66,7 +66,7 @@ const defaultSeeds = 100;
 const heartbeatTimeoutMs = 60_000;
 
 /**
- * Runs scenarios with many seeds. The first seed of each scenario is run twice. If the two runs differ, the
+ * Runs scenarios with many seeds. With more than one seed, the first is run twice. If the two runs differ, the
  * scenario's entry in `batches` reports it. With `tutti/vitest`, it ends before the timeout of the test that calls it.
  *
  * @throws InputError for a wrong scenario, protocol or option.

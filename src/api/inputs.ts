@@ -1,4 +1,4 @@
-/** Scenarios, protocols and options as programs and tests pass them, and errors about them. */
+/** Scenarios, protocols and options as callers of the library pass them, and errors about them. */
 import { fileURLToPath } from 'node:url';
 import type { Protocol } from '../contract/index.ts';
 import { FileError } from '../files/file-error.ts';

@@ -43,7 +43,7 @@ export interface RecordedFailure {
   readonly testCase: number;
   readonly seedIndex: number;
   readonly seed: string;
-  /** The guarantee and the check that failed, as in `persisted/accepted-lost`. */
+  /** The property and the check that failed, as in `persisted/accepted-lost`. */
   readonly signature: string;
   /** Equal for failures with the same test case, signature and cell in the table that `explore` prints. */
   readonly groupKey: string;
@@ -71,7 +71,7 @@ export function batchOf(
   });
 }
 
-/** The name of the violated rule. Undefined if the run did not fail, or its scenario expects the failure. */
+/** The property and the check that failed. Undefined if the run did not fail, or its scenario expects the failure. */
 export function unexpectedSignature({ result }: RunRecord, testCase: BatchTestCase | undefined): string | undefined {
   if (testCase === undefined || testCase.isRegression || !isFailure(testCase.expect, result)) return undefined;
   return signatureOf(result);

@@ -118,7 +118,7 @@ export const failureSchema = z.strictObject({
     .record(z.string(), z.string())
     .optional()
     .describe('hash or version of each binary of the programs, by name'),
-  schedule: scheduleSchema.describe('all random decisions'),
+  schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
   violation: violationSchema,
   cluster: clusterSchema.optional(),
   events: eventsSchema.optional(),
@@ -460,7 +460,7 @@ export function prepareRegression(failureFile: FailureFile): Regression | Invali
   return 'errors' in prepared ? prepared : { name: basename(failureFile.file, '.json'), failureFile, prepared };
 }
 
-/** The result under the regression's name: `held` unless there is a violation, and no `unmet` expectations. */
+/** The result under the regression's name: `held` unless the run is violated or stuck, and no `unmet` expectations. */
 export function asRegressionResult(result: RunResult, scenario: string): RunResult {
   const held = { ...result, scenario, unmet: [] };
   if (signatureOf(result) !== undefined) return { ...held, asExpected: false };

@@ -10,7 +10,7 @@ import type { ContractViolation, FindingKind, Protocol } from '../contract/index
 import { programSystem, SetupFailure } from '../programs/index.ts';
 import { type Schedule, seedOf } from '../random/index.ts';
 import { knownNamesOf, type RunOptions, type RunResult, run, type SetupError } from '../run/index.ts';
-import { errorAt, errorAt as errorAtLocation, InputError } from '../scenario/errors.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
 import {
   type InvalidScenario,
   type ParsedScenario,
@@ -65,7 +65,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly mutant: string | undefined;
   /** The value of `--protocol`. */
   readonly protocolSpecifier: string | undefined;
-  /** A hash of the protocol's code: 16 hex digits. */
+  /** A hash of the protocol's code: 16 hex digits, or empty if the code is unknown. */
   readonly fingerprint: string;
   /**
    * A shorter time limit for the protocol's event handlers than the scenario's. It speeds up shrinking when a handler
@@ -162,9 +162,7 @@ function programErrors(
 ): readonly ScenarioError[] {
   if (chosen !== undefined) {
     const message = `${file} runs programs, and no protocol can replace them`;
-    return [
-      errorAtLocation({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario'),
-    ];
+    return [errorAt({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario')];
   }
   return programs.flatMap((program) => {
     const missing = missingPartOf(program, folder);
@@ -275,15 +273,12 @@ function unknownMutantErrors(
 /** The error with its position: a `path` of keys in the scenario file, or `where` in the protocol's code. */
 export function asScenarioError(
   { path, where, message }: SetupError,
-  { errorAt, file, protocolSpecifier }: Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>,
+  { errorAt: errorAtPath, file, protocolSpecifier }: Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>,
 ): ScenarioError {
-  if (path.length > 0) return errorAt(path, message);
-  if (where === undefined) return errorAtLocation({ file: protocolSpecifier ?? file, line: 0, column: 0 }, message);
+  if (path.length > 0) return errorAtPath(path, message);
+  if (where === undefined) return errorAt({ file: protocolSpecifier ?? file, line: 0, column: 0 }, message);
   const [, sourceFile = where, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(where) ?? [];
-  return errorAtLocation(
-    { file: sourceFile, line: Number(line), column: Number(column) },
-    message.replace(` (${where})`, ''),
-  );
+  return errorAt({ file: sourceFile, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
 }
 
 export type ExtraRunOptions = Pick<

@@ -113,7 +113,7 @@ function latencySummary(quantiles: readonly Percentiles[]): string {
   return `half within ${shortDuration(only.p50)}, 99% within ${shortDuration(only.p99)}, all within ${slowest}`;
 }
 
-/** Planned faults that never happened in a single run. For several runs, their common verdict reports this. */
+/** If there is only one run, its planned faults that never happened. For several, their common verdict reports this. */
 function missedFaults(runs: readonly RunResult[]): string[] {
   const [run] = runs;
   if (runs.length !== 1 || run === undefined || run.verdict !== 'held') return [];

@@ -140,8 +140,7 @@ class NameChecker {
     // Suggestions take time, and further errors are only counted.
     const hint = this.errors.length < maxErrors ? didYouMean(name, words) : '';
     const location = path.at(-1) === name ? this.#source.locationOfKey(path) : this.#source.locationOf(path);
-    const plural = what === 'property' ? 'properties' : `${what}s`;
-    const remedy = words.length === 0 ? `there are no ${plural}` : `${plural} are ${joinShortened(words)}${more}`;
+    const remedy = words.length === 0 ? `there are no ${what}s` : `${what}s are ${joinShortened(words)}${more}`;
     this.errors.push(errorAt(location, `unknown ${what} "${name}"${hint}`, remedy));
     return false;
   }

@@ -1,6 +1,6 @@
 /** Errors in the user's input. Imports nothing, so that every command can load it quickly. */
 
-/** A position in a file, counted from 1. With `line` 0, `file` names an option of the command line. */
+/** A position in a file, counted from 1. With `line` 0, `file` names a whole file, a folder or an option. */
 export interface SourceLocation {
   readonly file: string;
   readonly line: number;
@@ -35,7 +35,7 @@ export function errorAt(location: SourceLocation, description: string, remedy?: 
   return remedy === undefined ? { file, line, column, message } : { file, line, column, message, remedy };
 }
 
-/** In the order of the file, without repetitions, at most {@link maxErrors}. */
+/** In the order of the file, without repetitions. After {@link maxErrors}, one last entry counts the rest. */
 export function sortErrors(errors: readonly ScenarioError[]): readonly ScenarioError[] {
   const sorted = [...errors].sort((one, other) => one.line - other.line || one.column - other.column);
   const distinct = [...new Map(sorted.map((error) => [formatError(error), error])).values()];
@@ -50,7 +50,7 @@ export function sortErrors(errors: readonly ScenarioError[]): readonly ScenarioE
  */
 export class InputError extends Error {
   override readonly name = 'InputError';
-  /** At least one. If `line` is 0, `file` names a command-line option. */
+  /** At least one. If `line` is 0, `file` names a whole file, a folder or an option. */
   readonly errors: readonly ScenarioError[];
 
   constructor(errors: readonly ScenarioError[]) {
@@ -58,7 +58,7 @@ export class InputError extends Error {
     this.errors = errors;
   }
 
-  /** A single mistake in the option `what`. */
+  /** A single mistake in the file, folder or option `what`. */
   static of(what: string, message: string, remedy?: string): InputError {
     return new InputError([{ file: what, line: 0, column: 0, message, ...(remedy !== undefined && { remedy }) }]);
   }

@@ -181,7 +181,7 @@ function countMembers(members: MembersInput, clients: number, nth: number): numb
   return members === 'all' ? clients : members === 'none' ? 0 : members;
 }
 
-/** Each room begins with another client, so that no client is in all small rooms. */
+/** A hash picks the first member, so that the small rooms do not all share one client. */
 function everyNth(nth: number, allClients: readonly number[]): readonly number[] {
   const first = (Math.imul(nth, 0x9e3779b1) >>> 0) % nth;
   const chosen: number[] = [];

@@ -388,7 +388,7 @@ export type HalfOpenAction = ActionOnNodes<'half-open'>;
  * `isolate`: the target on one side, all others on the other. `one-way`: packets from the first group do not
  * reach the second. `bridge`: all others form two halves, and only the target reaches both. `ring`: each node of the
  * target reaches a different majority of it. `zone`: one region and the rest; undefined means a random region.
- * `split`: each node of the target is on a random side.
+ * `split`: each node of the target is on a random side. `between`: `a` and `b` do not reach each other.
  */
 export type CutShape =
   | { readonly kind: 'bridge' | 'ring' | 'split'; readonly target: Target }

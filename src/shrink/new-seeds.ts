@@ -32,7 +32,7 @@ interface FailureSearch {
 
 /**
  * Yields the earliest failure of each scenario, with at most twice the events of the original. Ends when a scenario has
- * more messages than the smallest failure has elements.
+ * at least as many messages as the smallest failure has elements.
  */
 export function* findOtherFailures({ original, trials, shortestLength }: FailureSearch): Generator<FailingCandidate> {
   const { prepared, result } = original;

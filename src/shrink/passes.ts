@@ -132,7 +132,7 @@ export function isDiskFault(decision: string): boolean {
   return elementOf(decision)?.kind === 'fault' && elementOf(decision)?.removalGroup.startsWith('disk ') === true;
 }
 
-/** The most decisions of a pattern to try one by one. */
+/** This many of a pattern's last decisions are tried one by one, and then as many of its first. */
 const maxMatches = 12;
 
 /** Replaces a pattern by a single decision if that is enough. */

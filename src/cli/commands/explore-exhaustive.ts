@@ -129,7 +129,7 @@ export async function exploreExhaustively(
 /** Writes a file for each failure, and replays it for the report. */
 function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): ExhaustiveReport['found'] {
   return found.map(({ failure, prepared }) => {
-    // These runs have no seed, so the file is named after the violated check: the signature is `guarantee/check`.
+    // These runs have no seed, so the file is named after the violated check: the signature is `property/check`.
     const [, check = ''] = failure.violation.signature.split('/');
     const name = failureFileName(failure, protocol, { seed: check });
     output.write(name, failureText(failure));

@@ -244,7 +244,7 @@ async function searchInParallel(
 /** The run without deviations. */
 export interface DefaultOrder {
   readonly nodes: readonly string[];
-  /** The time of the workload's last request, or of the last of its `effects`. Later deviations are not tried. */
+  /** 1 µs after the workload's last request, or after the last of its `effects`. Later deviations are not tried. */
   readonly lastEffectUs: number;
   readonly deliversNothing: boolean;
 }

@@ -39,7 +39,7 @@ export interface Contrast {
   readonly unrelated: number;
 }
 
-/** Elements to try, the latest first. */
+/** Only this many elements are tried: the last ones that `elementsOf` lists. */
 const maxTried = 60;
 
 /** The most rows at the beginning and at the end of the list. */

@@ -83,10 +83,10 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     const room = pickOne('--room', request.room ?? client.rooms[0] ?? '', client.rooms);
     if (process.stdout.isTTY && recent.length > 0) screen.note(['Earlier:', ...recent.map(lineOf)].join('\n  '));
     screen.note(`You are ${client.user}${request.url ? '' : ` (--user ${client.user})`}. ${helpOf(client)}`);
-    const unsent = new UnsentLines(`${file}.unsent`);
-    for (const line of unsent.takeEarlier())
+    const unconfirmedLines = new UnconfirmedLines(`${file}.unsent`);
+    for (const line of unconfirmedLines.takeEarlier())
       screen.note(`${line}\n  perhaps not sent before the chat ended; type it again unless it appears`);
-    const exitCode = await sendLines(client, room, { screen, stop, unsent });
+    const exitCode = await sendLines(client, room, { screen, stop, unconfirmedLines });
     if (stop.signal.reason instanceof Error) throw stop.signal.reason;
     return exitCode;
   } finally {
@@ -104,7 +104,7 @@ function helpOf({ rooms }: ChatClient): string {
 }
 
 /** The unconfirmed lines, in a file. A new process cannot retransmit them without risking a duplicate. */
-class UnsentLines {
+class UnconfirmedLines {
   readonly #file: string;
   readonly #lines: string[] = [];
 
@@ -137,7 +137,11 @@ class UnsentLines {
 async function sendLines(
   client: ChatClient,
   firstRoom: string,
-  { screen, stop, unsent }: { readonly screen: Screen; readonly stop: AbortController; readonly unsent: UnsentLines },
+  {
+    screen,
+    stop,
+    unconfirmedLines,
+  }: { readonly screen: Screen; readonly stop: AbortController; readonly unconfirmedLines: UnconfirmedLines },
 ): Promise<ExitCode> {
   let room = firstRoom;
   let exitCode: ExitCode = ExitCode.asExpected;
@@ -150,10 +154,10 @@ async function sendLines(
     else if (/^\/[a-z]+( |$)/.test(line)) screen.note(`${line}: no such command or room. ${helpOf(client)}`);
     else if (line.trim() !== '') {
       const slow = setTimeout(() => screen.note(`still trying to send (Ctrl-C gives up): ${line}`), 3_000);
-      unsent.add(line);
+      unconfirmedLines.add(line);
       const sent = client.send(room, line).then(({ outcome, reason = outcome }) => {
         clearTimeout(slow);
-        unsent.remove(line);
+        unconfirmedLines.remove(line);
         if (outcome === 'accepted') return;
         exitCode = ExitCode.notAsExpected;
         screen.note(`${line}\n  ${outcome === 'refused' ? 'not sent' : 'perhaps not sent'}: ${reason}`);

@@ -149,6 +149,7 @@ async function serveLocal(
   const failures = (await Promise.all([...servers.values()].map(({ isListening }) => isListening))).filter(
     (is) => !is,
   ).length;
+  // The cluster works without any one node, and `supervise` restarts that node.
   if (failures > 1 || signal.aborted) {
     killAll();
     if (signal.aborted) return ExitCode.asExpected;
