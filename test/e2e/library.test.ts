@@ -27,7 +27,11 @@ describe.concurrent('a program', () => {
     const folder = project(files, onTestFinished);
     const [here, threads] = JSON.parse(await runProgram(folder, 'explores.mjs'));
     expect(threads).toEqual(here);
-    expect(here).toMatchObject({ asExpected: false, lost: [], checks: [[{ seed: '1' }], [{ seed: '1' }]] });
+    expect(here).toMatchObject({
+      asExpected: false,
+      runsWithoutResult: [],
+      checks: [[{ seed: '1' }], [{ seed: '1' }]],
+    });
     expect(here.runs.map(({ length }: { length: number }) => length)).toEqual([3, 3]);
     expect(here.failures).toMatchObject([{ protocol: 'echo-room.ts', violation: { kind: 'not-delivered' } }]);
   });

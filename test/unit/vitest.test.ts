@@ -102,11 +102,14 @@ describe('toHold()', () => {
 
   it('fails if runs have no result or differ when repeated', async () => {
     const explored = await explore(twoPeople, { seeds: 2 });
-    const runsWithoutResult = { ...explored, lost: [{ scenario: 'two-people', seed: '3', why: 'out of memory' }] };
-    const complaint = complaintOf(() => expect(lost).toHold({ allowVacuous: true }));
+    const incomplete = {
+      ...explored,
+      runsWithoutResult: [{ scenario: 'two-people', seed: '3', why: 'out of memory' }],
+    };
+    const complaint = complaintOf(() => expect(incomplete).toHold({ allowVacuous: true }));
     expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\nheld /);
     expect(complaint).toContain('no result  two-people  seed 3  out of memory');
-    expect(complaintOf(() => expect(lost).not.toHold())).toMatch(/^expected not to hold, but it proves nothing/);
+    expect(complaintOf(() => expect(incomplete).not.toHold())).toMatch(/^expected not to hold, but it proves nothing/);
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
     const diverged = await explore(talk, { protocol: countsRuns, seeds: 2 });
     expect(complaintOf(() => expect(diverged).toHold())).toMatch(/but it proves nothing\n\nheld .*\n.*\n {2}seed 1 /);
