@@ -8,7 +8,7 @@ import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { perfettoChunks, shivizChunks } from '../visualize/exports.ts';
 import { type Overview, type PicturedRun, pageOf } from '../visualize/page.ts';
-import { type DiagramLimits, recordTimeline } from '../visualize/record.ts';
+import { type DiagramLimits, recordDiagram } from '../visualize/record.ts';
 import { svgOf } from '../visualize/svg.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
@@ -100,7 +100,7 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
 }
 
 function record({ options, involved, signature, ...rest }: RunToDraw, limits: DiagramLimits): PicturedRun {
-  const { timeline, result } = recordTimeline(options, limits, involved);
+  const { timeline, result } = recordDiagram(options, limits, involved);
   if (signatureOf(result) === signature) return { ...rest, timeline, result };
   const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;
   return { command: rest.command, result, timeline: { ...timeline, omitted: [warning, ...timeline.omitted] } };

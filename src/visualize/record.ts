@@ -16,7 +16,7 @@ export interface DiagramLimits {
 }
 
 /** `involved` are the names of nodes that must be shown. @throws SetupError as `run` does. */
-export function recordTimeline(
+export function recordDiagram(
   run: RunOptions,
   limits: DiagramLimits,
   involved: readonly string[] = [],

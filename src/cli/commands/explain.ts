@@ -40,7 +40,7 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
   const exitCode = explanation === undefined ? ExitCode.diverged : ExitCode.asExpected;
   if (json) {
     terminal.print(
-      JSON.stringify({ tool, exitCode, file, protocolChanged: isChanged, ...explainJson(explanation) }, undefined, 2),
+      JSON.stringify({ tool, exitCode, file, codeChanged: isChanged, ...explainJson(explanation) }, undefined, 2),
     );
   } else if (explanation === undefined) {
     const { signature } = openedFailure.failure.violation;

@@ -216,7 +216,7 @@ function replayJson(
     recorded: { ...violation, digest: failure.digest ?? null, tool: failure.tool },
     replayed: { verdict, violation: found ?? null, digest, events },
     divergence: divergence ?? null,
-    protocolChanged: isChanged,
+    codeChanged: isChanged,
     ...(failure.binaries && { changedBinaries }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,

@@ -69,7 +69,7 @@ async function replayAndShrink(
   await nextTurn();
   if (replayed === undefined || interrupts.isInterrupted) return reportUnchanged(file, options, terminal);
   const changes = { ...replayed, tool };
-  const common = { tool, file, protocolChanged: replayed.isChanged };
+  const common = { tool, file, codeChanged: replayed.isChanged };
   if (replayed.violation?.signature !== signature) {
     if (options.json) {
       printJson({ ...common, asExpected: false, exitCode: ExitCode.diverged, counterexample: null }, terminal);

@@ -60,7 +60,7 @@ describe('tutti explain', () => {
     const before = { ...shrunk, fingerprint: '0123456789abcdef', tool };
     const changed = '  changed     the code under test has changed since the file was written';
     expect((await explained(before)).printed).toContain(`\n${changed}\n`);
-    expect(JSON.parse((await explained(before, { json: true })).printed)).toMatchObject({ protocolChanged: true });
+    expect(JSON.parse((await explained(before, { json: true })).printed)).toMatchObject({ codeChanged: true });
     expect((await explained({ ...shrunk, tool })).printed).not.toContain('changed');
     const { mutant: _, ...mended } = before;
     expect((await explained(mended)).printed).toMatch(/ any more; .*\n {2}changed {5}the code under test/);

@@ -212,7 +212,7 @@ describe('tutti replay', () => {
       recorded: { signature: 'persisted/overwritten', event: 42, digest: failure.digest },
       replayed: { verdict: 'violated', violation: { event: 42 }, digest: failure.digest },
       divergence: null,
-      protocolChanged: false,
+      codeChanged: false,
       timeline: expect.arrayContaining([expect.objectContaining({ event: 42, mark: 'violation' })]),
     });
   });

@@ -49,7 +49,7 @@ describe('tutti shrink', () => {
     const before = { ...failure, fingerprint: '0123456789abcdef' };
     const changed = '  changed     the code under test has changed since the file was written';
     expect((await shrunk(before)).printed).toContain(`\n${changed}\n`);
-    expect(JSON.parse((await shrunk(before, { json: true })).printed)).toMatchObject({ protocolChanged: true });
+    expect(JSON.parse((await shrunk(before, { json: true })).printed)).toMatchObject({ codeChanged: true });
     expect((await shrunk(failure)).printed).not.toContain('changed');
     const { mutant: _, ...sound } = before;
     const mended = await shrunk(sound);

@@ -3,7 +3,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { runOptionsOf } from '../../../src/loader/prepare.ts';
 import { perfettoChunks, shivizChunks } from '../../../src/visualize/exports.ts';
-import { recordTimeline } from '../../../src/visualize/record.ts';
+import { recordDiagram } from '../../../src/visualize/record.ts';
 
 const scenario = `
 summary: One fault of each shape.
@@ -16,7 +16,7 @@ faults:
   - { at: 300ms, pause: c1, for: 50ms }
   - { at: 400ms, power-loss: chat1, restart: 100ms }`;
 const options = runOptionsOf(prepareScenario(scenario, {}), scheduleOfSeed('1'));
-const { timeline, result } = recordTimeline(options, { entries: 10_000, nodes: 10 });
+const { timeline, result } = recordDiagram(options, { entries: 10_000, nodes: 10 });
 const { rows, nodes, spans } = timeline;
 
 describe('a timeline', () => {
@@ -40,7 +40,7 @@ describe('a timeline', () => {
       faults: [{ at: '100ms', burst: 'c1', messages: 1, for: '10ms' }],
     };
     const mixedOptions = runOptionsOf(prepareScenario(mixed, {}), scheduleOfSeed('1'));
-    const all = recordTimeline(mixedOptions, { entries: 10_000, nodes: 10 }).timeline.rows;
+    const all = recordDiagram(mixedOptions, { entries: 10_000, nodes: 10 }).timeline.rows;
     const found = new Set(all.flatMap(({ kind, messageIds }) => (kind === 'packet' ? messageIds : [])));
     expect([...found]).toEqual(['c1-1', 'c1-s1', 'c1-b1', 'probe-general-c1']);
   });
@@ -54,7 +54,7 @@ describe('a timeline', () => {
   });
 
   it('keeps the end of a long run and the involved nodes, and says what it leaves out', () => {
-    const cut = recordTimeline(options, { entries: 50, nodes: 2 }, ['c3']).timeline;
+    const cut = recordDiagram(options, { entries: 50, nodes: 2 }, ['c3']).timeline;
     expect(cut.nodes).toEqual(['chat1', 'c3']);
     expect(cut.rows.length).toBeLessThanOrEqual(50);
     expect(cut.omitted.join(' ')).toMatch(/^The first \d+ of \d+ events are left out. 2 of 4 nodes are left out/);
