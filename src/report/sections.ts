@@ -89,15 +89,19 @@ export function checkedLines(runs: readonly RunResult[]): string[] {
   const isPass = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
   return [
     ...uniqueTexts(runs.map(({ guarantees }) => guaranteesText(guarantees))),
-    ...uniqueTexts(runs.map(({ deliveryDeadlineUs }) => deadlineText(deliveryDeadlineUs))),
+    deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // The report of a single failure has its own counts.
     isPass || runs.length > 1 ? toleratedText(totalCounts(runs.map(({ counts }) => counts)).tolerated) : '',
     isPass ? persistenceText(runs.map(({ persistence }) => persistence)) : '',
   ].filter(Boolean);
 }
 
-function deadlineText(deadlineUs: number | null): string {
-  return deadlineUs === null ? '' : `delivery within ${shortDuration(deadlineUs)} unless a fault delays it`;
+/** Under `chaos`, each seed may have its own deadline. */
+function deadlineText(deadlinesUs: readonly number[]): string {
+  const sorted = deadlinesUs.toSorted((a, b) => a - b);
+  if (sorted.length === 0) return '';
+  const range = uniqueTexts([sorted[0]!, sorted.at(-1)!].map((us) => shortDuration(us)));
+  return `delivery within ${range.join(' to ')} unless a fault delays it`;
 }
 
 /** `checkedLines` as one line, for lists of scenarios. Shortens the guarantees to "atomic broadcast" if they match. */

@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest';
+import { checkedLines } from '../../../src/report/sections.ts';
+import { resultWith } from '../../support/results.ts';
+
+const deadlineLines = (...deadlinesUs: (number | null)[]) =>
+  checkedLines(deadlinesUs.map((deliveryDeadlineUs) => resultWith({ deliveryDeadlineUs }))).filter((line) =>
+    line.startsWith('delivery within'),
+  );
+
+it('prints the deadlines of all runs as one range', () => {
+  expect(deadlineLines(null)).toEqual([]);
+  expect(deadlineLines(2e6, 2e6)).toEqual(['delivery within 2s unless a fault delays it']);
+  expect(deadlineLines(3e6, null, 2e6, 9e6)).toEqual(['delivery within 2s to 9s unless a fault delays it']);
+});
