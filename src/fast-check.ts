@@ -5,7 +5,7 @@
 import * as fc from 'fast-check';
 import { InputError, loadScenario, type ProtocolSource, resolveProtocol, type ScenarioData } from './api/index.ts';
 import { rejectUnknownOptions } from './api/inputs.ts';
-import { LayoutError, type Role } from './contract/index.ts';
+import { InvalidTopologyError, type Role } from './contract/index.ts';
 import { buildNodeLayout, SetupError, topologyOf } from './run/index.ts';
 import { keywordIssue } from './scenario/fields.ts';
 import { formatDuration } from './scenario/index.ts';
@@ -122,7 +122,7 @@ function smallClusters(source: ProtocolSource): readonly SmallCluster[] {
     }
   });
   if (clusters.length > 0) return clusters;
-  throw new LayoutError(`${protocol.name} accepts none of ${topologies.length} small topologies`);
+  throw new InvalidTopologyError(`${protocol.name} accepts none of ${topologies.length} small topologies`);
 }
 
 const faultLimits = ['budget', 'anything'] as const;

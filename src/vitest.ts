@@ -15,7 +15,7 @@ export interface HoldOptions {
   /** The most runs for shrinking a failure. Default: 300; 0 does not shrink. */
   readonly shrinkRuns?: number;
   /** The folder for failure files, relative to the current one. Default: `failures`; `false` writes none. */
-  readonly failures?: string | false;
+  readonly failureFolder?: string | false;
   /** Accepts runs in which too little happened to mean anything. */
   readonly allowVacuous?: boolean;
 }
@@ -32,7 +32,7 @@ declare module 'vitest' {
      * longer than the 5 seconds of vitest.
      *
      * @example
-     * expect(await explore('tutti.yaml', { seeds: 20 })).toHold({ failures: false });
+     * expect(await explore('tutti.yaml', { seeds: 20 })).toHold({ failureFolder: false });
      */
     toHold(
       ...options: T extends RunOrExploration | PromiseLike<RunOrExploration> ? [options?: HoldOptions] : [never]
@@ -42,8 +42,8 @@ declare module 'vitest' {
 
 expect.extend({
   toHold(received: unknown, options: HoldOptions = {}) {
-    rejectUnknownOptions('toHold', options, { shrinkRuns: true, failures: true, allowVacuous: true });
-    const { shrinkRuns = 300, failures = 'failures', allowVacuous = false } = options;
+    rejectUnknownOptions('toHold', options, { shrinkRuns: true, failureFolder: true, allowVacuous: true });
+    const { shrinkRuns = 300, failureFolder = 'failures', allowVacuous = false } = options;
     if (!isRunOrExploration(received)) {
       throw new TypeError('toHold() needs the result of simulate(), or the awaited result of explore()');
     }
@@ -59,7 +59,7 @@ expect.extend({
         if (holds) return `expected not to hold, but it did\n\n${summaryOf(received)}`;
         if (provesNothing)
           return `expected ${this.isNot ? 'not ' : ''}to hold, but it proves nothing\n\n${summaryOf(received)}${timeoutNote(received)}`;
-        return `expected to hold, but it did not\n\n${failuresText(received, { shrinkRuns, failures })}${timeoutNote(received)}`;
+        return `expected to hold, but it did not\n\n${failuresText(received, { shrinkRuns, failureFolder })}${timeoutNote(received)}`;
       },
     };
   },
@@ -141,7 +141,7 @@ function summaryOf(received: RunOrExploration): string {
   ].join('\n');
 }
 
-type FailureTextOptions = Required<Pick<HoldOptions, 'shrinkRuns' | 'failures'>>;
+type FailureTextOptions = Required<Pick<HoldOptions, 'shrinkRuns' | 'failureFolder'>>;
 
 /** The first failure in full, and one line for each other one. */
 function failuresText(received: RunOrExploration, options: FailureTextOptions): string {
@@ -159,7 +159,7 @@ function failuresText(received: RunOrExploration, options: FailureTextOptions): 
   ].join('\n');
 }
 
-function failureText(run: Run, { shrinkRuns, failures }: FailureTextOptions): string {
+function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions): string {
   const failureFound = run.failure();
   if (failureFound === undefined) {
     return `${runText(run)}\n\nthe failure did not happen again: does the protocol keep state between runs, for example in a variable of its module?`;
@@ -170,12 +170,12 @@ function failureText(run: Run, { shrinkRuns, failures }: FailureTextOptions): st
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;
   const loadedProtocol = run.prepared.chosen;
   const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run };
-  if (failures === false) return counterexampleText(replayed);
+  if (failureFolder === false) return counterexampleText(replayed);
   try {
     const { name } = run.prepared.protocol;
     // The file is named after the original failure, not the shrunk one.
     return counterexampleText(replayed, {
-      file: writeFailureFile(failure, { folder: failures, protocol: name, as: failureFound }),
+      file: writeFailureFile(failure, { folder: failureFolder, protocol: name, as: failureFound }),
     });
   } catch (error) {
     // The report is worth more than the file.

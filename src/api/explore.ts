@@ -7,7 +7,7 @@ import { batchOf } from '../batch/records.ts';
 import { SeedLoop } from '../batch/seed-loop.ts';
 import type { TestCaseSource } from '../explore/workers/tasks.ts';
 import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
-import { tool } from '../loader/version.ts';
+import { toolVersion } from '../loader/version.ts';
 import { scheduleOfSeed } from '../random/index.ts';
 import { type Batch, signatureOf } from '../run/index.ts';
 import {
@@ -101,7 +101,7 @@ export async function explore(
   });
   const testCases = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
   const loop = new SeedLoop(testCases, seedWorkersOf(pool), {
-    tool,
+    toolVersion,
     // The fraction of runs that are repeated and compared. The smallest fraction repeats only the first seed.
     selfCheckPpm: seedList.length > 1 ? 1 : 0,
     stopOnFirst: false,

@@ -2,7 +2,7 @@
 
 import { type Failure, failureOf } from '../failures/failure.ts';
 import { type PreparedScenario, runPrepared } from '../loader/prepare.ts';
-import { tool } from '../loader/version.ts';
+import { toolVersion } from '../loader/version.ts';
 import { type Schedule, scheduleOfSeed } from '../random/index.ts';
 import type { RunResult } from '../run/index.ts';
 import {
@@ -32,7 +32,7 @@ const optionNames: Readonly<Record<keyof SimulateOptions, true>> = {
   protocol: true,
   schedule: true,
   seed: true,
-  set: true,
+  set: true, // Overrides keys of the scenario, like `--set`.
 };
 
 /** The result of a run, with the data needed to repeat it. */
@@ -69,5 +69,5 @@ export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}
 }
 
 export function asRun(prepared: PreparedScenario, schedule: Schedule, result: RunResult): Run {
-  return { ...result, schedule, prepared, failure: () => failureOf(prepared, schedule, tool) };
+  return { ...result, schedule, prepared, failure: () => failureOf(prepared, schedule, toolVersion) };
 }

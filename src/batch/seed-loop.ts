@@ -44,7 +44,7 @@ export interface SeedListener {
 
 export interface SeedLoopOptions {
   /** Name and version, for failure files. */
-  readonly tool: string;
+  readonly toolVersion: string;
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first seed. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
@@ -189,10 +189,10 @@ export class SeedLoop {
   ): Promise<void> {
     const { testCase, seedIndex } = ran;
     const { seed, digest, violations } = ran.result;
-    const { tool } = this.#options;
+    const { toolVersion } = this.#options;
     const found = { seed, digest, violations };
     const reply = await this.#workers.run(
-      { kind: 'record', testCase, seedIndex, found, signature, tool, checkpoints },
+      { kind: 'record', testCase, seedIndex, found, signature, toolVersion, checkpoints },
       worker,
     );
     if (reply.kind === 'bug') this.bug = reply;
@@ -246,12 +246,12 @@ function shareEqualLists(result: RunResult, first: RunResult | undefined): RunRe
   if (first === undefined) return result;
   const shared = (list: readonly string[], like: readonly string[]) =>
     list.length === like.length && list.every((text, index) => text === like[index]) ? like : list;
-  const { skippedChecks, notes, neverReached } = result;
+  const { skippedChecks, notes, unreachedCoveragePoints } = result;
   return {
     ...result,
     skippedChecks: shared(skippedChecks, first.skippedChecks),
     notes: shared(notes, first.notes),
-    neverReached: shared(neverReached, first.neverReached),
+    unreachedCoveragePoints: shared(unreachedCoveragePoints, first.unreachedCoveragePoints),
   };
 }
 

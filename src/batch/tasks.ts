@@ -59,7 +59,7 @@ export interface RecordTask extends Pick<RunRequest, 'testCase' | 'seedIndex'> {
   /** The violated guarantee and the part of it that failed, such as `contract/limit-exceeded`. */
   readonly signature: string;
   /** The name and version of tutti. */
-  readonly tool: string;
+  readonly toolVersion: string;
   /** Those of the original run, to find where a repetition differs. */
   readonly checkpoints: EncodedRunHashes | undefined;
 }
@@ -164,8 +164,8 @@ function run(
 }
 
 function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keepGoing }: TaskHooks): SeedReply {
-  const { found, signature, tool } = task;
-  const recorded = recordFailure(prepared, scheduleOfSeed(found.seed), found, tool, onProgress);
+  const { found, signature, toolVersion } = task;
+  const recorded = recordFailure(prepared, scheduleOfSeed(found.seed), found, toolVersion, onProgress);
   if (recorded?.failure.violation.signature === signature) return { kind: 'recorded', ...recorded };
   // A handler that never returns is ended by a limit in real time, so the repeated run may end at another event.
   if (signature === 'contract/limit-exceeded') return { kind: 'recorded', failure: undefined };

@@ -5,11 +5,11 @@ import { newBytes } from './slab.ts';
  * the appended bytes.
  *
  * @example
- * const image = new FileImage();
+ * const image = new InMemoryFile();
  * image.change(0, 2, Uint8Array.of(1, 2));
  * image.bytes; // Uint8Array.of(1, 2)
  */
-export class FileImage {
+export class InMemoryFile {
   #buffer = newBytes(0);
   #length = 0;
 

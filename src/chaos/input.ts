@@ -4,7 +4,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { ScenarioFragment } from './random-stream.ts';
 
 export interface ChaosInput
-  extends Pick<RunOptions, 'scenario' | 'protocol' | 'reload' | 'contractViolations' | 'onProgress'> {
+  extends Pick<RunOptions, 'scenario' | 'protocol' | 'reloadProtocol' | 'contractViolations' | 'onProgress'> {
   /** The scenario file as data. */
   readonly data: ScenarioFragment;
   /** Undefined if the data is no valid scenario. */

@@ -70,12 +70,12 @@ class ViolationLog {
    * violation is about one.
    */
   withAffected(violation: Violation): Violation {
-    const { property, check, messageId, affected } = violation;
-    if (messageId === undefined || affected !== undefined) return violation;
+    const { property, check, messageId, affectedMessageIds } = violation;
+    if (messageId === undefined || affectedMessageIds !== undefined) return violation;
     const all = new Set([messageId, ...(this.#messages.get(`${property}/${check}`) ?? [])]);
     return {
       ...violation,
-      affected: [...all].filter((message) => isLivenessProbe(messageId) || !isLivenessProbe(message)),
+      affectedMessageIds: [...all].filter((message) => isLivenessProbe(messageId) || !isLivenessProbe(message)),
     };
   }
 }
@@ -236,7 +236,9 @@ export class PropertyChecker implements Observations, EnvironmentEvents {
       root && this.#violationLog.withAffected(this.#missing?.finding(verdict.violations, isFinished) ?? root);
     const others = verdict.violations.filter(({ kind }) => kind !== rootFinding?.kind);
     const all = rootFinding ? [rootFinding, ...others] : others;
-    const violated = all.flatMap(({ kind, affected }) => (kind && affected ? [[kind, affected.length]] : []));
+    const violated = all.flatMap(({ kind, affectedMessageIds }) =>
+      kind && affectedMessageIds ? [[kind, affectedMessageIds.length]] : [],
+    );
     // Clients rely on positions, so one wrong position causes more anomalies. With cursors, those are only counted.
     const violations = foldFindings(this.violations, this.checksByPosition ? all.slice(0, 1) : all);
     // Deliveries that are missing because of a loss are counted, but are no separate finding.

@@ -55,8 +55,8 @@ export class MissingMessage {
     const { nodes, check, related, messageId: missing } = this.#detected;
     if (node !== nodes[0] || room !== this.#detected.room || this.isDecided) return;
     const messageId = messageIdOf(message.bytes);
-    // `analysis` compares this delivery with the client's cursor. `behind`: the client had skipped its position.
-    if (missing === undefined ? history.analysis?.placement !== 'behind' : messageId !== missing) return;
+    // `currentMessage` compares this delivery with the client's cursor. `behind`: the client had skipped its position.
+    if (missing === undefined ? history.currentMessage?.placement !== 'behind' : messageId !== missing) return;
     this.#hasArrived = true;
     // If two clients differ at a position, the other client may be the one that skipped a message.
     if (check !== 'gap') return;
@@ -65,7 +65,7 @@ export class MissingMessage {
       kind: 'out-of-order',
       description: `${this.#clientName} got ${messageId} after ${related}, but ${messageId} has the lower position`,
       messageId,
-      affected: [messageId],
+      affectedMessageIds: [messageId],
       event: event(),
       atUs: history.context.nowUs(),
     };
@@ -113,7 +113,7 @@ export class MissingMessage {
     const matches = (finding: Violation) =>
       messageId === undefined
         ? finding.room === room
-        : (finding.affected ?? [finding.messageId]).some((message) => suspects.includes(message));
+        : (finding.affectedMessageIds ?? [finding.messageId]).some((message) => suspects.includes(message));
     return findings.find((finding) => finding.kind === kind && matches(finding));
   }
 

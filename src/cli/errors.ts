@@ -4,7 +4,7 @@ import type { ErrorJson } from '../report/index.ts';
 import { errorAt, formatError, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { didYouMean } from '../scenario/wording.ts';
 import { ExitCode } from './exit-codes.ts';
-import { type Terminal, tool } from './terminal.ts';
+import { type Terminal, toolVersion } from './terminal.ts';
 
 /** A mistake on the command line. `option` names the option or argument. */
 export function usageError(option: string, message: string, remedy?: string): ScenarioError {
@@ -59,7 +59,7 @@ export async function reportBug(error: Error, json: boolean, terminal: Terminal)
 /** With `--json`, errors are part of the one printed object. It has no batches of runs, because nothing has run. */
 async function printErrorJson(errors: readonly ScenarioError[], exitCode: ExitCode, terminal: Terminal): Promise<void> {
   const { reportOf } = await import('../report/index.ts');
-  const report = reportOf({ tool, exitCode, interrupted: false, errors: errors.map(errorJson), batches: [] });
+  const report = reportOf({ toolVersion, exitCode, interrupted: false, errors: errors.map(errorJson), batches: [] });
   terminal.print(JSON.stringify(report, undefined, 2));
 }
 
@@ -71,7 +71,7 @@ export function toError(thrown: unknown): Error {
 export function bugReport(error: Pick<Error, 'message' | 'stack'>): string {
   return [
     `${error.message}`,
-    `This is a bug in ${tool}, not in your protocol or scenario. Please report it with the command, the scenario`,
+    `This is a bug in ${toolVersion}, not in your protocol or scenario. Please report it with the command, the scenario`,
     `and this stack (Node ${process.version}, ${process.platform}):`,
     error.stack ?? error.message,
   ].join('\n');

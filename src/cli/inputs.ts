@@ -29,7 +29,7 @@ import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';
 import { OutputFolder, saveFailure } from './output-folder.ts';
-import { tool as nameAndVersion } from './terminal.ts';
+import { toolVersion as nameAndVersion } from './terminal.ts';
 
 /** Scenario files and regressions. Paths are relative if those on the command line are. */
 export interface ScenarioFiles {

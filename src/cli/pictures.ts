@@ -41,7 +41,7 @@ const formats: Readonly<
 export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command'> {
   readonly options: RunOptions;
   /** The names of the nodes of its violation. */
-  readonly involved: readonly string[];
+  readonly involvedNodes: readonly string[];
   /**
    * The name of the violated rule, such as `persisted/accepted-lost`; undefined if the run passes (`held`). The run is
    * executed again for the picture, and has to end in the same way.
@@ -99,8 +99,8 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
   }
 }
 
-function record({ options, involved, signature, ...rest }: RunToDraw, limits: DiagramLimits): PicturedRun {
-  const { timeline, result } = recordDiagram(options, limits, involved);
+function record({ options, involvedNodes, signature, ...rest }: RunToDraw, limits: DiagramLimits): PicturedRun {
+  const { timeline, result } = recordDiagram(options, limits, involvedNodes);
   if (signatureOf(result) === signature) return { ...rest, timeline, result };
   const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;
   return { command: rest.command, result, timeline: { ...timeline, omitted: [warning, ...timeline.omitted] } };
@@ -141,7 +141,7 @@ export function failureToDraw(failure: Failure, options: RunOptions, command: st
     options,
     command,
     signature,
-    involved: violation.nodes,
+    involvedNodes: violation.nodes,
     counterexample: signature === undefined ? undefined : counterexample,
   };
 }

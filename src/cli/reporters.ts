@@ -1,7 +1,7 @@
 /**
  * Writes the reports of an exploration: text or JSON to stdout, annotations for GitHub, and other reports as files in
- * the folder of the failure files. Also finds out which shard of the seeds this machine runs. `survival` has the tables
- * that show which classes of faults the system survives.
+ * the folder of the failure files. A batch is all runs of one scenario. Also finds out which shard of the seeds this
+ * machine runs. `survival` has the tables that show which classes of faults the system survives.
  */
 import { InputError } from '../api/inputs.ts';
 import { isMissed } from '../explore/mutation-check.ts';

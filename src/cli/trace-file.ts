@@ -7,7 +7,7 @@ import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { fileProblem } from './errors.ts';
-import { tool as nameAndVersion } from './terminal.ts';
+import { toolVersion as nameAndVersion } from './terminal.ts';
 
 export const traceOption = { value: 'file', help: 'write every event of the run to a file, as JSON lines' } as const;
 
@@ -71,7 +71,14 @@ export function openTrace(path: string): TraceFile {
       const nodes = nodeNamesOf(run);
       // Node ids count from 1. An event that belongs to no node has 0.
       const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
-      const header = { tool: nameAndVersion, scenario: scenario.name, protocol: protocol.name, mutant, seed, nodes };
+      const header = {
+        toolVersion: nameAndVersion,
+        scenario: scenario.name,
+        protocol: protocol.name,
+        mutant,
+        seed,
+        nodes,
+      };
       write(traceHeaderLine(header));
       return { record: (entry: TraceEntry) => write(traceLine(entry, nameOf, describeEvent)) };
     },

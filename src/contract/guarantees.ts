@@ -32,7 +32,7 @@ export type StatedGuarantees = { readonly [Key in keyof Guarantees]?: Guarantees
  */
 export function completeGuarantees(stated: StatedGuarantees): Guarantees {
   const { delivery = 'exactly-once', to = 'members' } = stated;
-  const { order = to === 'one' ? 'none' : 'total', persisted = !isLossy({ delivery, to }) } = stated;
+  const { order = to === 'one' ? 'none' : 'total', persisted = !allowsMissedMessages({ delivery, to }) } = stated;
   return { delivery, order, to, persisted };
 }
 
@@ -47,7 +47,7 @@ export function findContradiction(stated: StatedGuarantees): { key: keyof Guaran
   if (to === 'one' && order !== 'none') {
     return { key: 'order', reason: `\`order: ${order}\` contradicts \`to: one\`: consumers of a queue share no order` };
   }
-  if (!persisted || !isLossy({ delivery, to })) return undefined;
+  if (!persisted || !allowsMissedMessages({ delivery, to })) return undefined;
   const other = to === 'connected' ? 'to: connected' : 'delivery: at-most-once';
   return {
     key: 'persisted',
@@ -59,9 +59,9 @@ export function findContradiction(stated: StatedGuarantees): { key: keyof Guaran
  * Whether a client may miss messages because it was offline.
  *
  * @example
- * isLossy({ delivery: 'exactly-once', to: 'connected' }); // true
+ * allowsMissedMessages({ delivery: 'exactly-once', to: 'connected' }); // true
  */
-export function isLossy({ delivery, to }: Pick<Guarantees, 'delivery' | 'to'>): boolean {
+export function allowsMissedMessages({ delivery, to }: Pick<Guarantees, 'delivery' | 'to'>): boolean {
   return delivery === 'at-most-once' || to === 'connected';
 }
 

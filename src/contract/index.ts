@@ -5,6 +5,7 @@
  */
 export type { Disk, DiskCallback, DiskError, DiskReader, DurableMessage } from './disk.ts';
 export {
+  allowsMissedMessages,
   completeGuarantees,
   type FindingKind,
   findContradiction,
@@ -12,7 +13,6 @@ export {
   type Guarantees,
   guaranteeValues,
   isAtomicBroadcast,
-  isLossy,
   type StatedGuarantees,
 } from './guarantees.ts';
 export {
@@ -46,7 +46,7 @@ export {
   commandArgumentKinds,
   commandName,
   type FaultBudget,
-  LayoutError,
+  InvalidTopologyError,
   type Mutant,
   type NodeSpec,
   type Protocol,

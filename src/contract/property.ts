@@ -190,7 +190,7 @@ export interface Finding {
   /** A second message that shows the violation: it overtook or replaced the first. */
   readonly related?: MessageId;
   /** All messages with the same violation, beginning with `messageId`. */
-  readonly affected?: readonly MessageId[];
+  readonly affectedMessageIds?: readonly MessageId[];
   /** `file:line:column` in user code. */
   readonly where?: string;
   /** The exception or failed assertion of user code: `TypeError: x is not a function`. */

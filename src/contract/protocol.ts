@@ -27,7 +27,7 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly name: string;
   /** One line. */
   readonly summary: string;
-  /** A pure function. Throws a `LayoutError` for a topology that the protocol cannot serve. */
+  /** A pure function. Throws a `InvalidTopologyError` for a topology that the protocol cannot serve. */
   layout(topology: Topology): readonly NodeSpec<Packet>[];
   /** The parts of the topology that `layout` uses; default: all. */
   readonly topologyOptions?: readonly ('shards' | 'replicas' | 'gateways' | 'retention')[];
@@ -73,8 +73,8 @@ export interface ClientRights {
 }
 
 /** Thrown by `layout` for a topology that the protocol does not support. The message says which ones it does. */
-export class LayoutError extends Error {
-  override readonly name = 'LayoutError';
+export class InvalidTopologyError extends Error {
+  override readonly name = 'InvalidTopologyError';
 }
 
 /** The sizes that a scenario asks for. */

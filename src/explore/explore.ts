@@ -38,7 +38,7 @@ export interface ExplorePlan {
 
 export interface ExplorationOptions extends PoolOptions {
   /** Name and version, for failure files. */
-  readonly tool: string;
+  readonly toolVersion: string;
   /** Number of seeds for each scenario. Undefined: as many as fit into `forMs`. */
   readonly seeds: number | undefined;
   /** Default: 1. */
@@ -80,7 +80,7 @@ const shrinkMs = 60_000;
 /** Errors in scenarios and protocols are returned in the results, not thrown. */
 export async function explore(plan: ExplorePlan, options: ExplorationOptions): Promise<ExplorationResults> {
   const startedMs = performance.now();
-  const { shard = unsharded, signal, tool, forMs = Number.POSITIVE_INFINITY } = options;
+  const { shard = unsharded, signal, toolVersion, forMs = Number.POSITIVE_INFINITY } = options;
   const endMs = startedMs + forMs;
   const testCases = testCasesOf(plan);
   options.listener.onStart?.(testCases);
@@ -129,7 +129,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
   const made = [...runs, ...runsWithoutResult].filter(({ testCase }) => testCase >= plan.regressions.length).length;
   const isCutShort = options.forMs !== undefined && made < seedsOfShard * scenarios.length;
   return {
-    tool,
+    toolVersion,
     plan: explorationFingerprint(plan, options),
     testCases,
     seeds: isCutShort ? undefined : options.seeds,
@@ -149,7 +149,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
       ...mutationChecks.flatMap(({ error }) => error ?? []),
       ...[...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
     ],
-    aborted: [...setupErrors.keys()].sort((one, other) => one - other),
+    testCasesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
     bug,
     ended: loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done',
     timing: { wallMs: performance.now() - startedMs, workers: options.workers },

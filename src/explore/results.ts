@@ -71,7 +71,7 @@ export interface Timing {
 
 export interface ExplorationResults {
   /** The name and version of tutti. */
-  readonly tool: string;
+  readonly toolVersion: string;
   /** A hash of scenarios, code and options, equal for all shards of an exploration. */
   readonly plan: string;
   readonly testCases: readonly TestCase[];
@@ -90,7 +90,7 @@ export interface ExplorationResults {
   readonly mutationChecks: readonly MutationCheck[];
   readonly errors: readonly ScenarioError[];
   /** The indexes of the test cases whose runs one of the `errors` has ended. */
-  readonly aborted: readonly number[];
+  readonly testCasesEndedByError: readonly number[];
   /** A bug in tutti that ended the exploration. */
   readonly bug: { readonly message: string; readonly stack: string } | undefined;
   /** Why runs may be missing: an interrupt, `--stop-on-first`, or missing shards. */

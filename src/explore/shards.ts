@@ -54,7 +54,7 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
 
 function joinResults(
   all: readonly ExplorationResults[],
-  { testCases, tool, plan, seeds, wantsCoverage }: ExplorationResults,
+  { testCases, toolVersion, plan, seeds, wantsCoverage }: ExplorationResults,
   isPartial: boolean,
 ): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
@@ -63,7 +63,7 @@ function joinResults(
     one.testCase - other.testCase || one.seedIndex - other.seedIndex;
   const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
   return {
-    tool,
+    toolVersion,
     plan,
     testCases,
     seeds,
@@ -75,7 +75,7 @@ function joinResults(
     recorded: shortestFailures(all.flatMap(({ recorded }) => recorded)),
     mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
     errors: [...errors.values()],
-    aborted: [...new Set(all.flatMap(({ aborted }) => aborted))],
+    testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
     // A bug in tutti itself.
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
     ended: isPartial && ended === 'done' ? 'partial' : ended,
@@ -113,9 +113,9 @@ function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): Sha
   return files.reduce((best, one) => (sameExploration(one) > sameExploration(best) ? one : best), files[0]);
 }
 
-/** `tool` is the version of tutti, and `plan` a hash of scenarios, code and options. */
-function explorationKey({ results: { plan, tool, shard } }: ShardFile): string {
-  return `${tool} ${plan} ${shard?.of ?? 1}`;
+/** `toolVersion` is the version of tutti, and `plan` a hash of scenarios, code and options. */
+function explorationKey({ results: { plan, toolVersion, shard } }: ShardFile): string {
+  return `${toolVersion} ${plan} ${shard?.of ?? 1}`;
 }
 
 /** Incremented when the format changes. */

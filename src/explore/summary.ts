@@ -60,18 +60,18 @@ export interface ExplorationSummary {
 
 /** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
 export function summarize(results: ExplorationResults): ExplorationSummary {
-  const { testCases, runs, ended, shard, aborted } = results;
+  const { testCases, runs, ended, shard, testCasesEndedByError } = results;
   const unfinished = ended !== 'done' || shard !== undefined;
   const batches = testCases.flatMap((testCase, index) => {
     const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
-    const isAborted = aborted.includes(index);
+    const isAborted = testCasesEndedByError.includes(index);
     const batch = batchOf(testCase, own, { unfinished: (unfinished || isAborted) && !testCase.isRegression });
     return isAborted && batch.asExpected ? [] : [{ testCase, batch }];
   });
   const failures = markRepeats(failuresOf(results));
   const survival = batches.flatMap(({ testCase, batch }) => {
-    if (aborted.includes(testCases.indexOf(testCase))) return [];
+    if (testCasesEndedByError.includes(testCases.indexOf(testCase))) return [];
     const own = failures.filter((failure) => failure.testCase === testCase);
     const fileOf = ({ row, column }: Cell) =>
       own.find(({ cell, file }) => cell?.row === row && cell.column === column && file)?.file?.name;
@@ -211,7 +211,7 @@ export function distinctCounterexamples(recorded: readonly RecordedFailure[]): r
 /** The kinds of elements (faults, operations, random values) that a failure needs, without numbers, nodes and times. */
 function neededKindsOf({ failure }: RecordedFailure, only?: 'fault'): string {
   const elements = elementsOf(failure.schedule).filter(({ kind }) => only === undefined || kind === only);
-  return [...new Set(elements.map((element) => elementKindOf(element.removalGroup)))].sort().join(', ');
+  return [...new Set(elements.map((element) => elementKindOf(element.category)))].sort().join(', ');
 }
 
 /** For a fault, its kind (`crash`) at the start of its label. Otherwise the label without numbers. */

@@ -8,9 +8,9 @@ import type { Finding, Role } from '../contract/index.ts';
 import { binaryBuilds } from '../loader/fingerprint.ts';
 import {
   type PreparedScenario,
-  reportingViolationKindFirst,
   runOptionsOf,
   scenarioForSchedule,
+  withPreferredViolationKind,
 } from '../loader/prepare.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../random/index.ts';
 import {
@@ -18,7 +18,7 @@ import {
   failureReportOf,
   type RunOptions,
   type RunResult,
-  runWithCauses,
+  runWithCausalTrace,
   runWithDetails,
   signatureOf,
 } from '../run/index.ts';
@@ -42,7 +42,7 @@ export interface FailureViolation extends Omit<Finding, 'nodes'> {
 export interface Failure {
   readonly format: number;
   /** Name and version of tutti. */
-  readonly tool: string;
+  readonly toolVersion: string;
   /** The data of the scenario file. */
   readonly scenario: Readonly<Record<string, unknown>>;
   /** The value of `--protocol`. A path is relative to the folder where tutti ran. */
@@ -96,12 +96,12 @@ export function asFound(failure: Failure): Failure {
 export function failureOf(
   given: PreparedScenario,
   schedule: Schedule,
-  tool: string,
+  toolVersion: string,
   onProgress?: RunOptions['onProgress'],
 ): Failure | undefined {
   const prepared = scenarioForSchedule(given, schedule);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
-  return failureOfRun(prepared, schedule, tool, runWithDetails(options, { checkpoints: { every: 1 } }));
+  return failureOfRun(prepared, schedule, toolVersion, runWithDetails(options, { checkpoints: { every: 1 } }));
 }
 
 export interface ExplainedFailure {
@@ -114,21 +114,21 @@ export function recordFailure(
   given: PreparedScenario,
   schedule: Schedule,
   { violations: [first] }: Pick<RunResult, 'violations'>,
-  tool: string,
+  toolVersion: string,
   onProgress?: RunOptions['onProgress'],
 ): ExplainedFailure | undefined {
   // A run may have several kinds of violation, such as lost and duplicated. Report the same kind as before.
-  const prepared = reportingViolationKindFirst(scenarioForSchedule(given, schedule), first);
+  const prepared = withPreferredViolationKind(scenarioForSchedule(given, schedule), first);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
-  const ran = runWithCauses(options, first ?? {}, { checkpoints: { every: 1 } });
-  const failure = failureOfRun(prepared, schedule, tool, ran);
+  const ran = runWithCausalTrace(options, first ?? {}, { checkpoints: { every: 1 } });
+  const failure = failureOfRun(prepared, schedule, toolVersion, ran);
   return failure && { failure, report: failureReportOf(ran.result) };
 }
 
 function failureOfRun(
   prepared: PreparedScenario,
   schedule: Schedule,
-  tool: string,
+  toolVersion: string,
   { result, execution }: ReturnType<typeof runWithDetails>,
 ): Failure | undefined {
   // Id 0, printed as `environment`, stands for no particular node.
@@ -140,7 +140,7 @@ function failureOfRun(
   const isTimeout = violation.signature === 'contract/limit-exceeded';
   return {
     format: failureFormat,
-    tool,
+    toolVersion,
     scenario: data,
     ...(protocolSpecifier !== undefined && { protocol: relativeToFolder(protocolSpecifier) }),
     ...(scenario.programs !== undefined && { folder: relativeToFolder(folder) || '.' }),
@@ -205,10 +205,10 @@ export function inputHashOf(scenario: Failure['scenario'], protocolSpecifier: st
 export function failureOfSeed(
   prepared: PreparedScenario,
   seed: string,
-  tool: string,
+  toolVersion: string,
   onProgress?: RunOptions['onProgress'],
 ): Failure | undefined {
-  return failureOf(prepared, scheduleOfSeed(seed), tool, onProgress);
+  return failureOf(prepared, scheduleOfSeed(seed), toolVersion, onProgress);
 }
 
 /** Undefined if the run did not fail. */
@@ -240,7 +240,7 @@ export function violationOf(result: RunResult, nameOf: (id: number) => string): 
     messageId,
     kind,
     related,
-    affected,
+    affectedMessageIds,
     where,
     error,
   } = first;
@@ -256,7 +256,7 @@ export function violationOf(result: RunResult, nameOf: (id: number) => string): 
     ...(position !== undefined && { position }),
     ...(messageId !== undefined && { messageId }),
     ...(related !== undefined && { related }),
-    ...(affected !== undefined && { affected }),
+    ...(affectedMessageIds !== undefined && { affectedMessageIds }),
     ...(where !== undefined && { where }),
     ...(error !== undefined && { error }),
   };

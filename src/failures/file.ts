@@ -81,7 +81,7 @@ const violationSchema = z.strictObject({
   position: countSchema.optional().describe('the sequence number of the message in its room'),
   messageId: z.string().optional().describe('the message that the finding is about'),
   related: z.string().optional().describe('the message that overtook or replaced it'),
-  affected: z.array(z.string()).optional().describe('all messages with the same violation'),
+  affectedMessageIds: z.array(z.string()).optional().describe('all messages with the same violation'),
   where: z.string().optional().describe('file:line:column in user code'),
   error: z.string().optional().describe('the exception or failed assertion of user code'),
 });
@@ -108,7 +108,7 @@ const digestSchema = z.string().describe('hash of the run: 16 hex digits');
 
 export const failureSchema = z.strictObject({
   format: z.literal(failureFormat).describe('version of this format'),
-  tool: z.string().describe('name and version of tutti'),
+  toolVersion: z.string().describe('name and version of tutti'),
   scenario: z.record(z.string(), z.unknown()).describe('the data of the scenario file'),
   protocol: z.string().optional().describe('value of --protocol: a name or a file'),
   folder: z.string().optional().describe('for programs: the folder of the scenario, seen from where tutti ran'),

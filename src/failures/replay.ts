@@ -7,7 +7,7 @@
  */
 
 import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, reportingViolationKindFirst, runOptionsOf } from '../loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../loader/prepare.ts';
 import { type Decisions, wildcardPatternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
@@ -59,7 +59,7 @@ export interface ReplayDivergence {
 
 /** If the run has several kinds of findings, the recorded kind comes first. */
 export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(reportingViolationKindFirst(prepared, violation), schedule), keepGoing: false };
+  return { ...runOptionsOf(withPreferredViolationKind(prepared, violation), schedule), keepGoing: false };
 }
 
 /**

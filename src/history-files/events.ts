@@ -99,7 +99,7 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
     case 'refused':
     case 'unknown':
       return { type: 'outcome', message, outcome: type, at, atUs };
-    case 'restarted':
+    case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { type, node, isDurable: recording.detailsOf<typeof type>(at).durable, at, atUs };
     case 'fault': // `scope` is the part that the fault hits, such as a client or the network.
     case 'recovered':

@@ -23,7 +23,7 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
   };
   if (at !== undefined && recording.kindOf(at) !== 'delivered') return undefined;
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
-    return `if ${name} started again with an empty screen, log \`restarted\` there`;
+    return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` there`;
   }
   // Showing one's own messages before they are confirmed can break the total order, but not the order per sender.
   if (

@@ -27,7 +27,7 @@ export interface EvaluatedProtocol {
   /** Undefined if the module threw after a banned call. `contractViolations` then has at least one item. */
   readonly protocol: Protocol | undefined;
   /** Evaluates the modules again, which resets the state in their variables. */
-  readonly reload: () => Protocol;
+  readonly reloadProtocol: () => Protocol;
   /** A hash of the module and its imports, without packages: 16 hex digits. */
   readonly fingerprint: string;
   /** Banned calls by module code, even if it caught the exception. */
@@ -49,8 +49,8 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
   const source = readSource(path, fileName);
   const { evaluate, sources } = createModuleEvaluator(path, source);
 
-  const reload = () => validateProtocol(defaultExport(evaluate(), fileName), fileName);
-  const { ended, value, thrown, contractViolations } = runUserCode(reload, timeLimitMs);
+  const reloadProtocol = () => validateProtocol(defaultExport(evaluate(), fileName), fileName);
+  const { ended, value, thrown, contractViolations } = runUserCode(reloadProtocol, timeLimitMs);
   if (ended === 'timed-out') {
     throw new ProtocolFileError(
       fileName,
@@ -60,7 +60,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
   }
   if (ended === 'threw' && contractViolations.length === 0) throw loadError(thrown, path);
   const fingerprint = fingerprintOf([...sources()].map(([file, text]) => [relative(dirname(path), file), text]));
-  return { file: fileName, protocol: value, reload, fingerprint, contractViolations };
+  return { file: fileName, protocol: value, reloadProtocol, fingerprint, contractViolations };
 }
 
 const requireModule = createRequire(import.meta.url);

@@ -32,7 +32,7 @@ export interface ChosenProtocol {
   readonly protocolSpecifier: string;
   readonly protocol: Protocol;
   /** Evaluates its modules again, which resets their variables. */
-  readonly reload?: () => Protocol;
+  readonly reloadProtocol?: () => Protocol;
   /** Calls of banned APIs (such as `Math.random`) while its module was loaded. */
   readonly contractViolations: readonly ContractViolation[];
   /** A hash of its code. Undefined for a protocol that comes with tutti, empty if the code is unknown. */
@@ -60,7 +60,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly protocol: SystemUnderTest;
   /** Undefined if the scenario names its protocol, or has programs. */
   readonly chosen: ChosenProtocol | undefined;
-  readonly reload: (() => Protocol) | undefined;
+  readonly reloadProtocol: (() => Protocol) | undefined;
   readonly contractViolations: readonly ContractViolation[];
   readonly mutant: string | undefined;
   /** The value of `--protocol`. */
@@ -88,10 +88,10 @@ export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
   if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
   if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
   try {
-    const { protocol, reload, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
+    const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
     return protocol === undefined
       ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
-      : { protocolSpecifier, protocol, reload, fingerprint, contractViolations };
+      : { protocolSpecifier, protocol, reloadProtocol, fingerprint, contractViolations };
   } catch (error) {
     if (!(error instanceof ProtocolFileError)) throw error;
     const { location, message, remedy } = error;
@@ -123,9 +123,9 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   if ('errors' in system) return system;
   const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, system.protocol);
   if (errors.length > 0) return { errors };
-  const { protocolSpecifier, reload, contractViolations = [] } = chosen ?? {};
+  const { protocolSpecifier, reloadProtocol, contractViolations = [] } = chosen ?? {};
   const mutant = input.mutant ?? scenario.mutant;
-  return { ...parsed, ...system, file, folder, chosen, reload, contractViolations, mutant, protocolSpecifier };
+  return { ...parsed, ...system, file, folder, chosen, reloadProtocol, contractViolations, mutant, protocolSpecifier };
 }
 
 type LoadedSystem = Pick<PreparedScenario, 'protocol' | 'fingerprint'>;
@@ -190,7 +190,7 @@ export function scenarioForSchedule(
   schedule: Schedule,
   onProgress?: RunOptions['onProgress'],
 ): PreparedScenario {
-  const { scenario, protocol, reload, contractViolations, data, file } = prepared;
+  const { scenario, protocol, reloadProtocol, contractViolations, data, file } = prepared;
   if (scenario.chaos === undefined) return prepared;
   const seed = seedOf(schedule) ?? scenario.seed;
   const namesAllowedInScenario = knownNamesOf([...registry.values(), protocol]);
@@ -200,13 +200,15 @@ export function scenarioForSchedule(
     const parsed = read(changed);
     return 'errors' in parsed ? undefined : parsed.scenario;
   };
-  const drawn = read(drawScenario({ scenario, protocol, reload, contractViolations, data, parse, onProgress }, seed));
+  const drawn = read(
+    drawScenario({ scenario, protocol, reloadProtocol, contractViolations, data, parse, onProgress }, seed),
+  );
   if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
   return { ...prepared, scenario: drawn.scenario, data: drawn.data, isGenerated: true };
 }
 
 /** Makes runs report this kind of violation first. A run of programs may have several; a saved failure names one. */
-export function reportingViolationKindFirst(
+export function withPreferredViolationKind(
   prepared: PreparedScenario,
   finding: { readonly kind?: FindingKind | undefined } = {},
 ): PreparedScenario {
@@ -226,7 +228,7 @@ export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOp
   const {
     scenario: original,
     protocol,
-    reload,
+    reloadProtocol,
     mutant,
     contractViolations,
     handlerMs = Number.POSITIVE_INFINITY,
@@ -234,7 +236,15 @@ export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOp
   const { limits } = original;
   const isShorter = handlerMs < limits.handlerMs;
   const scenario = isShorter ? { ...original, limits: { ...limits, handlerMs } } : original;
-  return { scenario, protocol, reload, mutant, contractViolations, schedule, leadingKind: prepared.leadingKind };
+  return {
+    scenario,
+    protocol,
+    reloadProtocol,
+    mutant,
+    contractViolations,
+    schedule,
+    leadingKind: prepared.leadingKind,
+  };
 }
 
 function unknownProtocolError(protocolSpecifier: string): ScenarioError {

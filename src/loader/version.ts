@@ -7,5 +7,5 @@ const { version } = JSON.parse(readFileSync(new URL('../../package.json', import
 };
 
 /** Name and version, as reports, traces and failure files carry them. */
-export const tool = `tutti ${version}`;
+export const toolVersion = `tutti ${version}`;
 export { version };

@@ -57,7 +57,7 @@ export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command
 /** In the shape of other reports. `runs` has the failing runs only. */
 export function exhaustiveJson(
   search: ExhaustiveReport,
-  outcome: { readonly tool: string; readonly exitCode: number; readonly errors: readonly ErrorJson[] },
+  outcome: { readonly toolVersion: string; readonly exitCode: number; readonly errors: readonly ErrorJson[] },
 ): Report {
   const { result, scenario, protocol, mutant, deviations, found } = search;
   const { runs, states, hasMoreStates, isComplete, isInterrupted } = result;

@@ -145,7 +145,7 @@ const violationSchema = z.strictObject({
   position: countSchema.nullable(),
   messageId: z.string().nullable().describe('the message that the finding is about'),
   related: z.string().nullable().describe('a second message that shows the violation'),
-  affected: z.array(z.string()).describe('all messages with the same violation'),
+  affectedMessageIds: z.array(z.string()).describe('all messages with the same violation'),
 });
 
 /** The last fault that could have lost the message, and where its copies were just before. */
@@ -218,7 +218,7 @@ const runSchema = z.strictObject({
   outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
   faults: countsSchema,
   sometimes: countsSchema,
-  neverReached: z.array(z.string()),
+  unreachedCoveragePoints: z.array(z.string()),
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
   // Checks that were not possible, and why.
   skippedChecks: z.array(z.string()),
@@ -287,7 +287,7 @@ const errorSchema = z.strictObject({
 });
 
 export const reportSchema = z.strictObject({
-  tool: z.string().describe('name and version'),
+  toolVersion: z.string().describe('name and version'),
   asExpected: z.boolean().describe('true exactly when the exit code is 0'),
   exitCode: z.int(),
   interrupted: z.boolean(),

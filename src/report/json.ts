@@ -10,7 +10,7 @@ import { pathInFolder } from './command.ts';
 import type { ErrorJson, Report, SelfCheckJson, ViolationJson } from './json-schema.ts';
 
 export function reportOf(outcome: {
-  readonly tool: string;
+  readonly toolVersion: string;
   readonly exitCode: number;
   readonly interrupted: boolean;
   readonly errors: readonly ErrorJson[];
@@ -18,9 +18,9 @@ export function reportOf(outcome: {
   /** Besides those of the batches. */
   readonly runs?: readonly RunResult[] | undefined;
 }): Report {
-  const { tool, exitCode, interrupted, errors, batches, runs = [] } = outcome;
+  const { toolVersion, exitCode, interrupted, errors, batches, runs = [] } = outcome;
   return {
-    tool,
+    toolVersion,
     asExpected: exitCode === 0,
     exitCode,
     interrupted,
@@ -52,6 +52,7 @@ function runJson(result: RunResult): Report['runs'][number] {
     timeline: result.timeline.map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),
+    // How often each coverage point was reached ("sometimes assertions" in Antithesis).
     sometimes: Object.fromEntries([...result.sometimes].sort()),
   };
 }
@@ -82,7 +83,7 @@ function violationJson(violation: Violation): ViolationJson {
     position: position ?? null,
     messageId: messageId ?? null,
     related: violation.related ?? null,
-    affected: [...(violation.affected ?? [])],
+    affectedMessageIds: [...(violation.affectedMessageIds ?? [])],
   };
 }
 
@@ -134,13 +135,13 @@ export interface ReportContext {
 
 export function explorationReport(exploration: ExplorationSummary, { exitCode, errors, out }: ReportContext): Report {
   const { results, batches, failures, coverage } = exploration;
-  const { tool, ended, testCases, runsWithoutResult, mutationChecks, shard } = results;
+  const { toolVersion, ended, testCases, runsWithoutResult, mutationChecks, shard } = results;
   const scenarioFieldsOf = (testCase: number) => {
     const { name = '', protocol = '', mutant = null } = testCases[testCase] ?? {};
     return { scenario: name, protocol, mutant };
   };
   const report = reportOf({
-    tool,
+    toolVersion,
     exitCode,
     interrupted: ended === 'interrupted',
     errors,

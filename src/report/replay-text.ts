@@ -21,7 +21,7 @@ export interface ReplayTextOptions {
   /** Whether the failure is replayed as it was found, before shrinking. */
   readonly found?: boolean | undefined;
   /** Name and version of this tutti. */
-  readonly tool: string;
+  readonly toolVersion: string;
   /** Events that are printed instead of those that led to the violation. */
   readonly listing?: readonly TimelineStep[] | undefined;
 }
@@ -29,7 +29,7 @@ export interface ReplayTextOptions {
 /** Without a final line end. */
 export function replayText(
   replay: Replay,
-  { colors, file, protocol, found, tool, listing }: ReplayTextOptions,
+  { colors, file, protocol, found, toolVersion, listing }: ReplayTextOptions,
 ): string {
   const { failure, result, violation } = replay;
   const shownResult = listing === undefined ? result : { ...result, timeline: [] };
@@ -41,7 +41,7 @@ export function replayText(
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),
-    ...changesSinceRecordingSection({ ...replay, tool }, colors),
+    ...changesSinceRecordingSection({ ...replay, toolVersion }, colors),
     ...section('unused', unusedDecisionLines(replay), colors.warn),
     ...section('next', nextStepLines(replay), colors.good),
     ...counterexampleSection(failure, colors),

@@ -43,7 +43,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     )}`,
   ];
   const sometimes = sumCounts(runs.map((run) => run.sometimes));
-  const never = runs[0]?.neverReached.filter((name) => !sometimes.has(name)) ?? [];
+  const never = runs[0]?.unreachedCoveragePoints.filter((name) => !sometimes.has(name)) ?? [];
   return [
     ...section('checked', checkedLines(runs), colors.strong),
     ...section('exercised', figures, colors.strong),
@@ -121,7 +121,9 @@ function latencySummary(quantiles: readonly Percentiles[]): string {
 function missedFaults(runs: readonly RunResult[]): string[] {
   const [run] = runs;
   if (runs.length !== 1 || run === undefined || run.verdict !== 'held') return [];
-  const names = run.unmet.filter(({ kind }) => kind === 'fault' || kind === 'fault-setting').map(({ name }) => name);
+  const names = run.unmet
+    .filter(({ kind }) => kind === 'fault-rule' || kind === 'fault-setting')
+    .map(({ name }) => name);
   return names.length === 0 ? [] : [`with this seed these faults never happened: ${names.join(', ')}`];
 }
 
@@ -175,20 +177,21 @@ function uniqueTexts(texts: readonly string[]): string[] {
 
 /** Differences between the code that wrote a failure file and the current code. */
 export interface ChangesSinceRecording {
-  readonly failure: Pick<Failure, 'tool'>;
+  readonly failure: Pick<Failure, 'toolVersion'>;
   /** Whether the code under test has changed. */
   readonly isChanged: boolean;
   readonly changedBinaries: readonly string[];
   /** Name and version of this tutti. */
-  readonly tool: string;
+  readonly toolVersion: string;
 }
 
 export function changesSinceRecordingSection(
-  { failure, isChanged, changedBinaries, tool }: ChangesSinceRecording,
+  { failure, isChanged, changedBinaries, toolVersion }: ChangesSinceRecording,
   colors: Colors,
 ): string[] {
   const lines = isChanged ? ['the code under test has changed since the file was written'] : [];
   for (const name of changedBinaries) lines.push(`the file was written with another build of ${name}`);
-  if (failure.tool !== tool) lines.push(`the file was written by ${failure.tool}; this is ${tool}`);
+  if (failure.toolVersion !== toolVersion)
+    lines.push(`the file was written by ${failure.toolVersion}; this is ${toolVersion}`);
   return section('changed', lines, colors.warn);
 }

@@ -78,7 +78,7 @@ function reclassifiedNotes(reclassified: Survival['reclassified']): readonly str
 }
 
 /** The settings under which the programs pass: one sentence, and the lines for the scenario file. */
-export function passingAdvice({ testCase, rows, passingSettings }: Survival): {
+export function adviceToMakeItPass({ testCase, rows, passingSettings }: Survival): {
   sentence: string;
   lines: readonly string[];
 } {
@@ -131,7 +131,7 @@ export function survivalText(survival: Survival, outFolder: string, colors: Colo
     });
     return `  ${[...cells, row.at(-1)!.replaceAll('\n', `\n${indent}`)].join('   ')}`.trimEnd();
   });
-  const advice = passingAdvice(survival);
+  const advice = adviceToMakeItPass(survival);
   return [
     colors.strong(survivalTitle(survival)),
     '',
@@ -149,7 +149,7 @@ export function survivalMarkdown(survival: Survival, outFolder: string): readonl
   const code = (paths: string) =>
     paths.replace(/.+/g, (path) => `\`${path.replaceAll('|', '\\|')}\``).replaceAll('\n', '<br>');
   const mark = (count: string) => (count === greenCell ? '✅' : `❌ ${count}`);
-  const advice = passingAdvice(survival);
+  const advice = adviceToMakeItPass(survival);
   return [
     `### ${survivalTitle(survival)}`,
     '',

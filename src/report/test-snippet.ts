@@ -40,7 +40,7 @@ export function testSnippet(failure: Failure, { protocolFile }: SnippetOptions):
     `it(${toSource(`does not violate ${violation.signature}`, 0)}, () => {`,
     `  const run = simulate(scenario, { ${options} });`,
     '  // The schedule is small already, so the run may deliver too little to count as held.',
-    '  expect(run).toHold({ allowVacuous: true, shrinkRuns: 0, failures: false });',
+    '  expect(run).toHold({ allowVacuous: true, shrinkRuns: 0, failureFolder: false });',
     '});',
   ];
   return `${lines.join('\n')}\n`;

@@ -8,7 +8,7 @@ import type { RunOptions, RunResult } from '../run/index.ts';
 export type TraceEntry = Parameters<NonNullable<RunOptions['tracer']>['record']>[0];
 
 export interface TraceHeader {
-  readonly tool: string;
+  readonly toolVersion: string;
   readonly scenario: string;
   readonly protocol: string;
   /** The deliberate bug in the protocol, if any. */
@@ -69,7 +69,7 @@ function toJsonValue(_key: string, value: unknown): unknown {
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (value instanceof Uint8Array) return cachedText(value);
   if (!Array.isArray(value)) return value;
-  // Leaves out the missing last arguments of an observation.
+  // Leaves out optional last arguments that a call, such as a report to the checker, has omitted.
   let { length } = value;
   while (length > 0 && value[length - 1] === undefined) length--;
   return value.slice(0, length);

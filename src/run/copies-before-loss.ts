@@ -144,8 +144,8 @@ function replicasConcerned(
   holders: ReadonlySet<NodeId>,
   crashedNodes: ReadonlySet<NodeId>,
 ): readonly SimNode[] {
-  const affected = replicas.filter(({ id }) => holders.has(id) || crashedNodes.has(id));
-  const shards = new Set(affected.map(({ spec }) => spec.shard));
+  const affectedReplicas = replicas.filter(({ id }) => holders.has(id) || crashedNodes.has(id));
+  const shards = new Set(affectedReplicas.map(({ spec }) => spec.shard));
   return shards.size === 0 ? replicas : replicas.filter(({ spec }) => shards.has(spec.shard));
 }
 

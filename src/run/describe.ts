@@ -54,7 +54,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'resume':
       return `${node} resumes`;
     case 'degrade':
-    case 'recover':
+    case 'slowdown-end':
       return describeSlowdown(entry, node);
     case 'wipe':
       return `the disk of ${node} is wiped, and ${node} never comes back`;
@@ -110,7 +110,7 @@ function describeDiskFault({ name, detail }: TraceEntry, node: string): string {
 }
 
 function describeSlowdown({ what, name, detail }: TraceEntry, node: string): string {
-  if (what === 'recover') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
+  if (what === 'slowdown-end') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
   if (name === 'stop-reading') return `${node} stops reading`;
   const { costUs } = detail as { costUs: number };
   // A slow node spends `costUs` on each event that it handles.

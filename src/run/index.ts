@@ -28,5 +28,5 @@ export {
   type Verdict,
   withViolationKindFirst,
 } from './result.ts';
-export { causesOf, recordedDecisions, run, runWithCauses, runWithDetails } from './run.ts';
+export { causesOf, recordedDecisions, run, runWithCausalTrace, runWithDetails } from './run.ts';
 export { checkDeterminism, type SelfCheck } from './self-check.ts';

@@ -10,7 +10,7 @@ import {
   type ContractViolation,
   commandName,
   type DiskReader,
-  LayoutError,
+  InvalidTopologyError,
   type NodeId,
   type Protocol,
   roles,
@@ -157,7 +157,7 @@ function callLayout(protocol: SystemUnderTest, topology: Topology, timeLimitMs: 
   } catch (error) {
     if (!(error instanceof UserCodeError)) throw error;
     const { cause } = error;
-    if (cause instanceof LayoutError) throw new SetupError(`${protocol.name}: ${cause.message}`, ['topology']);
+    if (cause instanceof InvalidTopologyError) throw new SetupError(`${protocol.name}: ${cause.message}`, ['topology']);
     if (cause instanceof SetupError) throw new SetupError(`${protocol.name} ${cause.message}`);
     throw SetupError.of(`${protocol.name} cannot be laid out`, error);
   }
@@ -305,7 +305,7 @@ export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario[
 export interface ProtocolUnderTest {
   readonly protocol: SystemUnderTest;
   /** Evaluates the protocol's modules again. Without it their variables keep their values. */
-  readonly reload?: (() => SystemUnderTest) | undefined;
+  readonly reloadProtocol?: (() => SystemUnderTest) | undefined;
   readonly mutant?: string | undefined;
 }
 
@@ -314,11 +314,11 @@ const timeLimitMs = 10_000;
 
 /** @throws SetupError when the protocol cannot be instantiated. */
 export function instantiateProtocol(underTest: ProtocolUnderTest): SystemUnderTest {
-  const { protocol, reload, mutant } = underTest;
+  const { protocol, reloadProtocol, mutant } = underTest;
   if (mutant !== undefined && protocol.mutants?.[mutant] === undefined) {
     throw new Error(`${protocol.name} has no mutant "${mutant}"`);
   }
-  if (mutant === undefined && reload === undefined) return protocol;
+  if (mutant === undefined && reloadProtocol === undefined) return protocol;
   const what =
     mutant === undefined
       ? `${protocol.name} cannot be evaluated again`
@@ -355,8 +355,8 @@ export function instantiatePerProcess(
   );
 }
 
-function instantiate({ protocol, reload, mutant }: ProtocolUnderTest): SystemUnderTest {
-  const instance = reload?.() ?? protocol;
+function instantiate({ protocol, reloadProtocol, mutant }: ProtocolUnderTest): SystemUnderTest {
+  const instance = reloadProtocol?.() ?? protocol;
   // A scenario's `programs` have no mutants, so the cast is safe.
   return mutant === undefined ? instance : (instance.mutants?.[mutant]?.apply(instance as Protocol) ?? instance);
 }

@@ -68,7 +68,7 @@ export class QuiescenceWatch {
   }
 
   /** Whether the quiet period is complete. Events between the start of the watch and the last activity lengthen it. */
-  get isQuiet(): boolean {
+  get hasBeenIdleForOnePeriod(): boolean {
     const { nowUs, events } = this.#options.simulator;
     const { atUs, event } = this.#quietSince;
     const baseEvents = Math.max(minEvents, Math.floor(this.#eventsBeforeWatch / eventsDivisor));

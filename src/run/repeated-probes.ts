@@ -65,6 +65,7 @@ export class RepeatedProbes implements Probes {
     const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handledRequests.has('broadcast') ?? true;
     for (const [room, nodes] of currentMembers(roomMembers)) {
       // If the run had faults, a request to join may have been lost, so clients that are still joining are left out.
+      // `checker.messages` follows each message by its id, and records the faults of the run.
       const members = nodes
         .map((node) => this.#member(node, room))
         .filter(({ isJoining }) => !(isJoining && checker.messages?.hasFaults));

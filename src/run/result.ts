@@ -13,7 +13,7 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  *
  * - `deliveries`: no message was delivered.
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
- * - `fault`: an entry of the scenario's `faults` never happened.
+ * - `fault-rule`: an entry of the scenario's `faults` never happened.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
  * - `trigger`: the event that ends a `hold` fault (which delays packets) never happened.
  * - `sometimes`: a coverage point (a marked place in the protocol's code) was never reached.
@@ -29,7 +29,7 @@ export interface UnmetExpectation {
     | 'persistence'
     | 'refused'
     | 'sometimes'
-    | 'fault'
+    | 'fault-rule'
     | 'fault-setting'
     | 'trigger'
     | 'at-least';
@@ -182,9 +182,12 @@ export interface RunResult {
   /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */
-  readonly neverReached: readonly string[];
+  readonly unreachedCoveragePoints: readonly string[];
   readonly unmet: readonly UnmetExpectation[];
-  /** Whether a violation or an event's timeout ended the run, so that unmet expectations might still have been met. */
+  /**
+   * Whether a violation or the real-time limit of a handler ended the run, so that unmet expectations might still have
+   * been met.
+   */
   readonly endedEarly: boolean;
   /** Faults beyond what the protocol claims to survive. They excuse late and missing messages. */
   readonly beyondBudget: readonly string[];

@@ -399,7 +399,7 @@ export class RunPhases {
       checker.contractBroken(activity.node, { check: 'not-quiescent', description });
       return true;
     }
-    if (watch.areTimersStopped || !watch.isQuiet) return false;
+    if (watch.areTimersStopped || !watch.hasBeenIdleForOnePeriod) return false;
     if (checker.pending() === undefined) {
       watch.stopTimers();
       this.#progressUs = this.#options.simulator.nowUs;
@@ -425,8 +425,8 @@ export interface HealQuorumOptions {
  * Returns the excluded replicas in order of node id, without those already retired; none if no quorum is left.
  *
  * The ids of the random choices are `heal quorum of SHARD without`, `… without 2` and so on, one for each excluded
- * node. If the quorum needs the drawn node, the next one by node id is taken. Default: the first unhealthy replica,
- * else the last healthy one.
+ * node. If the quorum needs the drawn node, the next one by node id is taken. Without a seed or a recorded choice, it
+ * is the first unhealthy replica, else the last healthy one.
  */
 export function excludedFromQuorum(options: HealQuorumOptions): readonly NodeId[] {
   const replicas = options.simulator.nodes.filter((node) => node?.spec.role === 'replica');

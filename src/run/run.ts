@@ -54,7 +54,7 @@ export function runWithDetails(
  * Repeats a run whose first finding is known, and finds its causes in the same execution. The timeline follows the
  * message `messageId`.
  */
-export function runWithCauses(
+export function runWithCausalTrace(
   options: RunOptions,
   { messageId }: Pick<TimelineFinding, 'messageId'>,
   executionOptions: Pick<ExecutionOptions, 'checkpoints'>,
@@ -88,7 +88,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   });
   const limit = limitReached(end, scenario, simulator);
   const stuck = phases.stuck?.reason;
-  // A stuck run leaves one check undecided.
+  // The check that a stuck run was still waiting for, such as that a message is accepted. It neither passed nor failed.
   const undecidedCheck = (limit === undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
   const deadline = statedDeadlineOf(execution);
@@ -122,7 +122,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     faults,
     // How often the run reached each rare path that the protocol's code marks.
     sometimes: sometimesCounts,
-    neverReached: (protocol.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
+    unreachedCoveragePoints: (protocol.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
     unmet,
     endedEarly: end === 'violation' || end === 'event-timeout',
     // Faults beyond what the protocol claims to survive.

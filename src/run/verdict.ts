@@ -68,7 +68,7 @@ export interface RunCounts {
 
 /** A fault that the scenario configures, and that should therefore happen. */
 interface ConfiguredFault {
-  readonly kind: 'fault' | 'fault-setting';
+  readonly kind: 'fault-rule' | 'fault-setting';
   readonly name: string;
   readonly found: number;
   /** Whether the fault is random, so that a single run may not have it. */
@@ -124,7 +124,7 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
     const { atLeast, timing } = scenario.faults[rule] ?? {};
     if (atLeast?.count === 0) continue;
     const isRandom = timing?.kind === 'every';
-    configured.push({ kind: 'fault', name, found: nemesis.faultCounts[rule] ?? 0, isRandom });
+    configured.push({ kind: 'fault-rule', name, found: nemesis.faultCounts[rule] ?? 0, isRandom });
   }
   const addNamed = (name: string, found: number, isRandom: boolean) => {
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });
@@ -168,7 +168,7 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
       return `refused messages: ${found}, at most ${wanted} allowed (workload.refused)`;
     case 'sometimes':
       return `"${name}" never happened (to allow this, remove it from \`sometimes\`)`;
-    case 'fault':
+    case 'fault-rule':
       return `fault "${name}" never happened (to allow this, add \`atLeast: 0\` to the fault)`;
     case 'fault-setting':
       return `fault "${name}" never happened (to allow this, write \`atLeast: { ${name}: 0 }\`)`;

@@ -5,7 +5,7 @@ import type { z } from 'zod';
 import {
   type AnyPacket,
   type Codec,
-  LayoutError,
+  InvalidTopologyError,
   type NodeId,
   type NodeSpec,
   type Protocol,
@@ -214,7 +214,7 @@ function buildNodeLayout({ errorAt }: Config, protocol: Protocol, topology: Clus
   try {
     return protocol.layout(topologyOf(topology));
   } catch (error) {
-    throw error instanceof LayoutError ? errorAt(['topology'], error.message) : error;
+    throw error instanceof InvalidTopologyError ? errorAt(['topology'], error.message) : error;
   }
 }
 

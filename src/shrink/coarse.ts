@@ -116,7 +116,7 @@ function bisect(count: number, keep: (kept: number) => boolean, tolerance = defa
 
 /** Removes all faults of each rule, and each type of random fault. The largest group comes first. */
 function dropRules(shrinker: Shrinker): void {
-  for (const name of removalGroupsOf(shrinker, 'fault')) dropAll(shrinker, (element) => element.removalGroup === name);
+  for (const name of categoriesOf(shrinker, 'fault')) dropAll(shrinker, (element) => element.category === name);
 }
 
 /**
@@ -128,17 +128,13 @@ function dropOperations(shrinker: Shrinker): void {
   for (const kept of [0, 2, 8]) {
     if (4 * kept < operations.length && shrinker.drop(operations.slice(kept, operations.length - kept))) return;
   }
-  for (const name of removalGroupsOf(shrinker, 'operation'))
-    dropAll(shrinker, (element) => element.removalGroup === name);
+  for (const name of categoriesOf(shrinker, 'operation')) dropAll(shrinker, (element) => element.category === name);
 }
 
 /** The largest first. */
-export function removalGroupsOf(
-  { elements }: Shrinker,
-  ...kinds: readonly ScheduleElement['kind'][]
-): readonly string[] {
+export function categoriesOf({ elements }: Shrinker, ...kinds: readonly ScheduleElement['kind'][]): readonly string[] {
   const sizes = new Map<string, number>();
-  for (const { removalGroup: name, kind } of elements)
+  for (const { category: name, kind } of elements)
     if (kinds.includes(kind)) sizes.set(name, (sizes.get(name) ?? 0) + 1);
   return [...sizes].sort(([, a], [, b]) => b - a).map(([name]) => name);
 }

@@ -11,7 +11,7 @@ export interface ScheduleElement {
   /** `random` is a choice that is no fault, such as a latency. */
   readonly kind: 'fault' | 'operation' | 'random';
   /** Elements of a group are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
-  readonly removalGroup: string;
+  readonly category: string;
   /** For packets: `c1>s1`. */
   readonly link: string | undefined;
   /** Unique in the schedule, and stable when other elements are removed. */
@@ -24,15 +24,15 @@ export interface ScheduleElement {
  * `reorder` lets packets overtake each other. `order` places an event among those of the same microsecond.
  */
 function packetElement(decisionKind: string): {
-  readonly removalGroup: string;
+  readonly category: string;
   readonly kind: ScheduleElement['kind'];
 } {
   if (decisionKind === 'duplicate' || decisionKind.startsWith('copy 2'))
-    return { removalGroup: 'duplicate', kind: 'fault' };
-  if (decisionKind === 'latency' || decisionKind === 'reorder') return { removalGroup: 'latency', kind: 'random' };
+    return { category: 'duplicate', kind: 'fault' };
+  if (decisionKind === 'latency' || decisionKind === 'reorder') return { category: 'latency', kind: 'random' };
   if (decisionKind === 'grey delay' || decisionKind === 'order')
-    return { removalGroup: decisionKind.replace(' ', '-'), kind: 'random' };
-  return { removalGroup: decisionKind.replaceAll(' ', '-'), kind: 'fault' };
+    return { category: decisionKind.replace(' ', '-'), kind: 'random' };
+  return { category: decisionKind.replaceAll(' ', '-'), kind: 'fault' };
 }
 
 /** The element that a decision belongs to. Undefined for a `fault` id that names no single fault. */
@@ -42,33 +42,33 @@ export function elementOf(decisionId: string): ScheduleElement | undefined {
     case 'fault': {
       // `crash-leader #3` is the third fault of the scenario's rule `crash-leader`.
       const [, name, rule] = /^fault ((\S+) #\d+) /.exec(decisionId) ?? [];
-      return name === undefined ? undefined : { kind: 'fault', removalGroup: rule ?? '', link: undefined, name };
+      return name === undefined ? undefined : { kind: 'fault', category: rule ?? '', link: undefined, name };
     }
     case 'send': {
       const [, packet, link, decisionKind = ''] = /^(send (\S+) .*(?:#\d+|\*)) ([^#*]+)$/.exec(decisionId) ?? [];
-      const { removalGroup, kind } = packetElement(decisionKind);
-      return { kind, removalGroup: removalGroup, link, name: `${packet} ${removalGroup}` };
+      const { category, kind } = packetElement(decisionKind);
+      return { kind, category: category, link, name: `${packet} ${category}` };
     }
     case 'clock':
-      return { kind: 'fault', removalGroup: 'clock', link: undefined, name: decisionId };
+      return { kind: 'fault', category: 'clock', link: undefined, name: decisionId };
     // `random` and `kernel` are random numbers for protocols and for the simulated kernel. `probe` picks the client
     // that sends a test message after the faults. `read-back` picks the client that reads all messages at the end.
     case 'random':
     case 'kernel':
     case 'probe':
     case 'read-back':
-      return { kind: 'random', removalGroup: first, link: undefined, name: decisionId };
+      return { kind: 'random', category: first, link: undefined, name: decisionId };
     // Which replicas stay broken when the faults end (`heal`), and the timing of timers.
     case 'heal':
     case 'timer':
-      return { kind: 'random', removalGroup: first, link: undefined, name: decisionId };
+      return { kind: 'random', category: first, link: undefined, name: decisionId };
     default: {
       // Disk operations: `sync s2 log #5 latency`, `write s2 log #7 sector 1 kept` (at a power loss).
       const decisionKind = /#[\d*]+ ([^#]+)$/.exec(decisionId)?.[1] ?? '';
       const kind = decisionKind === 'latency' || decisionKind === 'order' ? 'random' : 'fault';
       return {
         kind,
-        removalGroup: `disk ${decisionKind.replace(/ sector (\d+|\*)/, '')}`,
+        category: `disk ${decisionKind.replace(/ sector (\d+|\*)/, '')}`,
         link: undefined,
         name: decisionId,
       };
@@ -83,9 +83,9 @@ export function elementsOf({ faults = [], operations = [], overrides }: Schedule
     if (!elements.has(element.name)) elements.set(element.name, element);
   };
   for (const { fault } of faults)
-    add({ kind: 'fault', removalGroup: fault.replace(/ #\d+$/, ''), link: undefined, name: fault });
+    add({ kind: 'fault', category: fault.replace(/ #\d+$/, ''), link: undefined, name: fault });
   for (const operation of operations) {
-    add({ kind: 'operation', removalGroup: operation.operation.kind, link: undefined, name: operationName(operation) });
+    add({ kind: 'operation', category: operation.operation.kind, link: undefined, name: operationName(operation) });
   }
   for (const { decision } of overrides) {
     const element = elementOf(decision);

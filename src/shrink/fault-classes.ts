@@ -20,9 +20,9 @@ export function dropFaultClasses(shrinker: Shrinker): void {
   const { prepared, schedule } = shrinker.failing;
   const { faults: rules } = prepared.scenario;
   const verbs = new Map(ruleLabels(rules).map((label, at) => [label, rules[at]!.verb]));
-  // The unsynced disk sectors that a power loss drops have no removalGroup: they disappear when the power loss is
+  // The unsynced disk sectors that a power loss drops have no category: they disappear when the power loss is
   // removed.
-  const classOf = ({ kind, removalGroup: name, link }: ScheduleElement): FaultClass | undefined => {
+  const classOf = ({ kind, category: name, link }: ScheduleElement): FaultClass | undefined => {
     if (kind !== 'fault') return undefined;
     if (link !== undefined) return 'network';
     return name === 'disk failure' ? 'disk-errors' : classOfFault(verbs.get(name) ?? '');

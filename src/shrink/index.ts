@@ -16,11 +16,11 @@ import {
 } from '../failures/failure.ts';
 import {
   type PreparedScenario,
-  reportingViolationKindFirst,
   scenarioForSchedule,
+  withPreferredViolationKind,
   withShortTimeLimit,
 } from '../loader/prepare.ts';
-import { quickPasses, reduceCoarsely, removalGroupsOf } from './coarse.ts';
+import { categoriesOf, quickPasses, reduceCoarsely } from './coarse.ts';
 import { elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
 import { dropFaultClasses } from './fault-classes.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
@@ -28,10 +28,10 @@ import {
   isDiskFault,
   makeFaultTimesRelativeToEvents,
   mergePatterns,
+  readFromStartOfHistory,
   renumber,
   simplify,
   splitPatterns,
-  startReadsAtFirstMessage,
 } from './passes.ts';
 import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
 import { describeElements, Shrinker } from './shrinker.ts';
@@ -90,7 +90,7 @@ export function shrinkAndExplain(
   failure: Failure,
   options: ShrinkSettings,
 ): ExplainedFailure | undefined {
-  const prepared = reportingViolationKindFirst(scenarioForSchedule(given, failure.schedule), failure.violation);
+  const prepared = withPreferredViolationKind(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false } = options;
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
@@ -257,7 +257,7 @@ function reduceAll(shrinker: Shrinker, trials: Trials): void {
   dropScriptedOperations(shrinker);
   for (let size = Number.POSITIVE_INFINITY; !trials.isOver; ) {
     dropClasses(shrinker);
-    startReadsAtFirstMessage(shrinker);
+    readFromStartOfHistory(shrinker);
     mergePatterns(shrinker, 1, isDiskFault);
     shrinker.reduce(({ kind, link }) => kind === 'fault' && link === undefined);
     shrinker.reduce(({ kind }) => kind === 'operation');
@@ -280,16 +280,15 @@ function reduceAll(shrinker: Shrinker, trials: Trials): void {
 /** Removes all random decisions, then each group of elements, the largest first. */
 function dropClasses(shrinker: Shrinker): void {
   shrinker.drop(shrinker.elements.filter(({ kind }) => kind === 'random'));
-  for (const name of removalGroupsOf(shrinker, 'fault', 'random'))
-    shrinker.drop(shrinker.elements.filter((element) => element.removalGroup === name));
+  for (const name of categoriesOf(shrinker, 'fault', 'random'))
+    shrinker.drop(shrinker.elements.filter((element) => element.category === name));
 }
 
 /** Removes each group of elements of one link. */
 function dropLinks(shrinker: Shrinker): void {
   const groups = new Map<string, (element: ScheduleElement) => boolean>();
-  for (const { removalGroup: name, link } of shrinker.elements) {
-    if (link !== undefined)
-      groups.set(`${name} ${link}`, (other) => other.removalGroup === name && other.link === link);
+  for (const { category: name, link } of shrinker.elements) {
+    if (link !== undefined) groups.set(`${name} ${link}`, (other) => other.category === name && other.link === link);
   }
   for (const isMember of groups.values()) shrinker.drop(shrinker.elements.filter(isMember));
 }
@@ -317,7 +316,7 @@ function dropPairs(shrinker: Shrinker): boolean {
 
 const exactTiming: ScheduleElement = {
   kind: 'random',
-  removalGroup: 'timing',
+  category: 'timing',
   link: undefined,
   name: 'the exact timing of this run',
 };
@@ -346,7 +345,7 @@ function toFailure(
   });
   // `handlerMs` is the short time limit of `withShortTimeLimit`.
   const { handlerMs: _, ...withOwnTimeLimit } = prepared;
-  const shrunk = recordFailure(withOwnTimeLimit, schedule, failing.result, failure.tool);
+  const shrunk = recordFailure(withOwnTimeLimit, schedule, failing.result, failure.toolVersion);
   if (shrunk === undefined) return undefined;
   // `checkpoints`, the hashes taken during the run, stay the last key of the failure file.
   const { checkpoints, ...fields } = shrunk.failure;
@@ -357,6 +356,7 @@ function toFailure(
   return { ...shrunk, failure: { ...fields, counterexample, found, ...(checkpoints && { checkpoints }) } };
 }
 
+/** The failure before shrinking. `cluster` is its number of nodes of each role. */
 function failureAsFound({ found, scenario, schedule, violation, cluster, events, digest }: Failure): FailureAsFound {
   if (found !== undefined) return found;
   return {

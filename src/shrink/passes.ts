@@ -129,7 +129,7 @@ export function mergePatterns(shrinker: Shrinker, minCount: number, isIncluded: 
 }
 
 export function isDiskFault(decision: string): boolean {
-  return elementOf(decision)?.kind === 'fault' && elementOf(decision)?.removalGroup.startsWith('disk ') === true;
+  return elementOf(decision)?.kind === 'fault' && elementOf(decision)?.category.startsWith('disk ') === true;
 }
 
 /** This many of a pattern's last decisions are tried one by one, and then as many of its first. */
@@ -180,7 +180,7 @@ export function renumber(shrinker: Shrinker): void {
 }
 
 /** Lets reads start at the first message of their room. A later start needs more messages before it. */
-export function startReadsAtFirstMessage(shrinker: Shrinker): void {
+export function readFromStartOfHistory(shrinker: Shrinker): void {
   const { schedule } = shrinker.failing;
   const operations = schedule.operations?.map((timed) => {
     const { operation } = timed;

@@ -10,7 +10,7 @@ import type { Counterexample } from '../failures/failure.ts';
 import { countsLine } from '../report/finding.ts';
 import { checkedText, colorsAt, failureTitle, formatCount, pluralize, timelineLines } from '../report/index.ts';
 import { formatCounts, sumCounts } from '../report/sections.ts';
-import { greenCell, passingAdvice, survivalGrid, survivalNotes, survivalTitle } from '../report/survival.ts';
+import { adviceToMakeItPass, greenCell, survivalGrid, survivalNotes, survivalTitle } from '../report/survival.ts';
 import { type Batch, type RunResult, signatureOf } from '../run/index.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
@@ -87,7 +87,7 @@ function survivalTable(survival: Survival, out: string, runs: readonly PicturedR
     });
     return markup`<tr><td>${name}<td>${count}${findings}</tr>`;
   });
-  const { sentence, lines } = passingAdvice(survival);
+  const { sentence, lines } = adviceToMakeItPass(survival);
   return markup`<h2>${survivalTitle(survival)}</h2>
 <table><tr>${header.slice(0, -1).map((title) => markup`<th>${title}`)}</tr>${rows}</table>
 ${[...survivalNotes(survival), sentence].map((note) => markup`<p>${note}</p>`)}

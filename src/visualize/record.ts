@@ -15,15 +15,15 @@ export interface DiagramLimits {
   readonly nodes: number;
 }
 
-/** `involved` are the names of nodes that must be shown. @throws SetupError as `run` does. */
+/** `involvedNodes` are the names of nodes that must be shown. @throws SetupError as `run` does. */
 export function recordDiagram(
   run: RunOptions,
   limits: DiagramLimits,
-  involved: readonly string[] = [],
+  involvedNodes: readonly string[] = [],
 ): { readonly timeline: DiagramData; readonly result: RunResult } {
   const options = { ...run, keepGoing: false };
   const recordUntil = (lastEvent: number) => {
-    const recorder = new Recorder(limits, involved);
+    const recorder = new Recorder(limits, involvedNodes);
     const record = (entry: TraceEntry) => entry.event <= lastEvent && recorder.record(entry);
     return {
       recorder,
@@ -78,16 +78,16 @@ class Recorder {
   readonly messageIds = new Set<string>();
   readonly spans: OpenSpan[] = [];
   readonly #limits: DiagramLimits;
-  readonly #involved: readonly string[];
+  readonly #involvedNodes: readonly string[];
   /** The spans that have not ended. The key matches a span with the event that ends it. */
   #open: { readonly key: string; readonly span: OpenSpan }[] = [];
   #entries: TraceEntry[] = [];
   #count = 0;
   #simulator: Simulator | undefined;
 
-  constructor(limits: DiagramLimits, involved: readonly string[]) {
+  constructor(limits: DiagramLimits, involvedNodes: readonly string[]) {
     this.#limits = limits;
-    this.#involved = involved;
+    this.#involvedNodes = involvedNodes;
   }
 
   get entries(): readonly TraceEntry[] {
@@ -106,9 +106,9 @@ class Recorder {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
     const candidates = simulator.nodes.flatMap((node) =>
-      node === undefined || (node.spec.isOnlyForFinalRead && !this.#involved.includes(node.name))
+      node === undefined || (node.spec.isOnlyForFinalRead && !this.#involvedNodes.includes(node.name))
         ? []
-        : { id: node.id, order: this.#involved.includes(node.name) ? 0 : ++counts[node.spec.role] },
+        : { id: node.id, order: this.#involvedNodes.includes(node.name) ? 0 : ++counts[node.spec.role] },
     );
     const shown = candidates.sort((a, b) => a.order - b.order).slice(0, this.#limits.nodes);
     for (const [column, { id }] of shown.sort((a, b) => a.id - b.id).entries()) this.columns.set(id, column);
@@ -159,11 +159,11 @@ class Recorder {
         end((key) => key === `process ${node} down`);
         break;
       case 'pause':
-      case 'degrade': // A slowdown, until `recover`.
+      case 'degrade': // A slowdown, until `slowdown-end`.
         begin('slow', `process ${node} ${name}`);
         break;
       case 'resume':
-      case 'recover':
+      case 'slowdown-end':
         end((key) => key === `process ${node} ${name}`);
         break;
       case 'operation':

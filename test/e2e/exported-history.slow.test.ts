@@ -12,7 +12,11 @@ import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { mutants, pinnedRun } from '../support/mutants.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 
-const essence = ({ kind, messageId, affected }: Omit<Finding, 'nodes'>) => ({ kind, messageId, affected });
+const essence = ({ kind, messageId, affectedMessageIds }: Omit<Finding, 'nodes'>) => ({
+  kind,
+  messageId,
+  affectedMessageIds,
+});
 
 /** Only the positions of joins and reads show the first violation of these mutants, and a log does not have them. */
 const needPositions = ['read-without-no-op', 'fetch-before-subscribe', 'gateway-numbers-repeat'];

@@ -13,9 +13,9 @@ const lossy = loadScenario('tutti.yaml', { protocol, set: ['network.loss=1%'] })
 const steady = { summary: 'Six people talk.', protocol: 'chat-server', topology: { clients: 6 }, workload: { broadcasts: 10 } };
 const told = [];
 for (const workers of [0, 2]) {
-  const { batches, failing, lost, asExpected } = await explore([lossy, steady], { seeds: 3, workers });
+  const { batches, failing, runsWithoutResult, asExpected } = await explore([lossy, steady], { seeds: 3, workers });
   const runs = batches.map(({ runs }) => runs.map(({ seed, digest, notes }) => [seed, digest, notes]));
-  told.push({ runs, asExpected, lost, checks: batches.map(({ selfChecks }) => selfChecks) });
+  told.push({ runs, asExpected, runsWithoutResult, checks: batches.map(({ selfChecks }) => selfChecks) });
   told.at(-1).failures = failing.map((run) => run.failure());
 }
 console.log(JSON.stringify(told));

@@ -60,7 +60,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
     onTestFinished(() => void libc().close(inherited));
     const { lines, result } = misbehave(folder, `${injection.start} ${inherited}`);
     expect(lines).toEqual(['fifo ENOENT', 'inherited EBADF']);
-    expect(result.violations[0]?.description).toContain('has replaced the memory of the simulator');
+    expect(result.violations[0]?.description).toContain('has overwritten the code that tutti maps into it');
   });
 
   it.each([

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { faultPlans, scenarios } from '../../src/fast-check.ts';
 import {
   InputError,
-  LayoutError,
+  InvalidTopologyError,
   loadScenario,
   type Protocol,
   registry,
@@ -84,7 +84,7 @@ describe('scenarios()', () => {
     const homeless: Protocol = {
       ...soundRelay,
       layout() {
-        throw new LayoutError('never');
+        throw new InvalidTopologyError('never');
       },
     };
     expect(() => scenarios({ protocol: homeless })).toThrow('sound-relay accepts none of 2 small topologies');

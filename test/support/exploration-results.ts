@@ -36,7 +36,7 @@ export function failingAt(place: number, signature: string, event: number, testC
 
 export function explorationWith(given: Partial<ExplorationResults> = {}): ExplorationResults {
   return {
-    tool: 'tutti 0.1.0',
+    toolVersion: 'tutti 0.1.0',
     plan: '0123456789abcdef',
     testCases: [testCaseWith()],
     seeds: 4,
@@ -47,7 +47,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
     recorded: [],
     mutationChecks: [],
     errors: [],
-    aborted: [],
+    testCasesEndedByError: [],
     bug: undefined,
     ended: 'done',
     timing: { wallMs: 2_000, workers: 2 },
@@ -78,7 +78,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     events: event,
     failure: {
       format: 2,
-      tool: 'tutti 0.1.0',
+      toolVersion: 'tutti 0.1.0',
       scenario: { name: 'leader-crash' },
       fingerprint: '0123456789abcdef',
       violation: { property, signature, description, event, atUs, nodes: ['c7'] },

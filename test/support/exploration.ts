@@ -5,7 +5,7 @@ import { type PrepareOptions, prepareText } from './failures.ts';
 
 export function optionsWith(given: Partial<ExplorationOptions> = {}): ExplorationOptions {
   return {
-    tool: 'tutti 0',
+    toolVersion: 'tutti 0',
     seeds: 3,
     forMs: undefined,
     untilCovered: false,

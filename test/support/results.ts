@@ -31,7 +31,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
       ['crash', 3],
     ]),
     sometimes: new Map([['leader-changed', 3]]),
-    neverReached: ['retry-after-failover'],
+    unreachedCoveragePoints: ['retry-after-failover'],
     unmet: [],
     endedEarly: false,
     beyondBudget: [],

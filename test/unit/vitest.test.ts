@@ -44,9 +44,9 @@ describe('toHold()', () => {
   it('fails with a shrunk failure, and writes it to a file that can be replayed', () => {
     const failures = join(temporaryFolder(), 'failures');
     const run = simulate(forgets, { seed: 1 });
-    expect(run).not.toHold({ failures });
+    expect(run).not.toHold({ failureFolder: failures });
     expect(existsSync(failures)).toBe(false);
-    const complaint = complaintOf(() => expect(run).toHold({ failures }));
+    const complaint = complaintOf(() => expect(run).toHold({ failureFolder: failures }));
     const [file = ''] = readdirSync(failures);
     expect(file).toMatch(/^forgets-chat-server\+ack-before-sync-lost-1-[0-9a-f]{6}\.json$/);
     const path = join(failures, file);
@@ -63,7 +63,7 @@ describe('toHold()', () => {
 
   it('neither shrinks the failure nor writes a file if the options say so', () => {
     const run = simulate(forgets, { seed: 1 });
-    const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failures: false }));
+    const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failureFolder: false }));
     expect(complaint).toContain('violated  forgets  chat-server+ack-before-sync  seed 1');
     expect(complaint).not.toContain('  schedule');
     expect(complaint).not.toContain('  repeat ');
@@ -71,7 +71,7 @@ describe('toHold()', () => {
 
   it('prints the failure if no file can be written', () => {
     const run = simulate(forgets, { seed: 1 });
-    const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failures: 'package.json/failures' }));
+    const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failureFolder: 'package.json/failures' }));
     expect(complaint).toContain('✗ lost');
     expect(complaint).toMatch(/\n\nno file was written: package.json\/failures: cannot be written/);
   });
@@ -93,7 +93,7 @@ describe('toHold()', () => {
       seeds: [1, 2],
     });
     expect(explored).not.toHold();
-    const complaint = complaintOf(() => expect(explored).toHold({ failures }));
+    const complaint = complaintOf(() => expect(explored).toHold({ failureFolder: failures }));
     expect(complaint).toContain('held  two-people  chat-server  2 seeds');
     expect(complaint).toContain('violated  forgets  chat-server  2 seeds');
     expect(readdirSync(failures)).toHaveLength(1);

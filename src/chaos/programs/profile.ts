@@ -120,7 +120,7 @@ function workersAmong(nodes: readonly { readonly id: number; readonly spec: SimN
   return nodes.filter((node) => consumers.includes(node) || isIdleCopy(node.spec)).map(({ id }) => id);
 }
 
-/** A fixed seed. Its name has no meaning. */
+/** The random choices of the run come from a fixed seed, whose name has no meaning. */
 const profilingSchedule = scheduleOfSeed('calm');
 
 /** A one-shot is a server program that does its work and exits, such as a migration. Success makes it `isReady`. */

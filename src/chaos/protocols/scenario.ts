@@ -32,6 +32,7 @@ export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragme
     (data.workload ?? {}) as ScenarioFragment,
   );
   const network = drawNetwork(random.fork('network'), profile, swarm, (data.network ?? {}) as ScenarioFragment);
+  // Operations are requests of users. Commands come from an operator, such as moving a room.
   const { operations, commands } = drawOperations(random.fork('operations'), profile, swarm, durationUs);
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);

@@ -82,7 +82,7 @@ export type HistoryContext = Omit<PropertyContext, 'reportViolation' | 'history'
 
 export class HistoryRecorder implements History, Property {
   /** The message just applied or delivered; undefined if there is nothing to check. */
-  analysis: MessageAnalysis | undefined;
+  currentMessage: MessageAnalysis | undefined;
   /** The log entry at the position of the latest delivery; undefined if there was none before. */
   deliveredEntry: LogEntry | undefined;
   /**
@@ -158,7 +158,7 @@ export class HistoryRecorder implements History, Property {
     const entry = room.log[position];
     this.deliveredEntry = entry;
     const isNext = entry?.delivered === true && entry.matches(message) && room.members.deliverNext(client, position);
-    this.analysis = isNext ? undefined : this.#compareDelivery(client, room, position, message);
+    this.currentMessage = isNext ? undefined : this.#compareDelivery(client, room, position, message);
     const nowUs = this.context.nowUs();
     this.isExpectedNextEntry = isNext && nowUs - entry.dueSinceUs <= this.context.deadlines.deliveryUs;
     if (!this.isExpectedNextEntry) this.previousDeliveryUs = room.lastDeliveryUs.get(client);
@@ -169,7 +169,7 @@ export class HistoryRecorder implements History, Property {
   applied(node: NodeId, name: RoomId, position: number, message: Message): void {
     const room = this.room(name);
     const entry = room.log[position];
-    this.analysis = undefined;
+    this.currentMessage = undefined;
     this.isExpectedNextEntry =
       entry?.broadcast.applied === true && entry.matches(message) && room.applyNext(node, position);
     if (this.isExpectedNextEntry) return;
@@ -185,7 +185,7 @@ export class HistoryRecorder implements History, Property {
     broadcast.applied = true;
     if (isFirst) this.durability.onFirstApplied(node, name);
     const placement = position === expected ? 'next' : 'ahead';
-    this.analysis = { room, broadcast, digest: contents, match, isFirst, placement, isRepeat: false, expected };
+    this.currentMessage = { room, broadcast, digest: contents, match, isFirst, placement, isRepeat: false, expected };
   }
 
   /** The replica has loaded everything up to `position` from a snapshot or its disk. */

@@ -16,7 +16,7 @@ export const messageChecks = {
   undelivered: ['all-or-nothing', 'not-delivered'],
   'delivered-to-non-member': ['all-or-nothing', 'unexpected'],
   'refused-yet-delivered': ['all-or-nothing', 'unexpected'],
-  'outcome-changed': ['all-or-nothing', 'unexpected'],
+  'accepted-and-refused': ['all-or-nothing', 'unexpected'],
   // A message reached nobody after a crash, or is gone from the room's history.
   'accepted-lost': ['persisted', 'lost'],
   // A read lacks a message that was confirmed or delivered before the read began.
@@ -95,7 +95,7 @@ export class Anomalies {
           kind,
           description,
           nodes: [...new Set(nodes)].filter((node) => node !== undefined),
-          affected: anomalies.map(({ messageId }) => messageId),
+          affectedMessageIds: anomalies.map(({ messageId }) => messageId),
         },
       ];
     });

@@ -82,7 +82,7 @@ export interface MessageFinding extends Finding {
   readonly check: string;
   readonly kind: FindingKind;
   readonly messageId: MessageId;
-  readonly affected: readonly MessageId[];
+  readonly affectedMessageIds: readonly MessageId[];
   /** The event that shows the violation; undefined for the end of the history. */
   readonly at: number | undefined;
 }

@@ -4,7 +4,7 @@
  * anywhere. It is always owed if no fault can have hit it. A *gap* is one message that one client lacks. *Probes* are
  * test messages at the end of a run. Names that end in `At` are event numbers.
  */
-import { isLivenessProbe, isLossy, type NodeId } from '../../contract/index.ts';
+import { allowsMissedMessages, isLivenessProbe, type NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
@@ -81,7 +81,7 @@ export class LossCheck {
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, listsAllFaults } = this.#options;
     // Lossy guarantees are `at-most-once` and `to: connected` (pub/sub: only current subscribers get a message).
-    if (isLossy(guarantees) && subscriptions.length > 0) {
+    if (allowsMissedMessages(guarantees) && subscriptions.length > 0) {
       return new Set(subscriptions.flatMap(({ startAt, endAt }) => room.sentBetween(startAt, endAt)));
     }
     return guarantees.persisted || listsAllFaults ? undefined : new Set();
@@ -110,7 +110,7 @@ export class LossCheck {
     if (message.committedAt === never) {
       const isHit = gaps.some((each) => this.#faults.affects(message, each.receiver));
       if (isLivenessProbe(message.id) || !listsAllFaults || isHit) {
-        if (isLossy(guarantees) && message.outcome === undefined) anomalies.tolerate('lost', message.id);
+        if (allowsMissedMessages(guarantees) && message.outcome === undefined) anomalies.tolerate('lost', message.id);
         return;
       }
     }
@@ -184,7 +184,7 @@ export class LossCheck {
    */
   #checkOutcomes(room: Room, anomalies: Anomalies): void {
     const { guarantees, nameOfMessage, nameOfNode } = this.#options;
-    if (isLossy(guarantees)) return;
+    if (allowsMissedMessages(guarantees)) return;
     for (const [sender, last] of room.lastSent) {
       if (room.receiverOf.get(sender)?.state !== 'member') continue;
       const sent = [last];

@@ -12,7 +12,13 @@
  * A `Receiver` is one membership of a client in a room. The guarantee `to: one` describes a work queue. A *local echo*
  * is a sender's display of its own message, without the system.
  */
-import { isLivenessProbe, isLossy, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
+import {
+  allowsMissedMessages,
+  isLivenessProbe,
+  type MessageId,
+  type NodeId,
+  type RoomId,
+} from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { Anomalies, type Anomaly } from './anomalies.ts';
 import type { HistoryEvent, MessageCopy, MessageFinding, MessageVerdict, Moment, Persistence } from './events.ts';
@@ -117,7 +123,7 @@ export class MessageChecker {
       counts: {
         sent: messages.length,
         confirmed: messages.filter(({ outcome }) => outcome === 'accepted').length,
-        violated: Object.fromEntries(findings.map(({ kind, affected }) => [kind, affected.length])),
+        violated: Object.fromEntries(findings.map(({ kind, affectedMessageIds }) => [kind, affectedMessageIds.length])),
         tolerated: anomalies.tolerated,
       },
       persistence: this.persistence,
@@ -129,11 +135,11 @@ export class MessageChecker {
    * Whether the finding is only a consequence of a loss. If a crash loses messages that were already delivered, clients
    * have read further than the server's log now reaches, and so miss the next messages.
    */
-  #followsLoss({ kind, affected }: MessageFinding, findings: readonly MessageFinding[]): boolean {
+  #followsLoss({ kind, affectedMessageIds }: MessageFinding, findings: readonly MessageFinding[]): boolean {
     if (kind !== 'not-delivered') return false;
     const recordsOf = (ids: readonly MessageId[] = []) => ids.map((id) => this.#messages.get(id)!);
-    const missed = recordsOf(affected);
-    return recordsOf(findings.find((each) => each.kind === 'lost')?.affected).some((lost) => {
+    const missed = recordsOf(affectedMessageIds);
+    return recordsOf(findings.find((each) => each.kind === 'lost')?.affectedMessageIds).some((lost) => {
       const crashedAt = this.#faults.crashes.find(({ startAt }) => startAt > lost.committedAt)?.startAt ?? never;
       const isAfterCrash = ({ room, committedAt }: MessageRecord) => room === lost.room && committedAt > crashedAt;
       return lost.firstReceiver !== undefined && missed.every(isAfterCrash);
@@ -184,7 +190,7 @@ export class MessageChecker {
     if (before !== 'unknown') {
       if (outcome === 'unknown' || outcome === before) return;
       const change = outcome === 'refused' ? 'confirmed, and then refused' : 'refused, and then confirmed';
-      this.#report('outcome-changed', id, { node: sender, room, at }, (name) => `${name} was first ${change}`);
+      this.#report('accepted-and-refused', id, { node: sender, room, at }, (name) => `${name} was first ${change}`);
       return;
     }
     message.outcome = outcome;
@@ -230,7 +236,7 @@ export class MessageChecker {
     if (receiver.incarnation !== undefined) this.#order.append(receiver.incarnation, message, at, position);
     if (receiver.deliveries.has(message)) return;
     // A new incarnation may replay old messages that were never owed to the earlier ones.
-    const mayBeReplayed = message.sentAt < receiver.joinedAt || isLossy(this.#options.guarantees);
+    const mayBeReplayed = message.sentAt < receiver.joinedAt || allowsMissedMessages(this.#options.guarantees);
     if (receiver.incarnation !== undefined && mayBeReplayed) receiver.deliveries.set(message, at);
     else this.#order.append(receiver, message, at, position);
   }
@@ -343,7 +349,8 @@ export class MessageChecker {
       else this.#order.append(sequence, message, read.at);
     }
     if (isFinal) this.#isPersistenceTested ||= this.#coversCrash(read);
-    if (isLossy(guarantees) || guarantees.to === 'one' || (!isFinal && guarantees.order !== 'total')) return;
+    if (allowsMissedMessages(guarantees) || guarantees.to === 'one' || (!isFinal && guarantees.order !== 'total'))
+      return;
     for (const message of missingFromRead(
       this.#room(read.room),
       read,

@@ -347,13 +347,13 @@ export class RunHistory implements Property {
     }
   }
 
-  #beginFault(affected: Set<NodeId>, node: NodeId): void {
-    if (!affected.has(node)) this.degraded(node);
-    affected.add(node);
+  #beginFault(affectedNodes: Set<NodeId>, node: NodeId): void {
+    if (!affectedNodes.has(node)) this.degraded(node);
+    affectedNodes.add(node);
   }
 
-  #endFault(affected: Set<NodeId>, node: NodeId): void {
-    if (affected.delete(node)) this.recovered(node);
+  #endFault(affectedNodes: Set<NodeId>, node: NodeId): void {
+    if (affectedNodes.delete(node)) this.recovered(node);
   }
 
   #isClient(node: NodeId): boolean {

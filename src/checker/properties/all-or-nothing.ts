@@ -24,7 +24,7 @@ const checks = {
     'only members at a position deliver its message; after the end of a deleted room there are none',
   'refused-yet-applied': 'refused messages are never applied',
   'refused-yet-delivered': 'refused messages are never delivered',
-  'outcome-changed': 'accepted stays accepted, refused stays refused',
+  'accepted-and-refused': 'accepted stays accepted, refused stays refused',
 };
 
 /** How many clients and positions one description names. */
@@ -44,12 +44,13 @@ class AllOrNothing extends BuiltInProperty<keyof typeof checks> {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, _message: Message): void {
-    // `analysis` describes the message that was just applied or delivered.
-    const { analysis: delivery } = this.context.history;
+    // `currentMessage` describes the message that was just applied or delivered.
+    const { currentMessage: delivery } = this.context.history;
     if (delivery === undefined) return;
     this.#checkDurableAndNotRefused(node, room, position, 'delivered');
     // Only a deleted room has an `end`: its last position.
     const { end = position } = delivery.room;
+    // `placement` relates the position to the periods in which the client was a member.
     const isMember = delivery.placement !== 'non-member';
     if (isMember && position <= end) return;
     const { messageId } = delivery.broadcast;
@@ -77,7 +78,7 @@ class AllOrNothing extends BuiltInProperty<keyof typeof checks> {
     const who = this.nameOf(node);
     if (outcome !== 'unknown' && before !== undefined && before !== 'unknown' && before !== outcome) {
       const description = `${who} learned that ${messageId} is ${outcome}, after it was ${before}`;
-      this.context.reportViolation('outcome-changed', { description, ...finding });
+      this.context.reportViolation('accepted-and-refused', { description, ...finding });
     }
     if (outcome !== 'refused') return;
     const { applied, delivered } = history.broadcasts.of(messageId);
@@ -117,7 +118,7 @@ class AllOrNothing extends BuiltInProperty<keyof typeof checks> {
 
   /** Whether a message was durable is decided at the first `applied` and the first `delivered`. */
   #checkDurableAndNotRefused(node: NodeId, name: RoomId, position: number, verb: 'applied' | 'delivered'): void {
-    const { analysis: event, durability } = this.context.history;
+    const { currentMessage: event, durability } = this.context.history;
     if (event === undefined) return;
     const { broadcast, isFirst } = event;
     const isVolatile = isFirst && !durability.isDurable(broadcast);

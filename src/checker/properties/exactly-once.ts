@@ -29,16 +29,16 @@ const checks = {
 
 class ExactlyOnce extends BuiltInProperty<keyof typeof checks> {
   applied(node: NodeId, _room: RoomId, position: number): void {
-    const { analysis } = this.context.history;
-    if (analysis !== undefined) this.#checkMessage(node, analysis, position, 'applied');
+    const { currentMessage } = this.context.history;
+    if (currentMessage !== undefined) this.#checkMessage(node, currentMessage, position, 'applied');
   }
 
   delivered(node: NodeId, name: RoomId, position: number, _message: Message): void {
-    const { analysis } = this.context.history;
-    if (analysis === undefined) return;
-    this.#checkMessage(node, analysis, position, 'got');
-    if (!analysis.isRepeat) return;
-    const { messageId } = analysis.broadcast;
+    const { currentMessage } = this.context.history;
+    if (currentMessage === undefined) return;
+    this.#checkMessage(node, currentMessage, position, 'got');
+    if (!currentMessage.isRepeat) return;
+    const { messageId } = currentMessage.broadcast;
     const description = `${this.nameOf(node)} got ${messageId} twice`;
     this.context.reportViolation('delivered-twice', { description, nodes: [node], room: name, position, messageId });
   }
@@ -81,8 +81,8 @@ class ExactlyOnce extends BuiltInProperty<keyof typeof checks> {
     }
   }
 
-  #checkMessage(node: NodeId, analysis: MessageAnalysis, position: number, verb: 'applied' | 'got'): void {
-    const { room, broadcast, digest, match, isFirst } = analysis;
+  #checkMessage(node: NodeId, currentMessage: MessageAnalysis, position: number, verb: 'applied' | 'got'): void {
+    const { room, broadcast, digest, match, isFirst } = currentMessage;
     const { messageId, request: original, location: firstLocation } = broadcast;
     // `match` compares the message with the room's log. `same`: the log has it there. `assigned`: it gets the position
     // now. `isFirst`: no node has applied (or delivered) it before.

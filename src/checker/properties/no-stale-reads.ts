@@ -70,10 +70,10 @@ class NoStaleReads extends BuiltInProperty<keyof typeof checks> {
   /** A message that was accepted before a read began may have got its position just now. */
   applied(): void {
     if (this.#unresolvedReads.size === 0) return;
-    const { analysis } = this.context.history;
+    const { currentMessage } = this.context.history;
     // `assigned`: the message took an empty log position.
-    if (analysis?.match !== 'assigned') return;
-    const { broadcast, room } = analysis;
+    if (currentMessage?.match !== 'assigned') return;
+    const { broadcast, room } = currentMessage;
     const position = broadcast.positionIn(room);
     for (const { node, head } of this.#unresolvedReads.get(broadcast) ?? []) {
       if (head < position) this.#reportStale(node, room, position);

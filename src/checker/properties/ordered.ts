@@ -42,12 +42,12 @@ class Ordered extends BuiltInProperty<keyof typeof checks> {
   readonly #latestStarted = new Map<RoomRecord, BroadcastRecord>();
 
   applied(node: NodeId, room: RoomId, position: number): void {
-    const { analysis } = this.context.history;
-    if (analysis === undefined) return;
-    const { expected, broadcast, match } = analysis;
-    const { end = Number.POSITIVE_INFINITY } = analysis.room;
+    const { currentMessage } = this.context.history;
+    if (currentMessage === undefined) return;
+    const { expected, broadcast, match } = currentMessage;
+    const { end = Number.POSITIVE_INFINITY } = currentMessage.room;
     // `assigned`: this node is the first to apply the position, so it decides which message the log has there.
-    if (match === 'assigned') this.#checkNewPosition(node, analysis, position);
+    if (match === 'assigned') this.#checkNewPosition(node, currentMessage, position);
     if (position === expected && match !== 'differs' && position <= end) return;
     const finding = { nodes: [node], room, position, messageId: broadcast.messageId };
     const name = this.nameOf(node);
@@ -60,7 +60,7 @@ class Ordered extends BuiltInProperty<keyof typeof checks> {
       this.context.reportViolation('applied-gap', { description, ...finding });
     }
     if (match === 'differs') {
-      const description = `${name} applied ${describeMisplaced(analysis.broadcast.messageId, analysis.room, position)}`;
+      const description = `${name} applied ${describeMisplaced(currentMessage.broadcast.messageId, currentMessage.room, position)}`;
       this.context.reportViolation('applied-differs', { description, ...finding });
     }
   }
@@ -73,17 +73,17 @@ class Ordered extends BuiltInProperty<keyof typeof checks> {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, _message: Message): void {
-    const { analysis } = this.context.history;
-    if (analysis === undefined || analysis.placement === 'non-member') return;
-    const { placement, broadcast, match } = analysis;
-    if (match === 'assigned') this.#checkNewPosition(node, analysis, position);
+    const { currentMessage } = this.context.history;
+    if (currentMessage === undefined || currentMessage.placement === 'non-member') return;
+    const { placement, broadcast, match } = currentMessage;
+    if (match === 'assigned') this.#checkNewPosition(node, currentMessage, position);
     if (match === 'same' && placement === 'next') return;
     const finding = { nodes: [node], room, position, messageId: broadcast.messageId };
     const name = this.nameOf(node);
     // `ahead`: the client skipped positions. `behind`: it delivers one that it had skipped.
     if (placement === 'ahead' || placement === 'behind')
-      this.context.reportViolation('gap', this.#gap(node, analysis, position));
-    if (match === 'differs') this.context.reportViolation('differs', this.#difference(node, analysis, position));
+      this.context.reportViolation('gap', this.#gap(node, currentMessage, position));
+    if (match === 'differs') this.context.reportViolation('differs', this.#difference(node, currentMessage, position));
     if (match === 'unplaced') {
       const description = `${name} got ${broadcast.messageId} as ${formatPosition(room, position)}, which no replica has applied`;
       this.context.reportViolation('unplaced', { description, ...finding });

@@ -39,10 +39,10 @@ class DurableConfirmations extends BuiltInProperty<keyof typeof checks> {
 class Persisted extends DurableConfirmations {
   applied(node: NodeId, name: RoomId, position: number): void {
     // The message just applied, compared with the one that the room's log has at its position.
-    const { analysis } = this.context.history;
-    if (analysis?.match !== 'differs') return;
-    const { messageId } = analysis.broadcast;
-    const committed = analysis.room.log[position]?.broadcast.messageId ?? messageId;
+    const { currentMessage } = this.context.history;
+    if (currentMessage?.match !== 'differs') return;
+    const { messageId } = currentMessage.broadcast;
+    const committed = currentMessage.room.log[position]?.broadcast.messageId ?? messageId;
     const description = `${committed} was committed at ${formatPosition(name, position)}, and ${this.nameOf(node)} replaced it with ${committed === messageId ? 'other content' : messageId}`;
     this.context.reportViolation('overwritten', {
       kind: committed === messageId ? 'altered' : 'lost',

@@ -7,7 +7,7 @@ import { checkText } from '../../report/index.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { defineCommand, jsonOption, type OptionValues, parseMs } from '../options.ts';
-import { type Terminal, tool } from '../terminal.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 
 const checkOptions = {
   delivery: { value: 'guarantee', help: 'exactly-once (default), at-least-once or at-most-once' },
@@ -76,7 +76,7 @@ function checkAndPrint(
 ): ExitCode {
   const checked = checkFiles(files, parseOptions(options), terminal);
   const exitCode = exitCodes[checked.verdict];
-  if (options.json) terminal.print(JSON.stringify({ tool, exitCode, files, ...checked }, undefined, 2));
+  if (options.json) terminal.print(JSON.stringify({ toolVersion, exitCode, files, ...checked }, undefined, 2));
   else terminal.print(checkText(checked, files, terminal.colors));
   return exitCode;
 }

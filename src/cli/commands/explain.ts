@@ -5,7 +5,7 @@ import { changesSinceRecordingSection, commandLine, explainText } from '../../re
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, type OptionValues, protocolOption } from '../options.ts';
-import { type Terminal, tool } from '../terminal.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 
 const explainOptions = { protocol: protocolOption, json: jsonOption } as const;
 
@@ -31,16 +31,21 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
   const { file } = openedFailure;
   const progress = (activity: string) => terminal.progress(`${file}  ${activity}`);
   progress('replaying');
+  // `prepared` is the failure's scenario and protocol, loaded and ready to run.
   const explanation = withErrorsInFile(openedFailure, () =>
     explain(openedFailure.prepared, openedFailure.failure, progress),
   );
   const isChanged = isProtocolChanged(openedFailure.failure, openedFailure.prepared);
   const changedBinaries = changedBinariesOf(openedFailure.failure, openedFailure.prepared);
-  const fileChanges = { failure: openedFailure.failure, isChanged, changedBinaries, tool };
+  const fileChanges = { failure: openedFailure.failure, isChanged, changedBinaries, toolVersion };
   const exitCode = explanation === undefined ? ExitCode.diverged : ExitCode.asExpected;
   if (json) {
     terminal.print(
-      JSON.stringify({ tool, exitCode, file, codeChanged: isChanged, ...explainJson(explanation) }, undefined, 2),
+      JSON.stringify(
+        { toolVersion, exitCode, file, codeChanged: isChanged, ...explainJson(explanation) },
+        undefined,
+        2,
+      ),
     );
   } else if (explanation === undefined) {
     const { signature } = openedFailure.failure.violation;

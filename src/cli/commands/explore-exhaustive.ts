@@ -35,7 +35,7 @@ import {
   workersOption,
 } from '../options.ts';
 import { OutputFolder } from '../output-folder.ts';
-import { stopSignals, type Terminal, tool, watchInterrupts } from '../terminal.ts';
+import { stopSignals, type Terminal, toolVersion, watchInterrupts } from '../terminal.ts';
 
 export const exhaustiveOptions = optionGroup('Exhaustive search:', {
   exhaustive: { help: 'instead of seeds, try every order of events in one tiny scenario' },
@@ -90,7 +90,7 @@ export async function exploreExhaustively(
       deviations,
       workers,
       keepsGoing: request.keepGoing ?? false,
-      tool,
+      toolVersion,
       heartbeatTimeoutMs,
       memoryMb: undefined,
       signal: abortController.signal,
@@ -116,7 +116,7 @@ export async function exploreExhaustively(
     const exitCode = searchExitCode(searched, prepared, output);
     if (request.json) {
       const errors = output.problems.map(errorJson);
-      terminal.print(JSON.stringify(exhaustiveJson(searched, { tool, exitCode, errors }), undefined, 2));
+      terminal.print(JSON.stringify(exhaustiveJson(searched, { toolVersion, exitCode, errors }), undefined, 2));
     } else terminal.print(exhaustiveText(searched, terminal.colors, searchCommand(prepared.file, request)));
     return exitCode;
   } catch (error) {

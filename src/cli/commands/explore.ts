@@ -43,7 +43,7 @@ import {
   type ShardOption,
   writeReports,
 } from '../reporters.ts';
-import { tool as nameAndVersion, stopSignals, type Terminal, watchInterruptsDuringRuns } from '../terminal.ts';
+import { toolVersion as nameAndVersion, stopSignals, type Terminal, watchInterruptsDuringRuns } from '../terminal.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
@@ -203,7 +203,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     throw conflictError('--until-covered', shardOption.from, 'a shard does not know what the others have covered');
   }
   return {
-    tool: nameAndVersion,
+    toolVersion: nameAndVersion,
     shardOption,
     forMs,
     firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),

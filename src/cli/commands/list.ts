@@ -16,7 +16,7 @@ import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { findScenarioFiles, orDefaultScenarios } from '../inputs.ts';
 import { defaultScenariosHelp, defineCommand, jsonOption, type OptionValues } from '../options.ts';
-import { tool as nameAndVersion, type Terminal } from '../terminal.ts';
+import { toolVersion as nameAndVersion, type Terminal } from '../terminal.ts';
 
 const listKinds = ['scenarios', 'protocols', 'properties', 'faults', 'keys'] as const;
 
@@ -60,7 +60,7 @@ function listItems(
       summary,
       details: details.map(([label, text]) => ({ label, text })),
     }));
-    terminal.print(JSON.stringify({ tool: nameAndVersion, [chosen]: list }, undefined, 2));
+    terminal.print(JSON.stringify({ toolVersion: nameAndVersion, [chosen]: list }, undefined, 2));
   } else {
     terminal.print(listText(items, options.verbose === true, terminal.colors));
   }

@@ -14,7 +14,7 @@ import { describeEvent, nodeNamesOf, type RunOptions } from '../../run/index.ts'
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, parseRunName, planScenarios, withErrorsInFile } from '../inputs.ts';
 import type { OptionValues, scenarioOptions } from '../options.ts';
-import { type Terminal, tool } from '../terminal.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 import { readTrace, type TraceReader } from '../trace-file.ts';
 
 /** Each side names its own mutant (a variant of the protocol with a known bug). */
@@ -44,7 +44,7 @@ export async function compareRuns(
   const exitCode = difference === undefined ? ExitCode.asExpected : ExitCode.notAsExpected;
   if (json) {
     const sideJson = ({ kind, given, description }: Side) => ({ kind, given, description });
-    const summary = { tool, asExpected: difference === undefined, exitCode, a: sideJson(a), b: sideJson(b) };
+    const summary = { toolVersion, asExpected: difference === undefined, exitCode, a: sideJson(a), b: sideJson(b) };
     terminal.print(JSON.stringify({ ...summary, difference: difference ?? null }, undefined, 2));
   } else {
     terminal.print(differenceText({ a, b, difference, colors: terminal.colors }));

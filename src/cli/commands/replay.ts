@@ -27,7 +27,7 @@ import {
 } from '../options.ts';
 import { failureToDraw, pictureFiles, pictureOptions, requireDistinctFiles, writePictures } from '../pictures.ts';
 import { processStepTerminal, stepThrough } from '../stepper.ts';
-import { type Terminal, tool } from '../terminal.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
 import { compareRuns } from './replay-against.ts';
 
@@ -124,7 +124,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   }
   const { colors } = terminal;
   terminal.print(
-    replayText(result, { colors, file, protocol, found, tool, listing: step ? undefined : listing?.steps }),
+    replayText(result, { colors, file, protocol, found, toolVersion, listing: step ? undefined : listing?.steps }),
   );
   return exitCode;
 }
@@ -195,7 +195,8 @@ function replayExitCode(result: Replay): ExitCode {
 /**
  * A *digest* is the hash of a run, and a *decision* is a recorded random choice. A `mutant` is a deliberate bug in the
  * protocol. A `mark` highlights a step as a fault or as the violation. `copiesBeforeLoss` says where a message was
- * stored just before the fault that may have lost it.
+ * stored just before the fault that may have lost it. The `counterexample` lists the faults and operations that remain
+ * after shrinking.
  */
 function replayJson(
   { outcome, failure, result, violation: found, divergence, isChanged, changedBinaries, unusedDecisions }: Replay,
@@ -204,7 +205,7 @@ function replayJson(
   const { verdict, digest, events, scenario, protocol, mutant, timeline, copiesBeforeLoss } = result;
   const { violation, schedule, counterexample = null } = failure;
   return {
-    tool,
+    toolVersion,
     asExpected: exitCode === ExitCode.asExpected,
     exitCode,
     file,
@@ -213,7 +214,7 @@ function replayJson(
     protocol,
     mutant,
     seed: seedOf(schedule) ?? null,
-    recorded: { ...violation, digest: failure.digest ?? null, tool: failure.tool },
+    recorded: { ...violation, digest: failure.digest ?? null, toolVersion: failure.toolVersion },
     replayed: { verdict, violation: found ?? null, digest, events },
     divergence: divergence ?? null,
     codeChanged: isChanged,

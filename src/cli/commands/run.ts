@@ -50,7 +50,7 @@ import {
   writePictures,
 } from '../pictures.ts';
 import { batchUnit, type PlannedRun, planRuns, runLabel, type ScenarioRuns, scenarioOf } from '../run-plan.ts';
-import { type Interrupts, type Terminal, tool, watchInterruptsDuringRuns } from '../terminal.ts';
+import { type Interrupts, type Terminal, toolVersion, watchInterruptsDuringRuns } from '../terminal.ts';
 import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
 
 const runOptions = {
@@ -170,11 +170,9 @@ export async function runScenarios(
   }
   if (options.reporter !== undefined) writeReportPage(outcome, isInterrupted, output, terminal);
   const exitCode = batchExitCode(outcome, isInterrupted);
-  const { batches, failures, errors, bug, reachedUs } = outcome;
+  const { batches, bug, reachedUs } = outcome;
   if (options.json) {
-    const allErrors = bug === undefined ? errors : [...errors, usageError('tutti', bugReport(bug))];
-    const report = reportOf({ tool, exitCode, interrupted: isInterrupted, errors: allErrors.map(errorJson), batches });
-    terminal.print(JSON.stringify({ ...report, failures }, undefined, 2));
+    terminal.print(outcomeJson(outcome, exitCode, isInterrupted));
     return exitCode;
   }
   const made = batches.reduce((total, batch) => total + batch.runs.length, 0);
@@ -188,6 +186,12 @@ export async function runScenarios(
   return exitCode;
 }
 
+function outcomeJson({ batches, failures, errors, bug }: RunOutcome, exitCode: ExitCode, interrupted: boolean): string {
+  const allErrors = bug === undefined ? errors : [...errors, usageError('tutti', bugReport(bug))];
+  const report = reportOf({ toolVersion, exitCode, interrupted, errors: allErrors.map(errorJson), batches });
+  return JSON.stringify({ ...report, failures }, undefined, 2);
+}
+
 /** Runs one scenario, and saves its first unexpected failure. `batch` is undefined if no run has a result. */
 async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interrupts: Interrupts, output: OutputFolder) {
   const { prepared, regression, runs } = planned;
@@ -198,7 +202,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   const nameParts = batchUnit(runs) === 'seed' ? fileNamePartsOf(prepared) : {};
   const fileNameOf = ({ failure }: RecordedFailure) => failureFileName(failure, prepared.protocol.name, nameParts);
   const loop = new SeedLoop([testCase], worker, {
-    tool,
+    toolVersion,
     // The fraction of runs that are repeated and compared. The smallest fraction repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,
     stopOnFirst: false,
@@ -274,8 +278,8 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
     const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
     const options = runOptionsOf(scenarioOf(one.prepared, planned), schedule);
     const names = nodeNamesOf(options);
-    const involved = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
-    return { options, involved, signature: signatures[nth], command: commandLine(rerunOf(one, result, request)) };
+    const involvedNodes = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
+    return { options, involvedNodes, signature: signatures[nth], command: commandLine(rerunOf(one, result, request)) };
   });
 }
 

@@ -13,7 +13,7 @@ import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
 import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.ts';
-import { type Interrupts, type Terminal, tool, watchInterruptsDuringRuns } from '../terminal.ts';
+import { type Interrupts, type Terminal, toolVersion, watchInterruptsDuringRuns } from '../terminal.ts';
 
 const shrinkOptions = {
   runs: { short: 'r', value: 'count', help: 'number of runs to try at most' },
@@ -68,8 +68,8 @@ async function replayAndShrink(
   await nextTurn();
   await nextTurn();
   if (replayed === undefined || interrupts.isInterrupted) return reportUnchanged(file, options, terminal);
-  const changes = { ...replayed, tool };
-  const common = { tool, file, codeChanged: replayed.isChanged };
+  const changes = { ...replayed, toolVersion };
+  const common = { toolVersion, file, codeChanged: replayed.isChanged };
   if (replayed.violation?.signature !== signature) {
     if (options.json) {
       printJson({ ...common, asExpected: false, exitCode: ExitCode.diverged, counterexample: null }, terminal);
@@ -119,7 +119,7 @@ function unlessInterrupted<Value extends object>(
 
 function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Terminal): ExitCode {
   const exitCode = ExitCode.interrupted;
-  if (json) printJson({ tool, file, asExpected: false, exitCode, counterexample: null }, terminal);
+  if (json) printJson({ toolVersion, file, asExpected: false, exitCode, counterexample: null }, terminal);
   else terminal.print(`interrupted before shrinking began; ${file} is unchanged`);
   return exitCode;
 }

@@ -78,7 +78,7 @@ function writeReport(run: Run): string {
   try {
     createFolder(defaultFolder);
     // The page replays the run, and must get the same `signature` (kind of failure).
-    writeAtomically(file, [runPage({ options, signature: signatureOf(run), involved: [] })]);
+    writeAtomically(file, [runPage({ options, signature: signatureOf(run), involvedNodes: [] })]);
     return `See it: open ${file} in a browser.`;
   } catch (error) {
     return formatError(fileProblem(error));

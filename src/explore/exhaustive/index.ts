@@ -38,7 +38,7 @@ export interface SearchOptions extends PoolOptions {
   /** Whether runs that reach the same state are merged. Default: true. */
   readonly prunes?: boolean;
   /** Name and version of tutti, for the failure file. */
-  readonly tool: string;
+  readonly toolVersion: string;
   /** Ends the search early and keeps its results. */
   readonly signal: AbortSignal | undefined;
   readonly onProgress: (progress: SearchProgress) => void;
@@ -76,7 +76,7 @@ export interface SearchResult {
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export async function searchExhaustively(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
-  const { keepsGoing, prunes = true, signal, tool } = options;
+  const { keepsGoing, prunes = true, signal, toolVersion } = options;
   rejectStartOrder(prepared);
   // All faults end (heal) at `healAtUs`.
   const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageFaults(prepared, []));
@@ -117,7 +117,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   }
   const { runs, events, states, workerDeaths, failing } = counts;
   const found = [...failing.values()].map((deviations) =>
-    failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), tool }),
+    failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), toolVersion }),
   );
   const [isInterrupted, isComplete] = [isStopped(), workerDeaths.length === 0 && !isOver()];
   const hasMoreStates = states >= maxStates;
@@ -170,13 +170,13 @@ function totalOf(runs: readonly number[]): number {
 function failureOfDeviations(
   prepared: PreparedScenario,
   deviations: readonly Deviation[],
-  { healAtUs, runs, tool }: { readonly healAtUs: number; readonly runs: number; readonly tool: string },
+  { healAtUs, runs, toolVersion }: { readonly healAtUs: number; readonly runs: number; readonly toolVersion: string },
 ): { readonly failure: Failure; readonly prepared: PreparedScenario } {
   const outages = deviations.flatMap(({ outage }) => outage ?? []);
   const searched = withOutageFaults(prepared, outages);
   // A schedule holds all random decisions of a run. Each of its overrides sets one decision.
   const schedule = scheduleOf(deviations, healAtUs);
-  const failure = failureOf(searched, schedule, tool);
+  const failure = failureOf(searched, schedule, toolVersion);
   if (failure === undefined) throw new Error(`a run that failed does not fail again: ${JSON.stringify(schedule)}`);
   const describe = describeElements({ prepared: searched, schedule });
   const faults = (schedule.faults ?? []).values();

@@ -53,7 +53,12 @@ export class LinuxGuest implements Guest {
     const clock = new Clock(this.#sandbox.pages.clockWords);
     this.#kernel = new MachineKernel(processSpec, calls, clock);
     this.#processes = this.#kernel.get(ProcessTable);
-    const context = { table: callTable, clock, hooks: this.#processes.hooks, noteTimer: calls.process.noteTimer };
+    const context = {
+      table: callTable,
+      clock,
+      hooks: this.#processes.hooks,
+      recordTimeoutDuration: calls.process.recordTimeoutDuration,
+    };
     // `threads` names the random stream that decides the order of threads.
     this.#scheduler = new Scheduler(context, () => calls.process.random('threads'));
     this.#watchdog = this.#kernel.get(Watchdog);

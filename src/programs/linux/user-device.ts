@@ -15,6 +15,7 @@ const maxQuotedCharacters = 80;
 const text = z.string();
 /** Most languages write a missing value as null. */
 const optional = <Value>(value: z.ZodType<Value>) => value.nullish().transform((given) => given ?? undefined);
+/** A `command` comes from an operator, the other requests from a user. */
 const requestKinds = ['broadcast', 'read', 'join', 'leave', 'typing', 'presence', 'connect', 'disconnect', 'command'];
 
 /**

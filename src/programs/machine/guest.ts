@@ -37,7 +37,7 @@ export interface ProcessCalls {
   /** A client program says what its user saw, through the API `tutti/user`. */
   report(report: UserReport): void;
   /** Records the duration of a timer or timeout. Some generated faults last about as long, to race with it. */
-  noteTimer(durationUs: number): void;
+  recordTimeoutDuration(durationUs: number): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
   /**

@@ -163,7 +163,7 @@ export class ProgramMachine implements Machine<Packet> {
         // The program now has a listener for this kind of request.
         if (report.type === 'listens') this.#requests.onListener(report.kind);
       },
-      noteTimer: (durationUs) => diagnostics.timerSet(durationUs),
+      recordTimeoutDuration: (durationUs) => diagnostics.timerSet(durationUs),
       warn: (description) => void diagnostics.warnings.add(description),
       // A contract violation is a bug that fails the run whatever its guarantees, such as an uncaught error.
       reportViolation: (kind, description, error) =>

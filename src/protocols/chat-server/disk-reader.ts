@@ -2,13 +2,13 @@
  * Shows the checker which messages are durable: those in the synced bytes of the server's file. A `Slot` is the
  * location of a change (to the chat's state, such as a new message) in the log; its `index` counts from 1.
  */
-import { digest, FileImage, messageIdOf } from '../../bytes/index.ts';
+import { digest, InMemoryFile, messageIdOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
 import { readBatches } from './log.ts';
 
 export class LogReader implements DiskReader {
   readonly #server: NodeId;
-  readonly #file = new FileImage();
+  readonly #file = new InMemoryFile();
   /** For each change in the log: the file offset at which its batch ends, and its message if it has one. */
   readonly #changes: { readonly end: number; readonly message: DurableMessage | undefined }[] = [];
   readonly #slots = new Map<MessageId, Slot>();

@@ -3,7 +3,7 @@
  * history. That is enough for a feed and wrong for a chat room: tutti's guarantees hold only if no packet is lost and
  * posts are far apart.
  */
-import { LayoutError, type NodeSpec, type Protocol } from '../../contract/index.ts';
+import { InvalidTopologyError, type NodeSpec, type Protocol } from '../../contract/index.ts';
 import { client } from './client.ts';
 import { gateway } from './gateway.ts';
 import { codec, type Packet } from './packets.ts';
@@ -17,7 +17,7 @@ export const newsfeed: Protocol<Packet> = {
   commands: {},
 
   layout({ gateways, clients, rooms }) {
-    if (gateways < 1) throw new LayoutError('a newsfeed needs at least one gateway');
+    if (gateways < 1) throw new InvalidTopologyError('a newsfeed needs at least one gateway');
     const gatewayIds = Array.from({ length: gateways }, (_, index) => index + 1);
     const clientIds = Array.from({ length: clients }, (_, index) => gateways + index + 1);
     const gatewayOf = (number: number) => ((number - 1) % gateways) + 1;

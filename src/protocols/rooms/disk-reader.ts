@@ -3,7 +3,7 @@
  * are read incrementally; any other change makes it read the log again. A `Slot` is the location of an entry: its shard
  * (`log`), term (`epoch`) and index.
  */
-import { digest, FileImage, messageIdOf } from '../../bytes/index.ts';
+import { digest, InMemoryFile, messageIdOf } from '../../bytes/index.ts';
 import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { ConfigurationHistory, type VoterSets } from './state/configuration.ts';
@@ -22,8 +22,8 @@ export class RoomsDiskReader implements DiskReader {
   readonly #log: string;
   readonly #voters: readonly NodeId[];
   /** Segments by number, snapshots by last index. */
-  readonly #segments = new Map<number, FileImage>();
-  readonly #snapshots = new Map<number, FileImage>();
+  readonly #segments = new Map<number, InMemoryFile>();
+  readonly #snapshots = new Map<number, InMemoryFile>();
   /** The last file that changed. Usually the next change is in the same one. */
   #lastSegment = { file: '', number: 0 };
   /** Its `base` is the last entry that the snapshot covers. */
@@ -49,12 +49,12 @@ export class RoomsDiskReader implements DiskReader {
     if (number === undefined) {
       const index = snapshotIndex(file);
       if (index === undefined) return;
-      getOrCreate(this.#snapshots, index, () => new FileImage()).change(from, to, bytes);
+      getOrCreate(this.#snapshots, index, () => new InMemoryFile()).change(from, to, bytes);
       this.#forgetSnapshot();
       return;
     }
     if (file !== this.#lastSegment.file) this.#lastSegment = { file, number };
-    const image = getOrCreate(this.#segments, number, () => new FileImage());
+    const image = getOrCreate(this.#segments, number, () => new InMemoryFile());
     image.change(from, to, bytes);
     const { segment, end } = this.#logReader;
     if (number < segment || (number === segment && from < end)) this.#isStale = true;

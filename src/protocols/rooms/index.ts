@@ -5,7 +5,7 @@
  */
 import {
   type DiskReader,
-  LayoutError,
+  InvalidTopologyError,
   type NodeId,
   type NodeSpec,
   type Protocol,
@@ -45,9 +45,9 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
   // `retention` is the minimum number of messages that a room keeps.
   const { clients, gateways: gatewayCount, retention } = topology;
   if (![1, 3, 5, 7].includes(topology.replicas)) {
-    throw new LayoutError(`a shard of rooms has 1, 3, 5 or 7 replicas, not ${topology.replicas}`);
+    throw new InvalidTopologyError(`a shard of rooms has 1, 3, 5 or 7 replicas, not ${topology.replicas}`);
   }
-  if (gatewayCount < 1) throw new LayoutError('rooms need at least one gateway');
+  if (gatewayCount < 1) throw new InvalidTopologyError('rooms need at least one gateway');
   const nodesPerShard = topology.replicas + settings.spares;
   const shards = shardsOf(topology, nodesPerShard);
   const firstGateway = shards.length * nodesPerShard + 1;

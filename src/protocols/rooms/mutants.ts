@@ -343,6 +343,8 @@ export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly
 function acceptsStaleConnection(boot: Boot): Boot {
   return (host) => {
     const lastDelivered = new Map<RoomId, number>();
+    // The gateway numbers all connections that it accepts (`connectionEpoch`), and a client its own
+    // (`connectionNumber`).
     let epoch: GatewayIdAndEpoch = { gatewayId: 0, connectionEpoch: 0 };
     const delivered: Observer['delivered'] = (room, position, message) => {
       lastDelivered.set(room, position);

@@ -75,7 +75,14 @@ function withoutEarlierReconnects(lines: readonly Line[]): readonly Line[] {
 }
 
 /** The kinds of entries that can end a fault. */
-const recoveries: readonly TraceEntry['what'][] = ['boot', 'resume', 'recover', 'link-restored', 'disk-fault', 'clock'];
+const recoveries: readonly TraceEntry['what'][] = [
+  'boot',
+  'resume',
+  'slowdown-end',
+  'link-restored',
+  'disk-fault',
+  'clock',
+];
 
 /** Whether a partition or a lossy (grey) link dropped the packet. That outage's line stands for all its packets. */
 function isLostToOutage({ what, name }: TraceEntry): boolean {

@@ -5,7 +5,7 @@
 import type { Message, MessageId, Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
-/** After an id, this pattern shows that the id is only the start of a longer one. */
+/** After an id, this pattern shows that the id is only the start of a longer one, such as `c1-1.2`. */
 const restOfId = String.raw`[\w~+-]|\.\d`;
 const continuesId = new RegExp(`^(?:${restOfId})`);
 

@@ -8,13 +8,13 @@ import { isDelivery, positionOf } from './deliveries.ts';
 import type { Line } from './types.ts';
 
 /**
- * A line gets a connection tag only if the lines show several connections of its client. All lines of `affected`, the
- * client that saw the failure, are considered. For other clients, only lines in which a server receives their packet
- * are considered: two connections explain why their messages arrived out of order.
+ * A line gets a connection tag only if the lines show several connections of its client. All lines of
+ * `affectedClient`, the client that saw the failure, are considered. For other clients, only lines in which a
+ * server receives their packet are considered: two connections explain why their messages arrived out of order.
  */
 export function lineSuffixesOf(
   lines: readonly Line[],
-  affected: NodeId | undefined,
+  affectedClient: NodeId | undefined,
   connections: Connections,
 ): readonly string[] {
   // No client has sent or received data over TCP.
@@ -22,7 +22,7 @@ export function lineSuffixesOf(
   const ofLines = lines.map(({ entry }) => {
     const connection = connectionOf((isDelivery(entry) && connections.segmentCarrying(entry)) || entry);
     const client = connections.clientOf(connection);
-    const matters = client === affected || (entry.what === 'receive' && entry.other === client);
+    const matters = client === affectedClient || (entry.what === 'receive' && entry.other === client);
     return client !== undefined && matters ? { client, number: connections.numberOf(connection!) } : undefined;
   });
   return lines.map(({ entry }, nth) => {

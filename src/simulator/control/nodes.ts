@@ -201,7 +201,7 @@ export class NodeControl {
   endSlowdown(id: NodeId, slowdown: Slowdown): void {
     const node = this.#node(id);
     if (!isSlowed(node, slowdown)) return;
-    this.#log.recordEvent(eventKinds.recover, id, 0, hashString(slowdown), 0, undefined, slowdown);
+    this.#log.recordEvent(eventKinds['slowdown-end'], id, 0, hashString(slowdown), 0, undefined, slowdown);
     this.#log.observer.recovered(id);
     if (slowdown === 'stop-reading') this.#serviceQueues.resume(node, 'inbox');
     else this.#serviceQueues.clearCost(node, slowdown === 'slow' ? 'work' : 'inbox');

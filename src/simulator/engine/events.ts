@@ -65,9 +65,8 @@ export const eventKinds = byName({
   /** Links become slow and lossy. */
   grey: event(14, 'grey', { fault: 'link' }),
   corrupt: event(15, 'corrupt', { fault: 'packet' }),
-  /** A slowdown begins; `recover` ends it. */
   degrade: event(16, 'degrade', { fault: 'node' }),
-  recover: event(17, 'recover'),
+  'slowdown-end': event(17, 'slowdown-end'),
   /** A node is lost with its disk. */
   wipe: event(18, 'wipe', { fault: 'node', endsProcess: true, changesChecker: true }),
   clock: event(19, 'clock', { fault: 'node' }),

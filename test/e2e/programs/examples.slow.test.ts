@@ -42,7 +42,7 @@ it('a failure of programs repeats from any folder, and reports that their code h
 
 it('the matcher of vitest shrinks a failure of programs to what it needs', () => {
   const run = simulate('scenarios/programs/http-chat.yaml', { set: ['expect=held'] });
-  expect(() => expect(run).toHold({ failures: false })).toThrow(
+  expect(() => expect(run).toHold({ failureFolder: false })).toThrow(
     /to 2, and each one is needed\n.*c1 is asked to disconnect.*\n.*is asked to broadcast/,
   );
 });

@@ -59,7 +59,7 @@ it('a timeline follows an id that straddles two packets', () => {
       setTimeout(() => (user.delivered(room, text), user.delivered(room, text)), 300);
     });`;
   const run = simulateWith({ workload: { broadcasts: 1 } }, { 'client.cjs': client });
-  expect(() => expect(run).toHold({ failures: false })).toThrow(/server receives .+ from c1/);
+  expect(() => expect(run).toHold({ failureFolder: false })).toThrow(/server receives .+ from c1/);
 });
 
 it('a timeline shows that a client first connected after the message that it missed', () => {
@@ -73,5 +73,5 @@ it('a timeline shows that a client first connected after the message that it mis
       });`,
   };
   const run = simulateWith({ workload: { broadcasts: 1 } }, files);
-  expect(() => expect(run).toHold({ failures: false })).toThrow('c1 connects to server for the first time');
+  expect(() => expect(run).toHold({ failureFolder: false })).toThrow('c1 connects to server for the first time');
 });

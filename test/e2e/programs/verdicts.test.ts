@@ -21,7 +21,7 @@ describe('reports of clients', () => {
   });
 
   it('are checked after the first outcome', () => {
-    expect(runChat('second-outcome').violations).toMatchObject([{ check: 'outcome-changed' }]);
+    expect(runChat('second-outcome').violations).toMatchObject([{ check: 'accepted-and-refused' }]);
   });
 
   it('give one finding for one duplicate', () => {

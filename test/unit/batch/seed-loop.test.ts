@@ -39,7 +39,7 @@ function loopOn(
   return new SeedLoop(testCases, seedWorkersOf(pool), {
     buildsTimelines: false,
     failuresOf: (ran) => failedRunsOf(ran, testCases[0]),
-    tool: 't',
+    toolVersion: 't',
     selfCheckPpm: 0,
     stopOnFirst,
     isInterrupted: () => false,

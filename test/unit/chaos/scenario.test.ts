@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { LayoutError, type Protocol, type Scenario, scheduleOfSeed } from '../../../src/index.ts';
+import { InvalidTopologyError, type Protocol, type Scenario, scheduleOfSeed } from '../../../src/index.ts';
 import { scenarioForSchedule } from '../../../src/loader/prepare.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
@@ -83,7 +83,7 @@ describe('drawn scenarios', () => {
 
   it('have only clusters that the protocol accepts, and no damage without a fault budget', () => {
     const layout: Protocol['layout'] = (topology) => {
-      if (topology.clients % 2 === 1) throw new LayoutError('clients come in pairs');
+      if (topology.clients % 2 === 1) throw new InvalidTopologyError('clients come in pairs');
       return chatServer.layout(topology);
     };
     for (const { topology, faults } of drawn(20, {}, { ...chatServer, layout })) {

@@ -29,7 +29,7 @@ async function exhausted(prepared: PreparedScenario, options: Partial<SearchOpti
     deviations: 1,
     workers: 0,
     keepsGoing: false,
-    tool: 't',
+    toolVersion: 't',
     heartbeatTimeoutMs: 60_000,
     memoryMb: undefined,
     signal: undefined,

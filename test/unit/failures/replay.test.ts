@@ -171,12 +171,18 @@ describe('a replay', () => {
   });
 
   it('compares the node and the packet if there is no digest', () => {
-    const { protocol, reload } = loadProtocol('test/fixtures/protocols/loops-in-handler.ts');
+    const { protocol, reloadProtocol } = loadProtocol('test/fixtures/protocols/loops-in-handler.ts');
     if (protocol === undefined) throw new Error('it can be loaded');
     const file = 'endless.yaml';
     const text =
       'summary: It does not end.\nprotocol: relay\ntopology: { clients: 2 }\nworkload: { broadcasts: 3 }\nlimits: { handler: 50ms }\n';
-    const chosen = { protocolSpecifier: './loops.ts', protocol, reload, contractViolations: [], fingerprint: '0' };
+    const chosen = {
+      protocolSpecifier: './loops.ts',
+      protocol,
+      reloadProtocol,
+      contractViolations: [],
+      fingerprint: '0',
+    };
     const looping = prepare({ file, text: text.replace('relay', protocol.name) }, chosen);
     if ('errors' in looping) throw new Error(looping.errors[0]?.message);
     const endless = failureOf(looping, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;

@@ -172,7 +172,7 @@ describe('a recorded history', () => {
     [
       'is shown messages again',
       `${sent}\nb delivered 1\nb delivered 2\nb delivered 1\nb delivered 2\nb delivered 3`,
-      'if b started again with an empty screen, log `restarted` there',
+      'if b restarted and forgot the messages that it had got, log `restarted` there',
     ],
     ['comes late', `${sent}\nb delivered 3`, 'if b came after the first message, log `joined` when it came'],
     ['is shown too little', `${sent}\nb delivered 1`, 'if the log ends while messages are under way, use --unfinished'],

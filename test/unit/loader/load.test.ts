@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { LayoutError, type Topology } from '../../../src/index.ts';
+import { InvalidTopologyError, type Topology } from '../../../src/index.ts';
 import { loadProtocol, ProtocolFileError } from '../../../src/loader/load.ts';
 import { guard } from '../../../src/simulator/sandbox/guard.ts';
 import { callSite } from '../../../src/simulator/sandbox/stack-trace.ts';
@@ -41,9 +41,9 @@ describe('a valid protocol file', () => {
     expect(protocol?.layout(topology).map(({ name }) => name)).toEqual(['s1', 'c1', 'c2']);
   });
 
-  it('shares this package: its LayoutError is ours', () => {
+  it('shares this package: its InvalidTopologyError is ours', () => {
     const { protocol } = loadProtocol(fixture('relay'));
-    expect(() => protocol?.layout({ ...topology, shards: 2 })).toThrow(LayoutError);
+    expect(() => protocol?.layout({ ...topology, shards: 2 })).toThrow(InvalidTopologyError);
   });
 
   it.each([
@@ -86,8 +86,8 @@ describe('a valid protocol file', () => {
     write('parts/count.ts', 'let count = 0;', 'export const next = (): number => ++count;');
     const name = "name: 'a' + next()";
     const file = write('counting.ts', "import { next } from './parts/count.ts';", sound.replace("name: 'a'", name));
-    const { protocol, reload } = loadProtocol(file);
-    expect([protocol, reload(), reload()].map((given) => given?.name)).toEqual(['a1', 'a1', 'a1']);
+    const { protocol, reloadProtocol } = loadProtocol(file);
+    expect([protocol, reloadProtocol(), reloadProtocol()].map((given) => given?.name)).toEqual(['a1', 'a1', 'a1']);
   });
 
   it('is evaluated again each time if it is CommonJS, too', () => {
@@ -125,7 +125,7 @@ describe('a banned call by module code', () => {
     expect(loadProtocol(fixture('date-at-load'))).toEqual({
       file: fixture('date-at-load'),
       protocol: undefined,
-      reload: expect.any(Function),
+      reloadProtocol: expect.any(Function),
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),
       contractViolations: [
         { check: 'banned', description: 'calls Date.now()', where: `${fixture('date-at-load')}:4:31` },

@@ -15,7 +15,7 @@ it('does not say that everything holds with fewer deviations if a worker died', 
   const result = await searchExhaustively(prepared, {
     ...search,
     keepsGoing: false,
-    tool: 'tutti',
+    toolVersion: 'tutti',
     heartbeatTimeoutMs: 120_000,
     memoryMb: undefined,
     signal: undefined,

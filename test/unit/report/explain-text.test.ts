@@ -6,7 +6,7 @@ import { resultWith, violationOf } from '../../support/results.ts';
 
 const failure: Failure = {
   format: 2,
-  tool: 'tutti 0',
+  toolVersion: 'tutti 0',
   scenario: {},
   fingerprint: '0',
   schedule: { base: 'defaults', overrides: [] },
@@ -41,7 +41,7 @@ const contrast: NonNullable<Explanation['contrast']> = {
   sameEvents: 3,
   unrelated: 12,
 };
-const changes = { failure, isChanged: false, changedBinaries: [], tool: failure.tool };
+const changes = { failure, isChanged: false, changedBinaries: [], toolVersion: failure.toolVersion };
 
 function told(given: Partial<Explanation> = {}): readonly string[] {
   const result = resultWith({ violations: [violationOf('ordered/gap')] });

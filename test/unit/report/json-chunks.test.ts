@@ -7,7 +7,7 @@ describe('chunks', () => {
   it.each([0, 1, 3])('of a report with %i runs join to the report', (count) => {
     const runs = Array.from({ length: count }, (_, nth) => resultWith({ seed: `${nth}`, notes: ['  "runs": []\n'] }));
     const batches = count === 0 ? [] : [evaluateBatch(scenarioWith({ kind: 'held' }), runs)];
-    const report = reportOf({ tool: 'tutti 0', exitCode: 0, interrupted: false, errors: [], batches });
+    const report = reportOf({ toolVersion: 'tutti 0', exitCode: 0, interrupted: false, errors: [], batches });
     const text = [...reportChunks(report)].join('\n');
     expect(JSON.parse(text)).toEqual(report);
     expect(text.split('\n').sort()).toEqual(JSON.stringify(report, undefined, 2).split('\n').sort());

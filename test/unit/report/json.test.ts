@@ -4,7 +4,7 @@ import { evaluateBatch, type SelfCheck } from '../../../src/run/index.ts';
 import { resultWith, scenarioWith, violationOf } from '../../support/results.ts';
 
 const held = scenarioWith({ kind: 'held' });
-const base = { tool: 'tutti 0.1.0', exitCode: 0, interrupted: false, errors: [], batches: [] };
+const base = { toolVersion: 'tutti 0.1.0', exitCode: 0, interrupted: false, errors: [], batches: [] };
 
 describe('the JSON report', () => {
   it('fits its schema for every kind of result', () => {

@@ -97,7 +97,7 @@ describe('a batch that held', () => {
     const run = resultWith({
       faults: new Map(),
       sometimes: new Map(),
-      neverReached: [],
+      unreachedCoveragePoints: [],
       notes: ['newsfeed ignores topology.shards (3)'],
     });
     const told = text(evaluateBatch(held, [run]), { detail: 'full' });

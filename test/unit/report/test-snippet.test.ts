@@ -13,7 +13,7 @@ const violation = {
 };
 const failure: Failure = {
   format: 2,
-  tool: 'tutti 0',
+  toolVersion: 'tutti 0',
   scenario: { name: 'talk', summary: 'x' },
   fingerprint: '',
   schedule: { base: { seed: '7' }, overrides: [] },

@@ -11,7 +11,14 @@ function detailOf(detail: unknown): unknown {
 
 describe('a trace', () => {
   it('begins with the run and the version of the format', () => {
-    const header = { tool: 'tutti 0.1.0', scenario: 'a', protocol: 'b', mutant: null, seed: '7', nodes: ['s1', 'c1'] };
+    const header = {
+      toolVersion: 'tutti 0.1.0',
+      scenario: 'a',
+      protocol: 'b',
+      mutant: null,
+      seed: '7',
+      nodes: ['s1', 'c1'],
+    };
     expect(JSON.parse(traceHeaderLine(header))).toEqual({ format: 'tutti-trace', version: 1, ...header });
   });
 

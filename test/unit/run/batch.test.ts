@@ -136,7 +136,7 @@ describe('many seeds that must hold', () => {
   });
 
   it('need not show what a violation may have prevented', () => {
-    const strike: UnmetExpectation = { kind: 'fault', name: 'crash', found: 0, wanted: 1, ofPpm: 1_000_000 };
+    const strike: UnmetExpectation = { kind: 'fault-rule', name: 'crash', found: 0, wanted: 1, ofPpm: 1_000_000 };
     const count: UnmetExpectation = { ...strike, kind: 'at-least', wanted: 3 };
     const cut = (seed: string, endedEarly = true) => {
       return { ...violated(seed, 'ordered/gap'), unmet: [strike, count], endedEarly };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   type ContractViolation,
   type DiskReader,
-  LayoutError,
+  InvalidTopologyError,
   type NodeSpec,
   type Protocol,
 } from '../../../src/contract/index.ts';
@@ -44,7 +44,7 @@ describe('buildNodeLayout', () => {
 
   it('reports why a protocol rejects a topology', () => {
     const wants = () => {
-      throw new LayoutError('three replicas at least');
+      throw new InvalidTopologyError('three replicas at least');
     };
     expect(() => buildNodeLayout(protocolOf(wants), topology)).toThrow('mine: three replicas at least');
   });

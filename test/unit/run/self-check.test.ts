@@ -18,9 +18,9 @@ afterEach(() => {
 });
 
 async function optionsFor(name: string): Promise<Omit<RunOptions, 'protocol'> & { protocol: Protocol }> {
-  const { protocol, reload } = loadProtocol(fixture(name));
+  const { protocol, reloadProtocol } = loadProtocol(fixture(name));
   if (protocol === undefined) throw new Error(`${name} is sound when it is loaded`);
-  return { scenario, protocol, reload, schedule: scheduleOfSeed('1') };
+  return { scenario, protocol, reloadProtocol, schedule: scheduleOfSeed('1') };
 }
 
 describe('a self-check', () => {
@@ -100,7 +100,7 @@ describe('a self-check', () => {
     const { protocol, ...options } = await optionsFor('relay');
     const other: Protocol = { ...protocol, layout: (topology) => protocol.layout(topology).map(silenced) };
     let made = 0;
-    const once = { ...options, protocol, reload: () => (made++ === 0 ? other : protocol) };
+    const once = { ...options, protocol, reloadProtocol: () => (made++ === 0 ? other : protocol) };
     expect(checkDeterminism(once, run(once)).divergence).toEqual({ cause: 'unrepeatable', firstDifference: undefined });
   });
 });
@@ -115,8 +115,8 @@ describe('the protocol of a run', () => {
     const options = await optionsFor('counts-boots');
     const digests = [1, 2, 3].map(() => run(options).digest);
     expect(new Set(digests).size).toBe(1);
-    const { digest } = run({ ...options, reload: undefined });
-    expect(run({ ...options, reload: undefined }).digest).not.toBe(digest);
+    const { digest } = run({ ...options, reloadProtocol: undefined });
+    expect(run({ ...options, reloadProtocol: undefined }).digest).not.toBe(digest);
   });
 });
 

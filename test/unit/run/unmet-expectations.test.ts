@@ -64,7 +64,7 @@ describe('unmet expectations', () => {
     };
     const lacks = unmetExpectations({ ...scenario, atLeast }, { ...shown, nemesis, broadcasts: 0, refused: 0 });
     expect(lacks.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
-      'fault crash/2',
+      'fault-rule crash/2',
       'fault-setting failed-read',
       'at-least crash/2',
     ]);

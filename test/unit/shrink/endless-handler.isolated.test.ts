@@ -20,7 +20,7 @@ vi.mock('../../../src/simulator/sandbox/time-limit.ts', async (original) => {
 });
 
 it('shrinks an endless handler with a short time limit, and checks the result with the full one', () => {
-  const { protocol, reload } = loadProtocol('test/fixtures/protocols/loops-in-handler.ts');
+  const { protocol, reloadProtocol } = loadProtocol('test/fixtures/protocols/loops-in-handler.ts');
   if (protocol === undefined) throw new Error('it can be loaded');
   const text = `
 summary: It does not end.
@@ -29,7 +29,13 @@ topology: { clients: 3 }
 workload: { broadcasts: 10 }
 limits: { handler: 1500ms }
 `;
-  const chosen = { protocolSpecifier: './loops.ts', protocol, reload, contractViolations: [], fingerprint: '0' };
+  const chosen = {
+    protocolSpecifier: './loops.ts',
+    protocol,
+    reloadProtocol,
+    contractViolations: [],
+    fingerprint: '0',
+  };
   const prepared = prepare({ file: 'endless.yaml', text }, chosen);
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const failure = failureOf(prepared, scheduleOfSeed('1'), 'tutti 0');

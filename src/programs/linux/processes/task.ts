@@ -15,7 +15,7 @@ export interface TaskContext {
   readonly hooks: Hooks;
   readonly clock: Clock;
   /** Records the duration of a timeout. Some generated faults last about as long, to race with the timeout. */
-  noteTimer(durationUs: number): void;
+  recordTimeoutDuration(durationUs: number): void;
   /** In the order in which the tasks became runnable. */
   readonly runnable: Set<Task>;
 }
@@ -120,13 +120,13 @@ export class Task {
   }
 
   #startWaiting(wait: Wait): void {
-    const { clock, hooks, runnable, noteTimer } = this.#context;
+    const { clock, hooks, runnable, recordTimeoutDuration } = this.#context;
     runnable.delete(this);
     this.#wait = wait;
     for (const queue of wait.queues) queue.add(this.#onWake);
     if (wait.deadlineNs !== undefined) {
       this.#timer = clock.at(wait.deadlineNs, this.#onTimeout);
-      noteTimer((wait.deadlineNs - clock.nowNs) / 1_000);
+      recordTimeoutDuration((wait.deadlineNs - clock.nowNs) / 1_000);
     }
     if (wait.interruption === 'none') return;
     this.thread.interrupt = this.#onSignal;

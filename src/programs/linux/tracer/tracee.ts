@@ -122,7 +122,10 @@ export class Tracee {
       if (stop === stops.seccomp && i64.decode(stopped, registers.instruction) === injection.done)
         return i64.decode(stopped, registers.arguments[0]);
       if (stop !== stops.seccomp || !isStoppedAtInjectedCall(number))
-        throw new ProgramViolation('banned', 'is no program for x86-64, or has replaced the memory of the simulator');
+        throw new ProgramViolation(
+          'banned',
+          'is no program for x86-64, or has overwritten the code that tutti maps into it',
+        );
     }
   }
 

@@ -172,7 +172,7 @@ export function countClockRead(): void {
 function reportTimerDurations(): void {
   if (reportedTimersMs.size >= maxReportedTimers) return;
   for (const durationMs in timerListMap) {
-    if (!reportedTimersMs.has(durationMs)) simulatorOneWay.process.noteTimer(Number(durationMs) * 1_000);
+    if (!reportedTimersMs.has(durationMs)) simulatorOneWay.process.recordTimeoutDuration(Number(durationMs) * 1_000);
     reportedTimersMs.add(durationMs);
   }
 }

@@ -8,7 +8,7 @@ import { runEventLoop } from './event-loop.ts';
 import { installFiles } from './files/index.ts';
 import { restrictBindings } from './isolation/allow-list.ts';
 import { installIsolation } from './isolation/index.ts';
-import { installMessaging } from './messaging.ts';
+import { installMessagePorts } from './messaging.ts';
 import { installModules } from './modules/index.ts';
 import { installNetwork } from './network/index.ts';
 import { emitBeforeExit, exitNaturally, installProcess } from './process.ts';
@@ -26,7 +26,7 @@ function start(): void {
   installProcess();
   installClocks();
   installThreadPool();
-  installMessaging();
+  installMessagePorts();
   // `tutti/user`, through which a client gets the requests of its simulated user.
   installUserApi();
   const runProgram = installModules();

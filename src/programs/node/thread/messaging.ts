@@ -3,7 +3,7 @@ import { keepAlive, queueClose, queueTask, requestRealTurns } from './event-loop
 import { internal, type NodeInternal, replace } from './system.ts';
 import { spendTime } from './time.ts';
 
-export function installMessaging(): void {
+export function installMessagePorts(): void {
   replacePorts();
   replaceWaits();
 }

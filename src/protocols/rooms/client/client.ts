@@ -133,7 +133,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
       case 'presence':
         this.#connection.signal('presence', operation.room);
         break;
-      case 'command':
+      case 'command': // Operators give commands only to servers.
         break;
     }
   }

@@ -5,7 +5,15 @@
  * is compacted to its cursors (the last delivered position in each room). After a disk error nothing more is delivered
  * until a restart.
  */
-import { ByteReader, ByteWriter, digest, FileImage, messageIdOf, readFrame, writeFrame } from '../../../bytes/index.ts';
+import {
+  ByteReader,
+  ByteWriter,
+  digest,
+  InMemoryFile,
+  messageIdOf,
+  readFrame,
+  writeFrame,
+} from '../../../bytes/index.ts';
 import type {
   Disk,
   DiskError,
@@ -173,7 +181,7 @@ function ifSuccessful<Value = undefined>(next: (value: Value) => void) {
  * file is local, so a `Slot` (log position) has only an index: its epoch (Raft's term) is 0, and there are no voters.
  */
 export class ClientStoreReader implements DiskReader {
-  readonly #image = new FileImage();
+  readonly #image = new InMemoryFile();
   #end = 0;
   #messages: DurableMessage[] = [];
 

@@ -156,7 +156,7 @@ export class Gateway implements Process<Packet> {
     // With them, a client can ignore packets for its earlier connections.
     const { gatewayId, connectionEpoch } = this.#clients;
     this.#host.send(client, { kind: 'helloResponse', nonce, connectionNumber, gatewayId, connectionEpoch });
-    if (isNew) for (const shard of this.#shards) shard.lookUpMemberships(connection);
+    if (isNew) for (const shard of this.#shards) shard.lookUpRoomsOfClient(connection);
     for (const room of rooms) this.#rooms.get(room)?.resume(connection);
   }
 
@@ -277,7 +277,7 @@ export class Gateway implements Process<Packet> {
   }
 
   #lookUpAll(shard: GatewayShard): void {
-    for (const connection of this.#clients) shard.lookUpMemberships(connection);
+    for (const connection of this.#clients) shard.lookUpRoomsOfClient(connection);
   }
 
   #forget(room: RoomId): void {

@@ -109,7 +109,7 @@ export class GatewayShard {
     return newEffects;
   }
 
-  lookUpMemberships({ client, nonce }: ClientProcess): void {
+  lookUpRoomsOfClient({ client, nonce }: ClientProcess): void {
     this.#pendingLookups.set(client, { client, nonce });
     if (this.#isLookupScheduled) return;
     this.#isLookupScheduled = true;
@@ -125,7 +125,7 @@ export class GatewayShard {
     const since = known?.some(({ change }) => change.kind === 'movedIn') === true ? undefined : known;
     for (const lookup of clients) {
       if (this.#pendingLookups.get(lookup.client)?.nonce !== lookup.nonce) continue;
-      if (since === undefined) this.lookUpMemberships(lookup);
+      if (since === undefined) this.lookUpRoomsOfClient(lookup);
       else this.#pendingLookups.delete(lookup.client);
     }
     return since;

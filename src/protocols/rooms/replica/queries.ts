@@ -44,7 +44,7 @@ export class RoomQueries {
   }
 
   /** Tells a gateway the memberships and sessions of clients, as of the last applied entry. */
-  lookUpMemberships(gateway: NodeId, { clients }: PacketOf<'memberships'>): void {
+  lookUpRoomsOfClient(gateway: NodeId, { clients }: PacketOf<'memberships'>): void {
     const { commitIndex: index, host } = this.#replica;
     const results = clients.map((clientProcess) => ({
       client: clientProcess.client,

@@ -74,8 +74,8 @@ class Replica {
       case 'reconfigureResponse':
         this.#operator.onReconfigureResponse(packet);
         break;
-      case 'memberships':
-        this.#replica.queries.lookUpMemberships(from, packet);
+      case 'memberships': // Of clients in rooms.
+        this.#replica.queries.lookUpRoomsOfClient(from, packet);
         break;
       case 'fetch':
         this.#replica.queries.fetch(from, packet);

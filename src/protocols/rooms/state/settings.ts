@@ -1,7 +1,7 @@
 /** The settings of the protocol, and the placement of rooms on shards. Clients connect to servers called gateways. */
 
 import { ByteWriter, digest } from '../../../bytes/index.ts';
-import { LayoutError, type RoomId, type Setting, type Topology } from '../../../contract/index.ts';
+import { InvalidTopologyError, type RoomId, type Setting, type Topology } from '../../../contract/index.ts';
 
 /** `chaos` gives narrower bounds, within which `chaos: everything` picks a random value for each seed. */
 export const settingDefinitions = {
@@ -126,13 +126,13 @@ export const settingDefinitions = {
 
 export type Settings = { readonly [Name in keyof typeof settingDefinitions]: number };
 
-/** @throws LayoutError if a setting is out of its bounds. */
+/** @throws InvalidTopologyError if a setting is out of its bounds. */
 export function readSettings(topology: Topology): Settings {
   const setting = (name: keyof typeof settingDefinitions): number => {
     const value = topology.settings[name] ?? settingDefinitions[name].default;
     const { min, max } = settingDefinitions[name];
     if (Number.isInteger(value) && value >= min && value <= max) return value;
-    throw new LayoutError(`${name} must be an integer from ${min} to ${max}, not ${value}`);
+    throw new InvalidTopologyError(`${name} must be an integer from ${min} to ${max}, not ${value}`);
   };
   const names = Object.keys(settingDefinitions).sort() as (keyof typeof settingDefinitions)[];
   return Object.fromEntries(names.map((name) => [name, setting(name)])) as Settings;

@@ -37,7 +37,7 @@ function check(events: readonly HistoryEvent[], guarantees: Guarantees, isFinish
   });
   for (const event of events) checker.record(event);
   return Object.fromEntries(
-    checker.verdict(isFinished).findings.map(({ kind, affected }) => [kind, [...affected].sort()]),
+    checker.verdict(isFinished).findings.map(({ kind, affectedMessageIds }) => [kind, [...affectedMessageIds].sort()]),
   );
 }
 

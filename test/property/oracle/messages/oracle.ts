@@ -5,7 +5,9 @@ import { end, type Fault, type Message, type Session, type View } from './view.t
 
 type Relation = (a: Message, b: Message) => boolean;
 
-/** The messages of each kind of finding, without follow-up errors. `out-of-order` has both messages of each inversion. */
+/**
+ * The messages of each kind of finding, without follow-up errors. `out-of-order` has both messages of each inversion.
+ */
 export function expectedFindings(view: View): Partial<Record<FindingKind, readonly string[]>> {
   const { guarantees, messages, sessions, delivered, read } = view;
   const ids = (test: (message: Message) => boolean, ...causes: string[][]) =>
@@ -28,7 +30,7 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
   const isGone = (message: Message) =>
     read?.includes(message.id) === false &&
     message.commit !== end &&
-    !view.isLossy &&
+    !view.allowsMissedMessages &&
     !isForgotten(view, message, end.at);
   const lost = ids((message) => isGone(message) || (missed.has(message) && !exists(view, message)), unexpected);
   const undelivered = ids((message) => missed.has(message), lost, unexpected);
@@ -67,10 +69,19 @@ function isDuplicated({ guarantees, sessions }: View, { id, arrivals }: Message)
   return groups.some((got) => got.filter(({ message }) => message === id).length > 1);
 }
 
-/** Times of first deliveries: of the read, of each incarnation, and of the messages that a member must get in any incarnation. */
-function sequencesOf({ sessions, messages, isLossy, read = [] }: View): readonly ReadonlyMap<string, number>[] {
+/**
+ * Times of first deliveries: of the read, of each incarnation, and of the messages that a member must get in any
+ * incarnation.
+ */
+function sequencesOf({
+  sessions,
+  messages,
+  allowsMissedMessages,
+  read = [],
+}: View): readonly ReadonlyMap<string, number>[] {
   const lists = sessions.flatMap(({ got, incarnations, joinedAt }) => {
-    const isOwed = (id: string) => !isLossy && messages.some((each) => each.id === id && each.at > joinedAt);
+    const isOwed = (id: string) =>
+      !allowsMissedMessages && messages.some((each) => each.id === id && each.at > joinedAt);
     return [...incarnations, got.filter((each) => incarnations[0]!.includes(each) || isOwed(each.message))];
   });
   const lastOfAll = read.map((message, nth) => ({ message, at: 1e9 + nth }));
@@ -183,9 +194,9 @@ function isLate(view: View, message: Message, session: Session): boolean {
   );
 }
 
-function isUnresolved({ isLossy, sessions, messages, faults }: View, message: Message): boolean {
+function isUnresolved({ allowsMissedMessages, sessions, messages, faults }: View, message: Message): boolean {
   const isWaiting = message.hasLivingSender && sessions.some(({ node, stays }) => stays && node === message.sender);
-  if (isLossy || !isWaiting || message.outcomes.length > 0) return false;
+  if (allowsMissedMessages || !isWaiting || message.outcomes.length > 0) return false;
   const getsConfirmations = messages.some(
     ({ process, outcomes }) => process === message.process && outcomes.some(({ outcome }) => outcome === 'accepted'),
   );

@@ -1,4 +1,6 @@
-/** A finished history of one room as plain lists. It shares no code with the checker, and nothing here is incremental. */
+/**
+ * A finished history of one room as plain lists. It shares no code with the checker, and nothing here is incremental.
+ */
 import type { HistoryEvent } from '../../../../src/checker/index.ts';
 import type { Guarantees } from '../../../../src/contract/index.ts';
 
@@ -65,7 +67,7 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
       all('recovered').find(({ at, scope, node }) => at > fault.at && scope === fault.scope && node === fault.node) ??
       end,
   }));
-  const isLossy = guarantees.to === 'connected' || guarantees.delivery === 'at-most-once';
+  const allowsMissedMessages = guarantees.to === 'connected' || guarantees.delivery === 'at-most-once';
   const read = all('read')[0]?.items.map(({ message }) => message);
-  return { guarantees, isLossy, delivered, sessions, messages, faults, read };
+  return { guarantees, allowsMissedMessages, delivered, sessions, messages, faults, read };
 }

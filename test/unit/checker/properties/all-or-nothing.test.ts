@@ -295,14 +295,14 @@ describeProperty(
       { observes: [] },
     ),
     rejects(
-      'all-or-nothing/outcome-changed',
+      'all-or-nothing/accepted-and-refused',
       'accepted, then refused',
       `c1 broadcasts a
        c1 learns a accepted
        c1 learns a refused`,
     ),
     rejects(
-      'all-or-nothing/outcome-changed',
+      'all-or-nothing/accepted-and-refused',
       'accepted, then unknown, then refused',
       `c1 broadcasts a
        c1 learns a accepted
@@ -310,7 +310,7 @@ describeProperty(
        c1 learns a refused`,
     ),
     rejects(
-      'all-or-nothing/outcome-changed',
+      'all-or-nothing/accepted-and-refused',
       'refused, then accepted',
       `c1 broadcasts a
        c1 learns a refused

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type ExplainRequest, explainFailure } from '../../../../src/cli/commands/explain.ts';
-import { tool } from '../../../../src/cli/terminal.ts';
+import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
 import { shrink } from '../../../../src/shrink/index.ts';
@@ -51,17 +51,17 @@ describe('tutti explain', () => {
 
   it('exits with 4 if the run does not fail any more', async () => {
     const { mutant: _, ...mended } = shrunk;
-    const { code, printed } = await explained({ ...mended, tool });
+    const { code, printed } = await explained({ ...mended, toolVersion });
     expect(code).toBe(4);
     expect(printed).toBe('F does not violate persisted/overwritten any more; to see what it does: npx tutti replay F');
   });
 
   it('says that the code has changed since, whether it still fails or not', async () => {
-    const before = { ...shrunk, fingerprint: '0123456789abcdef', tool };
+    const before = { ...shrunk, fingerprint: '0123456789abcdef', toolVersion };
     const changed = '  changed     the code under test has changed since the file was written';
     expect((await explained(before)).printed).toContain(`\n${changed}\n`);
     expect(JSON.parse((await explained(before, { json: true })).printed)).toMatchObject({ codeChanged: true });
-    expect((await explained({ ...shrunk, tool })).printed).not.toContain('changed');
+    expect((await explained({ ...shrunk, toolVersion })).printed).not.toContain('changed');
     const { mutant: _, ...mended } = before;
     expect((await explained(mended)).printed).toMatch(/ any more; .*\n {2}changed {5}the code under test/);
   });

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { InputError } from '../../../../src/api/inputs.ts';
 import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/replay.ts';
-import { tool } from '../../../../src/cli/terminal.ts';
+import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
 import { simulate } from '../../../../src/index.ts';
@@ -14,7 +14,7 @@ import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const found = failing(powerLoss, '1', { protocol: 'chat-server', ...ackBeforeSync });
-const failure: Failure = { ...found.failure, tool };
+const failure: Failure = { ...found.failure, toolVersion };
 const text = failureText(failure);
 /** The protocol that was given in place of the scenario's. */
 const givenProtocol = '"protocol": "chat-server",\n  "mutant"';
@@ -174,9 +174,9 @@ describe('tutti replay', () => {
   });
 
   it('says what changed since the file was written', async () => {
-    const { printed } = await replayed({ ...failure, tool: 'tutti 0.0.9', fingerprint: '0'.repeat(16) });
+    const { printed } = await replayed({ ...failure, toolVersion: 'tutti 0.0.9', fingerprint: '0'.repeat(16) });
     expect(printed).toContain('changed     the code under test has changed since the file was written');
-    expect(printed).toContain(`the file was written by tutti 0.0.9; this is ${tool}`);
+    expect(printed).toContain(`the file was written by tutti 0.0.9; this is ${toolVersion}`);
   });
 
   it('prints the counterexample, and for each element the result without it', async () => {
@@ -205,7 +205,7 @@ describe('tutti replay', () => {
     const { code, printed } = await replayed(failure, { json: true, follow: 'c2-4' });
     expect(code).toBe(1);
     expect(JSON.parse(printed)).toMatchObject({
-      tool,
+      toolVersion,
       asExpected: false,
       exitCode: 1,
       outcome: 'reproduced',
@@ -226,7 +226,7 @@ describe('tutti replay', () => {
       /^F:1:1: is of format 3, but this version of tutti reads format 2$/,
     ],
     ['is a scenario', '{ "name": "x" }', /^F:1:1: is not a failure file$/],
-    ['has another key', edited('"tool"', '"more": 1, "tool"'), /^F:3:11: unknown key "more"$/],
+    ['has another key', edited('"toolVersion"', '"more": 1, "tool"'), /^F:3:11: unknown key "more"$/],
     [
       'has a wrong fault',
       edited('"overrides": []', '"overrides": [], "faults": [{ "fault": 1 }]'),

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ShrinkRequest, shrinkFailure } from '../../../../src/cli/commands/shrink.ts';
-import { tool } from '../../../../src/cli/terminal.ts';
+import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
 import { shrinkInWorker } from '../../../../src/shrink/in-worker.ts';
@@ -15,7 +15,7 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts';
 vi.mock('../../../../src/shrink/in-worker.ts', () => ({ shrinkInWorker: vi.fn() }));
 
 const found = failing(powerLoss, '1', ackBeforeSync);
-const failure: Failure = { ...found.failure, tool };
+const failure: Failure = { ...found.failure, toolVersion };
 const minimal = shrink(found.prepared, failure, { runs: 300 }) as Failure;
 
 function answering(small: Failure): void {

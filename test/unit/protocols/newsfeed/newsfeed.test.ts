@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Boot, LayoutError, makeMessage, type Topology } from '../../../../src/contract/index.ts';
+import { type Boot, InvalidTopologyError, makeMessage, type Topology } from '../../../../src/contract/index.ts';
 import { newsfeed } from '../../../../src/protocols/newsfeed/index.ts';
 import type { Packet } from '../../../../src/protocols/newsfeed/packets.ts';
 import { FakeHost } from '../fake-host.ts';
@@ -39,7 +39,7 @@ describe('newsfeed, laid out', () => {
   });
 
   it('needs a gateway', () => {
-    expect(() => newsfeed.layout({ ...topology, gateways: 0 })).toThrow(LayoutError);
+    expect(() => newsfeed.layout({ ...topology, gateways: 0 })).toThrow(InvalidTopologyError);
   });
 });
 

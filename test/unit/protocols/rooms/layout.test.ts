@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LayoutError, type Topology } from '../../../../src/contract/index.ts';
+import { InvalidTopologyError, type Topology } from '../../../../src/contract/index.ts';
 import { rooms } from '../../../../src/protocols/rooms/index.ts';
 
 const topology: Topology = {
@@ -33,8 +33,8 @@ describe('the layout', () => {
 
   it('allows shards of one, three, five and seven replicas, with a gateway', () => {
     for (const replicas of [1, 3, 5, 7]) expect(rooms.layout({ ...topology, replicas })).toHaveLength(2 * replicas + 3);
-    expect(() => rooms.layout({ ...topology, replicas: 4 })).toThrow(LayoutError);
-    expect(() => rooms.layout({ ...topology, gateways: 0 })).toThrow(LayoutError);
+    expect(() => rooms.layout({ ...topology, replicas: 4 })).toThrow(InvalidTopologyError);
+    expect(() => rooms.layout({ ...topology, gateways: 0 })).toThrow(InvalidTopologyError);
     expect(() => rooms.layout({ ...topology, settings: { append: 0 } })).toThrow('append must be an integer from 1');
   });
 });

@@ -23,7 +23,7 @@ function scene() {
       ...packet,
     });
   feed({ isReset: true });
-  shard.lookUpMemberships(guest);
+  shard.lookUpRoomsOfClient(guest);
   const visited = (index: number) =>
     shard.onMemberships({ kind: 'membershipsResponse', index, clients: [{ ...guest, memberships: [] }] });
   return { feed, visited };
