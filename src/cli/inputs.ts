@@ -178,6 +178,7 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
       addRegression(text, file);
       continue;
     }
+    // `set` overrides keys of the scenario: `--set network.loss=5%`.
     const given = { file, text, set: request.set, mutant: request.mutant };
     // A scenario tests either real `programs` or a protocol: code written against the simulator's API. `--protocol` and
     // `--mutant` (a variant of the protocol with a deliberate bug) apply only to the second kind.

@@ -233,7 +233,7 @@ function describeDiskDecision(operation: string, decisionKind: string, value: nu
       return `${operation} writes nothing but reports success`;
     case 'misdirected':
       return `${operation} writes to the wrong place of the file`;
-    case 'landed':
+    case 'landed': // Whether the operation reached the disk.
       return `${operation} was in progress at a crash and never takes effect`;
     default:
       if (decisionKind.endsWith('torn'))
