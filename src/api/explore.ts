@@ -41,7 +41,7 @@ const optionNames: Readonly<Record<keyof ExploreOptions, true>> = {
   mutant: true,
   protocol: true,
   seeds: true,
-  set: true,
+  set: true, // Overrides keys of the scenario, like `--set`.
   signal: true,
   workers: true,
 };

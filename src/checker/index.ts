@@ -15,7 +15,7 @@ import { durableConfirmations, persisted } from './properties/persisted.ts';
 
 export { PropertyChecker, type PropertyCheckerOptions } from './checker.ts';
 export { HistoryRecorder } from './history/history.ts';
-export { type Blocker, ClusterStatus, type UnfinishedBroadcast } from './status.ts';
+export { ClusterStatus, type StallReason, type UnfinishedBroadcast } from './status.ts';
 
 export { allOrNothing, boundedLatency, contract, exactlyOnce, liveness, noStaleReads, oneLeader, ordered, persisted };
 

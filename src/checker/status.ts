@@ -6,14 +6,14 @@
  * room. A *retired* node never restarts. The *voters* of a shard are the replicas that count for its quorums; during a
  * change of membership there are several sets of them. Each log records these changes, so logs may disagree on voters.
  */
-import type { DiskReader, MessageId, NodeId, NodeInfo, Outcome, RoomId, Slot } from '../contract/index.ts';
+import type { DiskReader, LogSlot, MessageId, NodeId, NodeInfo, Outcome, RoomId } from '../contract/index.ts';
 import { storesMessages } from '../contract/values.ts';
 import { Quorums } from './cluster/connectivity.ts';
 import { isAfter } from './history/durability.ts';
 import type { HistoryRecorder } from './history/history.ts';
 
 /** Something that keeps a room from making progress, since a virtual time. */
-export type Blocker = { readonly sinceUs: number } & (
+export type StallReason = { readonly sinceUs: number } & (
   | {
       /**
        * `down`: the processes are gone. `late`: they are paused or degraded (slow, or with a faulty disk or clock).
@@ -134,8 +134,8 @@ export class ClusterStatus {
   }
 
   /** By shard, the end of its newest log. */
-  newestSlots(): ReadonlyMap<number, Slot> {
-    const slots = new Map<number, Slot>();
+  newestSlots(): ReadonlyMap<number, LogSlot> {
+    const slots = new Map<number, LogSlot>();
     for (const { id, role, shard = 1, disk } of this.#servers) {
       const head = role === 'replica' && !this.#history.isRetired(id) ? disk?.head() : undefined;
       const newest = slots.get(shard);
@@ -145,7 +145,9 @@ export class ClusterStatus {
   }
 
   /** The replicas whose logs end before the slot that `slots` gives for their shard. */
-  logsBehind(slots: ReadonlyMap<number, Slot>): readonly { readonly id: NodeId; readonly head: Slot | undefined }[] {
+  logsBehind(
+    slots: ReadonlyMap<number, LogSlot>,
+  ): readonly { readonly id: NodeId; readonly head: LogSlot | undefined }[] {
     return this.#servers.flatMap(({ id, role, shard = 1, disk }) => {
       const slot = slots.get(shard);
       if (role !== 'replica' || disk === undefined || slot === undefined) return [];
@@ -155,7 +157,7 @@ export class ClusterStatus {
   }
 
   /** Why the room may make no progress: failures of its voters, of gateways, or a missing leader. */
-  blockersOf(room: RoomId): readonly Blocker[] {
+  stallReasonsOf(room: RoomId): readonly StallReason[] {
     const { connectivity, leaders } = this.#history.health;
     const voters = this.#history.voters.of(this.#history.room(room));
     const found: { kind: 'down' | 'late' | 'cut-off'; nodes: NodeId[]; sinceUs: number }[] = [];
@@ -174,7 +176,7 @@ export class ClusterStatus {
       }
     }
     const shards = [...new Set(voters.map((voter) => this.#shardOf(voter)))];
-    const leaderless = shards.flatMap((shard): readonly Blocker[] => {
+    const leaderless = shards.flatMap((shard): readonly StallReason[] => {
       const sinceUs = leaders.leaderlessSinceUs(shard);
       return sinceUs === undefined ? [] : [{ kind: 'leaderless', shard, sinceUs }];
     });
@@ -229,7 +231,7 @@ export class ClusterStatus {
   }
 
   /** The non-empty disks of replicas that may still run. */
-  #logsOf(shard: number): readonly { readonly disk: DiskReader; readonly head: Slot }[] {
+  #logsOf(shard: number): readonly { readonly disk: DiskReader; readonly head: LogSlot }[] {
     const replicas = this.#replicasOf(shard);
     return this.#servers.flatMap(({ id, disk }) => {
       const head = replicas.includes(id) && !this.#history.isRetired(id) ? disk?.head() : undefined;

@@ -236,7 +236,7 @@ export interface PreparedFailure extends FailureFile {
 export const scenarioRunSyntax = 'SCENARIO.yaml[+MUTANT][:SEED]';
 
 /** The parts of a run's name. Undefined if it names no scenario. */
-export function parseRunName(
+export function parseScenarioAndSeed(
   given: string,
 ): { readonly file: string; readonly mutant: string | undefined; readonly seed: string | undefined } | undefined {
   const [, file, mutant, seed] = /^(.+\.(?:ya?ml|m?[jt]s))(?:\+([^:]*))?(?::(.*))?$/s.exec(given) ?? [];
@@ -250,7 +250,7 @@ export class NoFailureError extends InputError {}
  * Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run does not fail.
  */
 function recordFailure(given: string, protocol: string | undefined, onProgress?: () => void): string {
-  const { file = given, mutant, seed } = parseRunName(given) ?? {};
+  const { file = given, mutant, seed } = parseScenarioAndSeed(given) ?? {};
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };
   const [planned] = planScenarios([file], request).scenarios;
   if (planned === undefined) throw InputError.of(given, 'is no scenario');
@@ -287,7 +287,7 @@ export function openFailure(
   isAsFound = false,
   onProgress?: () => void,
 ): PreparedFailure {
-  const file = parseRunName(given) === undefined ? given : recordFailure(given, protocol, onProgress);
+  const file = parseScenarioAndSeed(given) === undefined ? given : recordFailure(given, protocol, onProgress);
   const fileText = readText(file);
   const read = readFailure(fileText, file);
   // Unlike an error, a failure has a `schedule`: the seed or the explicit choices that replay it.

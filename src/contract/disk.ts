@@ -1,7 +1,7 @@
 // The asynchronous file API of a protocol, and the `DiskReader` with which the checker of guarantees inspects durable
 // data.
 
-import type { MessageId, NodeId, RoomId, Slot } from './values.ts';
+import type { LogSlot, MessageId, NodeId, RoomId } from './values.ts';
 
 /**
  * Why an operation failed: `missing` (no such file), `full`, `io` (the device failed), `range` (a read past
@@ -49,7 +49,7 @@ export interface DurableMessage {
   readonly room: RoomId;
   readonly messageId: MessageId;
   /** Its location in the replicated log: epoch (in Raft, the term) and index. */
-  readonly slot: Slot;
+  readonly slot: LogSlot;
   readonly digest: number;
 }
 
@@ -69,16 +69,16 @@ export interface DiskReader {
   /** The file is durably removed. */
   removed(file: string): void;
   /** The last slot of the log; undefined for an empty log. */
-  head(): Slot | undefined;
+  head(): LogSlot | undefined;
   /** Whether the log, or the snapshot before it, covers `slot`. */
-  holds(slot: Slot): boolean;
+  holds(slot: LogSlot): boolean;
   /**
    * The sets of voters at `slot`: one, or two during joint consensus. A commit needs a majority of each. Index 0 asks
    * for the initial voters, also of an empty log.
    */
-  votersAt(slot: Slot): readonly (readonly NodeId[])[];
+  votersAt(slot: LogSlot): readonly (readonly NodeId[])[];
   /** The slot of a message; undefined if the log does not have it. */
-  slotOf(room: RoomId, messageId: MessageId): Slot | undefined;
+  slotOf(room: RoomId, messageId: MessageId): LogSlot | undefined;
   /** The messages of the log in order: all, or those after a slot of the log. */
-  contents(after?: Slot): Iterable<DurableMessage>;
+  contents(after?: LogSlot): Iterable<DurableMessage>;
 }

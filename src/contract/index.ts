@@ -57,6 +57,7 @@ export {
   isLivenessProbe,
   isPosition,
   isPositionOrZero,
+  type LogSlot,
   type Message,
   type MessageId,
   makeMessage,
@@ -68,5 +69,4 @@ export {
   type RoomId,
   type RoomSpec,
   roles,
-  type Slot,
 } from './values.ts';

@@ -49,7 +49,7 @@ export type MessageId = string;
  * none), and `index` counts from 1. Only the protocol's parser of its own files (`DiskReader`) can tell whether a log
  * contains a slot.
  */
-export interface Slot {
+export interface LogSlot {
   /** The name of the log, such as that of its shard. */
   readonly log: string;
   readonly epoch: number;

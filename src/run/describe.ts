@@ -1,5 +1,5 @@
 /** Describes events, and the reasons why a room makes no progress, in words. */
-import type { Blocker, ClusterStatus, UnfinishedBroadcast } from '../checker/index.ts';
+import type { ClusterStatus, StallReason, UnfinishedBroadcast } from '../checker/index.ts';
 import {
   type AnyPacket,
   type ContractViolation,
@@ -242,7 +242,7 @@ export function describeStuckReason(
   status: ClusterStatus,
   nameOf: NameOf,
 ): string {
-  const blockers = status.blockersOf(room).map((blocker) => describeBlocker(blocker, nameOf));
+  const blockers = status.stallReasonsOf(room).map((blocker) => describeBlocker(blocker, nameOf));
   const missingStep = status.unfinishedBroadcastIn(room, awaited);
   const missing = missingStep === undefined ? [] : [describeMissing(room, missingStep, nameOf)];
   if (blockers.length > 0) return [...blockers, ...missing].join('; ');
@@ -264,7 +264,7 @@ function describeMissing(room: RoomId, missingStep: UnfinishedBroadcast, nameOf:
   return client === undefined ? `nobody gets ${missing}` : `${nameOf(client)} lacks ${missing}`;
 }
 
-function describeBlocker(blocker: Blocker, nameOf: NameOf): string {
+function describeBlocker(blocker: StallReason, nameOf: NameOf): string {
   // Round down to milliseconds.
   const since = `since ${formatDuration(blocker.sinceUs - (blocker.sinceUs % 1_000))}`;
   if (blocker.kind === 'leaderless') return `shard ${blocker.shard} has no leader ${since}`;

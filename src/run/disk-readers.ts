@@ -7,10 +7,10 @@ import type {
   ContractViolation,
   DiskReader,
   DurableMessage,
+  LogSlot,
   MessageId,
   NodeId,
   RoomId,
-  Slot,
 } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
@@ -38,23 +38,23 @@ export class SafeDiskReader implements DiskReader {
     this.#answerOr(undefined, () => this.#reader.removed(file));
   }
 
-  head(): Slot | undefined {
+  head(): LogSlot | undefined {
     return this.#answerOr(undefined, () => this.#reader.head());
   }
 
-  holds(slot: Slot): boolean {
+  holds(slot: LogSlot): boolean {
     return this.#answerOr(false, () => this.#reader.holds(slot));
   }
 
-  votersAt(slot: Slot): readonly (readonly NodeId[])[] {
+  votersAt(slot: LogSlot): readonly (readonly NodeId[])[] {
     return this.#answerOr([], () => this.#reader.votersAt(slot));
   }
 
-  slotOf(room: RoomId, messageId: MessageId): Slot | undefined {
+  slotOf(room: RoomId, messageId: MessageId): LogSlot | undefined {
     return this.#answerOr(undefined, () => this.#reader.slotOf(room, messageId));
   }
 
-  contents(above?: Slot): Iterable<DurableMessage> {
+  contents(above?: LogSlot): Iterable<DurableMessage> {
     const contents = this.#answerOr([], () => this.#reader.contents(above));
     return Array.isArray(contents) ? contents : this.#safeContents(contents);
   }
@@ -195,7 +195,7 @@ function isSameMessage(a: DurableMessage, b: DurableMessage | undefined): boolea
   return a.room === b?.room && a.messageId === b.messageId && a.digest === b.digest && isSameSlot(a.slot, b.slot);
 }
 
-function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
+function isSameSlot(a: LogSlot | undefined, b: LogSlot | undefined): boolean {
   return a?.index === b?.index && a?.epoch === b?.epoch && a?.log === b?.log;
 }
 
@@ -208,7 +208,7 @@ function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((voter) => b.includes(voter)) && b.every((voter) => a.includes(voter));
 }
 
-function slotText(slot: Slot | undefined): string {
+function slotText(slot: LogSlot | undefined): string {
   return slot === undefined ? 'none' : `${slot.log} ${slot.epoch}/${slot.index}`;
 }
 

@@ -5,7 +5,7 @@
  * entry.
  */
 import type { ClusterStatus } from '../checker/index.ts';
-import type { Message, MessageId, NodeId, Property, RoomId, Slot } from '../contract/index.ts';
+import type { LogSlot, Message, MessageId, NodeId, Property, RoomId } from '../contract/index.ts';
 import type { Simulator } from '../simulator/index.ts';
 import type { Checker } from './checker.ts';
 
@@ -23,7 +23,7 @@ export class ProgressWatch implements Property {
    * By shard, the last slot of the newest log when a node last reported something new. Only catching up to this slot is
    * progress, because a log may grow forever in a livelock.
    */
-  #targetSlots: ReadonlyMap<number, Slot> = new Map();
+  #targetSlots: ReadonlyMap<number, LogSlot> = new Map();
   /** Whether a node has reported something new to the checker since the last poll. */
   #hasNewReport = true;
   #latestUs = 0;

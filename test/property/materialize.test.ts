@@ -9,7 +9,10 @@ import { prepareText } from '../support/failures.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 import { isThorough } from './runs.ts';
 
-/** Explicit schedules do not depend on the protocol. So programs do not run, and of `rooms` only `everything`, which has every fault. */
+/**
+ * Explicit schedules do not depend on the protocol. So programs do not run, and of `rooms` only `everything`, which has
+ * every fault.
+ */
 const names = [...portableFiles.keys()].filter((name) => {
   const { protocol, large } = shipped(name);
   return large !== true && protocol !== 'programs' && (protocol !== 'rooms' || (isThorough && name === 'everything'));

@@ -8,7 +8,7 @@ import {
   type Snapshot,
   trailerFrame,
 } from '../../src/protocols/rooms/storage/snapshot.ts';
-import type { PacketOf, ReplicaFields } from '../../src/protocols/rooms/wire/packets.ts';
+import type { PacketOf, ReplicaPacketBody } from '../../src/protocols/rooms/wire/packets.ts';
 import { WatchedDisk } from '../unit/protocols/rooms/disk-with-reader.ts';
 import { entry } from '../unit/protocols/rooms/entries.ts';
 import { runs } from './runs.ts';
@@ -41,7 +41,7 @@ describe('a snapshot that is sent', () => {
         const answers: PacketOf<'snapshotChunkResponse'>[] = [];
         const core = {
           log: { base: { index: 0, term: 0 } },
-          send: (_: number, packet: ReplicaFields) => {
+          send: (_: number, packet: ReplicaPacketBody) => {
             if (packet.kind === 'snapshotChunkResponse') answers.push({ group: 1, ...packet });
           },
           restore: (snapshot: Snapshot) => {

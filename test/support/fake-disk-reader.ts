@@ -3,12 +3,20 @@
  * at once.
  */
 import { digest } from '../../src/bytes/index.ts';
-import type { DiskReader, DurableMessage, Message, MessageId, NodeId, RoomId, Slot } from '../../src/contract/index.ts';
+import type {
+  DiskReader,
+  DurableMessage,
+  LogSlot,
+  Message,
+  MessageId,
+  NodeId,
+  RoomId,
+} from '../../src/contract/index.ts';
 
 type Voters = readonly (readonly NodeId[])[];
 
 interface Entry {
-  readonly slot: Slot;
+  readonly slot: LogSlot;
   readonly content: { readonly room: RoomId; readonly message: Message } | { readonly voters: Voters };
 }
 
@@ -47,28 +55,28 @@ export class FakeDiskReader implements DiskReader {
 
   removed(): void {}
 
-  head(): Slot | undefined {
+  head(): LogSlot | undefined {
     return this.#entries.at(-1)?.slot;
   }
 
-  holds({ log, epoch, index }: Slot): boolean {
+  holds({ log, epoch, index }: LogSlot): boolean {
     return log === this.#log && this.#entries[index - 1]?.slot.epoch === epoch;
   }
 
-  votersAt({ index }: Slot): Voters {
+  votersAt({ index }: LogSlot): Voters {
     const changes = this.#entries
       .slice(0, index)
       .flatMap(({ content }) => ('voters' in content ? [content.voters] : []));
     return changes.at(-1) ?? this.#formatted;
   }
 
-  slotOf(room: RoomId, messageId: MessageId): Slot | undefined {
+  slotOf(room: RoomId, messageId: MessageId): LogSlot | undefined {
     for (const durable of this.contents())
       if (durable.room === room && durable.messageId === messageId) return durable.slot;
     return undefined;
   }
 
-  *contents(above?: Slot): Iterable<DurableMessage> {
+  *contents(above?: LogSlot): Iterable<DurableMessage> {
     for (const { slot, content } of this.#entries.slice(Math.max(this.#snapshot, above?.index ?? 0))) {
       if ('voters' in content) continue;
       const { room, message } = content;

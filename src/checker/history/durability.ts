@@ -8,7 +8,7 @@
  * durable. A message stays durable, whatever happens to the disks later. A `DiskReader` is code of the protocol that
  * parses the synced files of one replica.
  */
-import type { DiskReader, NodeId, NodeInfo, RoomId, Slot } from '../../contract/index.ts';
+import type { DiskReader, LogSlot, NodeId, NodeInfo, RoomId } from '../../contract/index.ts';
 import { storesMessages } from '../../contract/values.ts';
 import type { BroadcastRecord, Broadcasts, RoomRecord } from './room.ts';
 
@@ -17,14 +17,14 @@ interface DiskLog {
   readonly shard: number;
   readonly reader: DiskReader;
   /** The last slot that is synced. */
-  head: Slot | undefined;
+  head: LogSlot | undefined;
   /** Up to this slot, all messages of this log are durable. */
-  durableUpTo: Slot | undefined;
+  durableUpTo: LogSlot | undefined;
 }
 
 /** A slot that a quorum holds, or once did. */
 interface QuorumSlot {
-  readonly slot: Slot;
+  readonly slot: LogSlot;
   readonly voterSets: readonly (readonly NodeId[])[];
 }
 
@@ -79,7 +79,7 @@ export class QuorumDurability {
   isDurable(message: BroadcastRecord): boolean {
     if (message.durable || !this.hasReadableDisks) return true;
     for (const { reader, durableUpTo } of this.#logs.values()) {
-      let agreed: Slot | undefined;
+      let agreed: LogSlot | undefined;
       for (const { slot } of reader.contents(durableUpTo)) if (this.#quorumHolds(reader, slot)) agreed = slot;
       if (agreed !== undefined) this.#markDurable(agreed);
     }
@@ -92,7 +92,7 @@ export class QuorumDurability {
    */
   voterSetsOf(room: RoomRecord): readonly (readonly NodeId[])[] | undefined {
     const log = this.#logOfRoom.get(room.name);
-    let newest: { readonly reader: DiskReader; readonly head: Slot } | undefined;
+    let newest: { readonly reader: DiskReader; readonly head: LogSlot } | undefined;
     for (const { reader, head } of this.#logs.values()) {
       if (head === undefined || head.log !== log) continue;
       if (newest === undefined || isAfter(head, newest.head)) newest = { reader, head };
@@ -106,7 +106,7 @@ export class QuorumDurability {
   }
 
   /** The highest new slot that a quorum holds, among the ends of all logs. */
-  #highestAgreed({ reader, durableUpTo }: DiskLog, head: Slot): Slot | undefined {
+  #highestAgreed({ reader, durableUpTo }: DiskLog, head: LogSlot): LogSlot | undefined {
     if (this.#quorumHolds(reader, head)) return head;
     let highest = durableUpTo;
     for (const { head: end } of this.#logs.values()) {
@@ -118,7 +118,7 @@ export class QuorumDurability {
   }
 
   /** Marks all messages up to `agreed`, in every log that holds it. Looks at each message once per log. */
-  #markDurable(agreed: Slot): void {
+  #markDurable(agreed: LogSlot): void {
     for (const log of this.#logs.values()) {
       const { reader, durableUpTo } = log;
       if (!reader.holds(agreed)) continue;
@@ -148,7 +148,7 @@ export class QuorumDurability {
   }
 
   /** Whether a majority of each set of voters at this slot holds it. */
-  #quorumHolds(reader: DiskReader, slot: Slot): boolean {
+  #quorumHolds(reader: DiskReader, slot: LogSlot): boolean {
     const sets = reader.votersAt(slot);
     return (
       sets.length > 0 &&
@@ -161,12 +161,12 @@ export class QuorumDurability {
   }
 }
 
-function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
+function isSameSlot(a: LogSlot | undefined, b: LogSlot | undefined): boolean {
   return a?.index === b?.index && a?.epoch === b?.epoch && a?.log === b?.log;
 }
 
 /** Whether `a` is more up to date than `b`: a later epoch, or the same epoch and a higher index (Raft, 5.4.1). */
-export function isAfter(a: Slot, b: Slot): boolean {
+export function isAfter(a: LogSlot, b: LogSlot): boolean {
   return a.epoch > b.epoch || (a.epoch === b.epoch && a.index > b.index);
 }
 

@@ -12,7 +12,7 @@ import { differenceText, runTitle, traceLine } from '../../report/index.ts';
 import { execute } from '../../run/execution.ts';
 import { describeEvent, nodeNamesOf, type RunOptions } from '../../run/index.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { openFailure, parseRunName, planScenarios, withErrorsInFile } from '../inputs.ts';
+import { openFailure, parseScenarioAndSeed, planScenarios, withErrorsInFile } from '../inputs.ts';
 import type { OptionValues, scenarioOptions } from '../options.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { readTrace, type TraceReader } from '../trace-file.ts';
@@ -134,7 +134,7 @@ type Side = RunSide | TraceSide;
 
 /** @throws InputError if the argument is no run, failure file or trace, or cannot be run. */
 async function openSide(given: string, options: SideOptions): Promise<Side> {
-  const named = parseRunName(given);
+  const named = parseScenarioAndSeed(given);
   if (named !== undefined) return openScenarioSide(given, { ...options, ...named });
   const kind = kindOf(given);
   const trace = kind === 'file' || kind === 'special' ? readTrace(given) : undefined;

@@ -10,7 +10,7 @@ import {
   NoFailureError,
   openFailure,
   type PreparedFailure,
-  parseRunName,
+  parseScenarioAndSeed,
   scenarioRunSyntax,
   withErrorsInFile,
 } from '../inputs.ts';
@@ -99,7 +99,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   // `prepared` is the failure's scenario with its protocol, ready to run.
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
-  requireDistinctFiles(outputs, [file, parseRunName(given)?.file, prepared.protocolSpecifier]);
+  requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, prepared.protocolSpecifier]);
   if (options.vitest === true) {
     terminal.print(vitestSnippet(openedFailure).trimEnd());
     return ExitCode.asExpected;

@@ -1,9 +1,9 @@
 /**
- * Shows the checker which messages are durable: those in the synced bytes of the server's file. A `Slot` is the
+ * Shows the checker which messages are durable: those in the synced bytes of the server's file. A `LogSlot` is the
  * location of a change (to the chat's state, such as a new message) in the log; its `index` counts from 1.
  */
 import { digest, InMemoryFile, messageIdOf } from '../../bytes/index.ts';
-import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
+import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { readBatches } from './log.ts';
 
 export class LogReader implements DiskReader {
@@ -11,7 +11,7 @@ export class LogReader implements DiskReader {
   readonly #file = new InMemoryFile();
   /** For each change in the log: the file offset at which its batch ends, and its message if it has one. */
   readonly #changes: { readonly end: number; readonly message: DurableMessage | undefined }[] = [];
-  readonly #slots = new Map<MessageId, Slot>();
+  readonly #slots = new Map<MessageId, LogSlot>();
 
   constructor(server: NodeId) {
     this.#server = server;
@@ -34,11 +34,11 @@ export class LogReader implements DiskReader {
     this.changed('', 0, this.#file.bytes.length, new Uint8Array(0));
   }
 
-  head(): Slot | undefined {
+  head(): LogSlot | undefined {
     return this.#changes.length === 0 ? undefined : this.#slot(this.#changes.length);
   }
 
-  holds(slot: Slot): boolean {
+  holds(slot: LogSlot): boolean {
     return slot.index <= this.#changes.length;
   }
 
@@ -47,11 +47,11 @@ export class LogReader implements DiskReader {
     return [[this.#server]];
   }
 
-  slotOf(_room: RoomId, messageId: MessageId): Slot | undefined {
+  slotOf(_room: RoomId, messageId: MessageId): LogSlot | undefined {
     return this.#slots.get(messageId);
   }
 
-  *contents(above?: Slot): Iterable<DurableMessage> {
+  *contents(above?: LogSlot): Iterable<DurableMessage> {
     for (const { message } of this.#changes.slice(above?.index ?? 0)) if (message !== undefined) yield message;
   }
 
@@ -59,12 +59,12 @@ export class LogReader implements DiskReader {
     return this.#changes.at(-1)?.end ?? 0;
   }
 
-  #slot(index: number): Slot {
+  #slot(index: number): LogSlot {
     // An epoch is the term of a leader. A single server has no elections.
     return { log: 'server', epoch: 0, index };
   }
 }
 
-function messageAt(slot: Slot, { room, bytes }: { room: RoomId; bytes: Uint8Array }): DurableMessage {
+function messageAt(slot: LogSlot, { room, bytes }: { room: RoomId; bytes: Uint8Array }): DurableMessage {
   return { room, messageId: messageIdOf(bytes), slot, digest: digest(bytes) };
 }

@@ -9,6 +9,7 @@
  */
 import type {
   Finding,
+  LogSlot,
   NodeId,
   NodeInfo,
   Operation,
@@ -16,7 +17,6 @@ import type {
   PropertyContext,
   PropertyFactory,
   RoomId,
-  Slot,
 } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { replicasNumbered } from './state/configuration.ts';
@@ -84,7 +84,7 @@ class CommandsApplied implements Property {
   readonly #replicas = new Map<number, NodeInfo[]>();
   readonly #voters = new Map<number, Register>();
   /** By shard, the term (`epoch`) and index of the newest log entry that was seen on the disks of a majority. */
-  readonly #majorityHeads = new Map<number, Slot>();
+  readonly #majorityHeads = new Map<number, LogSlot>();
   readonly #placements = new Map<RoomId, Register>();
   readonly #moveCounts = new Map<RoomId, number>();
   readonly #deletions = new Map<RoomId, Register>();

@@ -1,10 +1,10 @@
 /**
  * Tells the checker which messages a replica has durably: its synced bytes, read as recovery would read them. Appends
- * are read incrementally; any other change makes it read the log again. A `Slot` is the location of an entry: its shard
- * (`log`), term (`epoch`) and index.
+ * are read incrementally; any other change makes it read the log again. A `LogSlot` is the location of an entry: its
+ * shard (`log`), term (`epoch`) and index.
  */
 import { digest, InMemoryFile, messageIdOf } from '../../bytes/index.ts';
-import type { DiskReader, DurableMessage, MessageId, NodeId, RoomId, Slot } from '../../contract/index.ts';
+import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { ConfigurationHistory, type VoterSets } from './state/configuration.ts';
 import { configurationOf, type Entry, messageOfEntry } from './state/entry.ts';
@@ -69,14 +69,14 @@ export class RoomsDiskReader implements DiskReader {
     if (index === this.#snapshotHeader.base.index) this.#forgetSnapshot();
   }
 
-  head(): Slot | undefined {
+  head(): LogSlot | undefined {
     const { items } = this.#currentLog();
     const { index, term } = items.at(-1) ?? this.#snapshotHeader.base;
     return index === 0 ? undefined : this.#slot(index, term);
   }
 
   /** Detached entries (valid ones after a corrupted part of the log) count too: the disk still has them. */
-  holds({ log, epoch, index }: Slot): boolean {
+  holds({ log, epoch, index }: LogSlot): boolean {
     const { items, detachedTerms } = this.#currentLog();
     if (log !== this.#log || index < 1) return false;
     const { base, terms } = this.#snapshotHeader;
@@ -84,17 +84,17 @@ export class RoomsDiskReader implements DiskReader {
     return term === epoch || detachedTerms.get(index) === epoch;
   }
 
-  votersAt({ index }: Slot): VoterSets {
+  votersAt({ index }: LogSlot): VoterSets {
     this.#currentLog();
     return this.#configurations.at(index).sets;
   }
 
-  slotOf(room: RoomId, messageId: MessageId): Slot | undefined {
+  slotOf(room: RoomId, messageId: MessageId): LogSlot | undefined {
     this.#currentLog();
     return this.#rooms.get(room)?.get(messageId)?.slot;
   }
 
-  contents(above?: Slot): readonly DurableMessage[] {
+  contents(above?: LogSlot): readonly DurableMessage[] {
     this.#currentLog();
     const messages = this.#messages;
     let first = above === undefined ? 0 : messages.length;
@@ -171,7 +171,7 @@ export class RoomsDiskReader implements DiskReader {
     if (messages?.get(message.messageId) === message) messages.delete(message.messageId);
   }
 
-  #slot(index: number, epoch: number): Slot {
+  #slot(index: number, epoch: number): LogSlot {
     return { log: this.#log, epoch, index };
   }
 }

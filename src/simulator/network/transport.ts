@@ -157,6 +157,7 @@ export class Transport {
     const network = this.#network;
     const wirePacket = this.wire === undefined ? packet : this.wire.encode(packet);
     if (network.hasBandwidthLimit) network.setPacketSize(wireBytes(wirePacket));
+    // The codec's `key` names the packet, so that a recorded fault hits the same one in a replay.
     const fate = network.decide(from, to, packet.kind, this.#codec?.key?.(packet));
     this.onSend?.(from, to, packet.kind);
     if (fate.arrivesNormally) {

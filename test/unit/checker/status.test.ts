@@ -80,7 +80,7 @@ it('voters are those at the end of the newest log', () => {
 });
 
 describe('a room makes no progress', () => {
-  const blockers = (history: string) => statusOf(history, { disks: true }).blockersOf('general');
+  const blockers = (history: string) => statusOf(history, { disks: true }).stallReasonsOf('general');
 
   it('without any blocker', () => {
     expect(blockers('c1 broadcasts a\n s1 leads 1 epoch 1')).toEqual([]);

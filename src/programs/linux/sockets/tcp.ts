@@ -162,13 +162,13 @@ export class TcpSocket extends Socket {
   }
 
   get #readyEvents(): number {
-    const { state, isReadable, isWritable, hasEnded, hasError } = this.#status;
+    const { state, isReadable, isWritable, isAtEof, hasError } = this.#status;
     const { read, write } = this.isShutDown;
     if (state === 'unconnected') return POLLOUT | POLLHUP;
     if (state === 'listening') return isReadable ? POLLIN : 0;
     if (state === 'closed') return POLLIN | POLLOUT | POLLRDHUP | POLLHUP | (hasError ? POLLERR : 0);
     const output = isWritable || write ? POLLOUT : 0;
-    if (read || (hasEnded && this.#isInputVisible)) return output | POLLIN | POLLRDHUP | (write ? POLLHUP : 0);
+    if (read || (isAtEof && this.#isInputVisible)) return output | POLLIN | POLLRDHUP | (write ? POLLHUP : 0);
     return output | (isReadable && this.#isInputVisible ? POLLIN : 0);
   }
 
@@ -195,8 +195,8 @@ export class TcpSocket extends Socket {
    * treat a short read as the last one.
    */
   #read(length: number): Uint8Array | Failure {
-    const { hasEnded, unreadBytes } = this.#status;
-    if (!hasEnded || unreadBytes === 0) return this.#machine.read(this.#id, length);
+    const { isAtEof, unreadBytes } = this.#status;
+    if (!isAtEof || unreadBytes === 0) return this.#machine.read(this.#id, length);
     const parts: Uint8Array[] = [];
     for (let left = Math.min(length, unreadBytes); left > 0; left -= parts.at(-1)!.length) {
       parts.push(orFail(this.#machine.read(this.#id, left)));

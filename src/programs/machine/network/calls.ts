@@ -48,7 +48,7 @@ export interface SocketStatus {
   readonly isReadable: boolean;
   readonly isWritable: boolean;
   /** The peer's FIN has arrived, or the connection is closed. */
-  readonly hasEnded: boolean;
+  readonly isAtEof: boolean;
   /** Grows when bytes, a FIN or a connection arrive, and when the connection closes. */
   readonly progress: number;
   readonly hasError: boolean;

@@ -32,7 +32,7 @@ export class Socket {
       state: this.isListening ? 'listening' : 'unconnected',
       isReadable: this.acceptQueue.length > 0,
       isWritable: false,
-      hasEnded: false,
+      isAtEof: false,
       progress: this.connectionCount,
       hasError: false,
       unreadBytes: 0,

@@ -17,19 +17,19 @@ export class TcpReceiver {
   }
 
   /** Whether the FIN and all bytes before it have arrived. */
-  get hasEnded(): boolean {
+  get isAtEof(): boolean {
     return this.#finSequence === this.#buffer.end;
   }
 
   /** RCV.NXT */
   get next(): number {
-    return this.#buffer.end + (this.hasEnded ? 1 : 0);
+    return this.#buffer.end + (this.isAtEof ? 1 : 0);
   }
 
   /** Whether reads have at least doubled the window that the peer knows. */
   get needsWindowUpdate(): boolean {
     const knownBytes = this.#advertisedEnd - this.#buffer.end;
-    return !this.hasEnded && this.#capacityBytes - this.unreadBytes >= Math.max(mssBytes, 2 * knownBytes);
+    return !this.isAtEof && this.#capacityBytes - this.unreadBytes >= Math.max(mssBytes, 2 * knownBytes);
   }
 
   advertiseWindow(): number {

@@ -66,7 +66,7 @@ export class TcpConnection {
   }
 
   get isReadable(): boolean {
-    return this.#receiver.unreadBytes > 0 || this.#receiver.hasEnded || this.state === 'closed';
+    return this.#receiver.unreadBytes > 0 || this.#receiver.isAtEof || this.state === 'closed';
   }
 
   get isWritable(): boolean {
@@ -78,7 +78,7 @@ export class TcpConnection {
       state: this.state,
       isReadable: this.isReadable,
       isWritable: this.isWritable,
-      hasEnded: this.#receiver.hasEnded || this.state === 'closed',
+      isAtEof: this.#receiver.isAtEof || this.state === 'closed',
       // A counter that shows pollers whether anything has arrived since they last looked.
       progress: this.state === 'closed' ? Infinity : this.#receiver.next,
       hasError: this.#errno !== undefined,
@@ -118,7 +118,7 @@ export class TcpConnection {
     if (!this.isReadable) return { errno: 'EAGAIN' };
     const bytes = this.#receiver.read(Math.min(maxBytes, this.#readLimitBytes));
     this.#isAckPending ||= this.#receiver.needsWindowUpdate;
-    return bytes.length > 0 || this.#receiver.hasEnded ? bytes : (this.takeError() ?? bytes);
+    return bytes.length > 0 || this.#receiver.isAtEof ? bytes : (this.takeError() ?? bytes);
   }
 
   peek(maxBytes: number): Uint8Array | Failure {
@@ -170,7 +170,7 @@ export class TcpConnection {
     if (this.state === 'established') {
       this.#transmit();
       if (this.#isAckPending) this.#sendControl('ack');
-      if (this.#sender.isFinAcknowledged && this.#receiver.hasEnded) this.#end(undefined);
+      if (this.#sender.isFinAcknowledged && this.#receiver.isAtEof) this.#end(undefined);
     }
     const [timer, backoffUs = 0] = this.#neededTimer();
     const isFirst = this.#backoffs === 0 && this.#unanswered === 0;
@@ -226,10 +226,10 @@ export class TcpConnection {
 
   /** RFC 5961, 3.2: an old RST is ignored. An early one gets a challenge ACK, so the peer sends a new RST. */
   #receiveReset(sequence: number): void {
-    const { next, hasEnded } = this.#receiver;
+    const { next, isAtEof } = this.#receiver;
     if (this.state === 'syn-sent') this.#end('ECONNREFUSED');
     else if (sequence > next) this.#isAckPending = true;
-    else if (hasEnded && sequence >= next - 1) this.#end('EPIPE');
+    else if (isAtEof && sequence >= next - 1) this.#end('EPIPE');
     else if (sequence === next) this.#end('ECONNRESET');
   }
 

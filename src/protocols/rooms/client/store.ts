@@ -19,10 +19,10 @@ import type {
   DiskError,
   DiskReader,
   DurableMessage,
+  LogSlot,
   MessageId,
   NodeId,
   RoomId,
-  Slot,
 } from '../../../contract/index.ts';
 import type { Cursor } from '../wire/packets.ts';
 
@@ -178,7 +178,8 @@ function ifSuccessful<Value = undefined>(next: (value: Value) => void) {
 
 /**
  * Tells tutti's checks which messages a client has durably received. `DiskReader` is made for replicated logs. This
- * file is local, so a `Slot` (log position) has only an index: its epoch (Raft's term) is 0, and there are no voters.
+ * file is local, so a `LogSlot` (log position) has only an index: its epoch (Raft's term) is 0, and there are no
+ * voters.
  */
 export class ClientStoreReader implements DiskReader {
   readonly #image = new InMemoryFile();
@@ -205,11 +206,11 @@ export class ClientStoreReader implements DiskReader {
     if (file === storeFile) this.changed(file, 0, this.#image.bytes.length, new Uint8Array(0));
   }
 
-  head(): Slot | undefined {
+  head(): LogSlot | undefined {
     return this.#messages.at(-1)?.slot;
   }
 
-  holds({ index }: Slot): boolean {
+  holds({ index }: LogSlot): boolean {
     return index <= this.#messages.length;
   }
 
@@ -217,11 +218,11 @@ export class ClientStoreReader implements DiskReader {
     return [];
   }
 
-  slotOf(room: RoomId, messageId: MessageId): Slot | undefined {
+  slotOf(room: RoomId, messageId: MessageId): LogSlot | undefined {
     return this.#messages.find((message) => message.room === room && message.messageId === messageId)?.slot;
   }
 
-  contents(above?: Slot): readonly DurableMessage[] {
+  contents(above?: LogSlot): readonly DurableMessage[] {
     return this.#messages.slice(above?.index ?? 0);
   }
 }

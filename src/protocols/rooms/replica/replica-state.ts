@@ -16,7 +16,7 @@ import type { Log } from '../storage/log.ts';
 import type { RecoveredReplica } from '../storage/recovery.ts';
 import { type Snapshot, storedSnapshotOf } from '../storage/snapshot.ts';
 import { SnapshotTaker } from '../storage/snapshots.ts';
-import type { Packet, ReplicaFields } from '../wire/packets.ts';
+import type { Packet, ReplicaPacketBody } from '../wire/packets.ts';
 import { RoomQueries } from './queries.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 
@@ -154,12 +154,12 @@ export class ReplicaState {
   }
 
   /** Sends to another replica of the shard. */
-  send(to: NodeId, packet: ReplicaFields): void {
+  send(to: NodeId, packet: ReplicaPacketBody): void {
     this.host.send(to, { group: this.options.group, ...packet });
   }
 
   /** Sends once term and vote are durable, unless the term has changed by then. */
-  sendWhenDurable(to: NodeId, packet: ReplicaFields): void {
+  sendWhenDurable(to: NodeId, packet: ReplicaPacketBody): void {
     const { term } = this.hardState;
     this.hardState.whenDurable(() => {
       if (this.hardState.term === term) this.send(to, packet);

@@ -7,12 +7,12 @@ import type { NodeId } from '../../../contract/index.ts';
 import type { DiskOptions } from '../storage/files.ts';
 import type { Log } from '../storage/log.ts';
 import { PartialSnapshot, readSnapshot, type Snapshot } from '../storage/snapshot.ts';
-import type { PacketOf, ReplicaFields } from '../wire/packets.ts';
+import type { PacketOf, ReplicaPacketBody } from '../wire/packets.ts';
 
 interface ReceivingReplica {
   /** `base` is the last entry that the replica's own snapshot covers. */
   readonly log: Pick<Log, 'base'>;
-  send(to: NodeId, packet: ReplicaFields): void;
+  send(to: NodeId, packet: ReplicaPacketBody): void;
   /** Replaces state and log by a snapshot whose file is durable. */
   restore(snapshot: Snapshot): void;
 }

@@ -147,7 +147,7 @@ const replicaPackets = {
 type ReplicaPacket = VariantsOf<typeof replicaPackets>;
 type WithoutGroup<Grouped> = Grouped extends unknown ? Omit<Grouped, 'group'> : never;
 /** Packets between replicas of a shard, before `send` adds their group. */
-export type ReplicaFields = WithoutGroup<ReplicaPacket>;
+export type ReplicaPacketBody = WithoutGroup<ReplicaPacket>;
 
 /** A client's connection, and a room. */
 const roomConnection = { ...processId, room: text, connectionNumber: u53 };

@@ -13,7 +13,7 @@ import { initialChecksum, logStart, writeBatch } from '../../../../src/protocols
 import { segmentFile } from '../../../../src/protocols/rooms/storage/files.ts';
 import { hardStateFile, hardStateFiles } from '../../../../src/protocols/rooms/storage/hard-state.ts';
 import { initialFiles } from '../../../../src/protocols/rooms/storage/recovery.ts';
-import type { Packet, PacketOf, ReplicaFields } from '../../../../src/protocols/rooms/wire/packets.ts';
+import type { Packet, PacketOf, ReplicaPacketBody } from '../../../../src/protocols/rooms/wire/packets.ts';
 import { FakeHost } from '../fake-host.ts';
 import { readingOf } from '../rooms/entries.ts';
 import { knobs } from '../rooms/settings.ts';
@@ -90,7 +90,7 @@ export class ReplicaUnderTest {
   }
 
   /** Packets arrive, from another replica. */
-  hears(from: NodeId, ...packets: readonly ReplicaFields[]): this {
+  hears(from: NodeId, ...packets: readonly ReplicaPacketBody[]): this {
     for (const packet of packets) this.receive(from, { group, ...packet });
     return this;
   }

@@ -1,7 +1,7 @@
 /** A replica's simulated disk, and a disk reader that follows its synced bytes. */
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import type { Slot } from '../../../../src/contract/index.ts';
+import type { LogSlot } from '../../../../src/contract/index.ts';
 import { RoomsDiskReader } from '../../../../src/protocols/rooms/disk-reader.ts';
 import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import type { DiskOptions } from '../../../../src/protocols/rooms/storage/files.ts';
@@ -57,7 +57,7 @@ export class WatchedDisk extends FakeDiskContext {
 
 /** All answers of a reader about logs of up to 12 entries. */
 export function answers(reader: RoomsDiskReader): unknown {
-  const slots: Slot[] = [];
+  const slots: LogSlot[] = [];
   for (let index = 1; index <= 12; index++) {
     for (const epoch of [1, 2, 3, 4, 5]) slots.push({ log: 's1', epoch, index });
   }
