@@ -104,6 +104,30 @@ static void listener_edges(void) {
   }
 }
 
+// An edge-triggered server may accept until the first error. A reset connection in the queue causes none.
+static void reset_before_accept(void) {
+  int epoll = epoll_create1(0), client = socket(AF_INET, SOCK_STREAM, 0);
+  listener = bound(SOCK_STREAM);
+  listen(listener, 5);
+  watch(epoll, EPOLL_CTL_ADD, listener, EPOLLIN | EPOLLET);
+  struct sockaddr_in source, peer = {};
+  connect(client, &name, sizeof name);
+  getsockname(client, &source, &(socklen_t){sizeof source});
+  setsockopt(client, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger));
+  close(client);
+  connect(socket(AF_INET, SOCK_STREAM, 0), &name, sizeof name);
+  usleep(1000);
+  SHOW(next_events(epoll, -1));
+  int accepted = accept(listener, &peer, &(socklen_t){sizeof peer});
+  SHOW(accepted >= 0);
+  SHOW(peer.sin_port == source.sin_port);
+  SHOW(getpeername(accepted, &peer, &(socklen_t){sizeof peer}));
+  watch(epoll, EPOLL_CTL_ADD, accepted, EPOLLIN | EPOLLET);
+  SHOW(next_events(epoll, 1));
+  SHOW(read(accepted, &(char){0}, 1));
+  SHOW(accept(listener, NULL, NULL) >= 0);
+}
+
 static void discarding(void) {
   listener = bound(SOCK_STREAM);
   listen(listener, 1);
@@ -176,6 +200,7 @@ int main(void) {
   closing();
   edges();
   listener_edges();
+  reset_before_accept();
   discarding();
   datagrams();
   wildcard_after_loopback();

@@ -66,11 +66,7 @@ export class TcpSocket extends Socket {
     const id = unlessWouldBlock(this.#machine.accept(this.#id));
     if (id === undefined) return undefined;
     const socket = new TcpSocket(this.#kernel, this.family, id).retain();
-    const peer = this.#machine.peerAddress(id) as InetAddress | Failure;
-    if (isFailure(peer)) {
-      socket.release();
-      return fail('ECONNABORTED');
-    }
+    const peer = orFail(this.#machine.peerAddress(id, { evenIfClosed: true })) as InetAddress;
     socket.options = new OptionValues(this.options);
     socket.#isLoopback = isLoopback(unmapIpv4(peer.address));
     Object.assign(socket.timeoutsNs, this.timeoutsNs);

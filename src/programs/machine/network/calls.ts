@@ -77,7 +77,8 @@ export interface SocketCalls {
   shutdown(socket: SocketId): Failure | undefined;
   close(socket: SocketId): void;
   localAddress(socket: SocketId): SocketAddress | Failure;
-  peerAddress(socket: SocketId): SocketAddress | Failure;
+  /** getpeername(2) fails for a closed connection. accept(2) still returns its address (`evenIfClosed`). */
+  peerAddress(socket: SocketId, options?: { readonly evenIfClosed: boolean }): SocketAddress | Failure;
   /** The IPv4 address of a host name. Fails with `EAI_NONAME`. */
   resolve(name: string): string | Failure;
   /** The host name of an address. */

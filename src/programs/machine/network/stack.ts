@@ -46,9 +46,11 @@ export class NetworkStack {
     shutdown: (id) => this.#use(id, ({ connection }) => (connection ? connection.shutdown() : { errno: 'ENOTCONN' })),
     close: (id) => void this.#use(id, (socket) => this.#close(socket)),
     localAddress: (id) => this.#use(id, ({ local, family }) => inFamily(local ?? unbound[family], family)),
-    peerAddress: (id) =>
+    peerAddress: (id, options) =>
       this.#use(id, ({ connection, peer, family }) =>
-        connection?.state === 'established' ? inFamily(peer!, family) : { errno: 'ENOTCONN' },
+        connection?.state === 'established' || (connection?.state === 'closed' && options?.evenIfClosed)
+          ? inFamily(peer!, family)
+          : { errno: 'ENOTCONN' },
       ),
     resolve: (name) => this.#resolve(name),
     reverse: (address) =>
