@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { ModuleService } from '../../src/programs/node/modules/module-service.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { expectSameOutput } from './compare.ts';
@@ -44,12 +45,26 @@ it('sees a package change, on the real disk or on the simulated one', () => {
 });
 
 it('sees the exports of a CommonJS module change', () => {
-  const main = `import * as names from './names.cjs'; console.log(Object.keys(names).includes(process.argv[2]));`;
-  const folder = temporaryFolder({ 'main.mjs': main, 'names.cjs': 'exports.a = 1;' });
+  const path = 'node_modules/names/index.js';
+  const main = `import * as names from 'names'; console.log(Object.keys(names).includes(process.argv[2]));`;
+  const folder = temporaryFolder({ 'main.mjs': main, [path]: 'exports.a = 1;' });
   const isExported = (name: string) => runAlone(folder, 'main.mjs', { program: { args: [name] } }).lines[0];
   expect([isExported('a'), isExported('a'), isExported('b')]).toEqual(['true', 'true', 'false']);
-  writeFileSync(join(folder, 'names.cjs'), 'exports.b = 1;');
+  writeFileSync(join(folder, path), 'exports.b = 1;');
   expect([isExported('a'), isExported('b')]).toEqual(['false', 'true']);
+});
+
+it('does not cache the export names of generated modules, whose number has no bound', () => {
+  const main = `import { writeFileSync } from 'node:fs';
+import { named } from 'legacy';
+writeFileSync('generated.cjs', 'exports.generated = ' + Math.random());
+console.log(named, typeof (await import('./generated.cjs')).generated);`;
+  const saveLookup = vi.spyOn(ModuleService.prototype, 'saveLookup');
+  onTestFinished(() => saveLookup.mockRestore());
+  expect(runAlone(temporaryFolder({ ...files, 'main.mjs': main }), 'main.mjs').lines).toEqual(['1 number']);
+  const keys = saveLookup.mock.calls.map(([key]) => key);
+  expect(keys).not.toEqual([]);
+  expect(keys.filter((key) => key.includes('exports.generated'))).toEqual([]);
 });
 
 it('has the dates, formats, contexts and random values of a Node in UTC', () => {

@@ -43,7 +43,14 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
   }
 }
 
-export const readText = (path: string): string => memoize(path, 'text', () => readFileSync(path, 'utf8'));
+/** The files of installed packages that this process has read. */
+const packageSources = new Set<string>();
+
+export function readText(path: string): string {
+  const text = memoize(path, 'text', () => readFileSync(path, 'utf8'));
+  if (isInstalled(path)) packageSources.add(text);
+  return text;
+}
 
 export const cjsLexer = 'internal/deps/cjs-module-lexer/lexer';
 
@@ -52,6 +59,8 @@ export const cjsLexer = 'internal/deps/cjs-module-lexer/lexer';
  * Before Node 24 the lexer is JavaScript, and V8 would optimize it again in each process.
  */
 export function parseExports(source: string): unknown {
+  // A program may generate other sources in each run, and the cache would grow without bound.
+  if (!packageSources.has(source)) return internal(cjsLexer).parse(source);
   cache ??= simulator.modules.loadLookups();
   // The keys of `memoize` begin with a path.
   const key = `exports\0${source}`;
