@@ -4,8 +4,8 @@
  * findings of the message checker, which follows every message by its id, take precedence. Rooms that are too large for
  * the message checker get their finding from the deliveries of the one client.
  *
- * The check `gap` fails if the client skipped a position, and `differs` if two clients
- * got different messages at one position. A finding's `related` message overtook or replaced the missing one.
+ * The check `gap` fails if the client skipped a position, and `differs` if two clients got different messages at one
+ * position. A finding's `related` message overtook or replaced the missing one.
  */
 import { messageIdOf } from '../bytes/index.ts';
 import type { FindingKind, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';

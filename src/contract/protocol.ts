@@ -27,7 +27,7 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly name: string;
   /** One line. */
   readonly summary: string;
-  /** A pure function. Throws a `InvalidTopologyError` for a topology that the protocol cannot serve. */
+  /** A pure function. Throws an `InvalidTopologyError` for a topology that the protocol cannot serve. */
   layout(topology: Topology): readonly NodeSpec<Packet>[];
   /** The parts of the topology that `layout` uses; default: all. */
   readonly topologyOptions?: readonly ('shards' | 'replicas' | 'gateways' | 'retention')[];

@@ -91,7 +91,7 @@ class ContractViolationBuffer {
  */
 const maxClientsWithFullHistory = 500;
 
-/** Makes the checker of a run, with the common properties and the protocol's own. */
+/** Makes the checker of a run, with the built-in properties and the protocol's own. */
 export function createChecker({
   protocol,
   layout,

@@ -93,7 +93,7 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly setupMs?: number | undefined;
   /** Contract violations by the protocol's module while it was loaded. */
   readonly contractViolations?: readonly ContractViolation[];
-  /** Makes the checker. Default: all common properties, and the protocol's own. */
+  /** Makes the checker. Default: all built-in properties, and the protocol's own. */
   readonly createChecker?: (options: CheckerOptions) => CheckerWithReaders;
 }
 

@@ -264,8 +264,8 @@ function upperEdgeOf(bucket: number): number {
 
 /**
  * The kind of a failure, without nodes or times: the first violated property and check
- * (`persisted/accepted-lost`), the check that a stuck run leaves undecided, or
- * `stuck/bound` if a limit ended the run. Undefined for a run that did not fail.
+ * (`persisted/accepted-lost`), the check that a stuck run leaves undecided, or `stuck/bound` if a limit ended the run.
+ * Undefined for a run that did not fail.
  */
 export function signatureOf({
   verdict,

@@ -51,8 +51,8 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
 /**
  * 1. Chaos: operations and faults. Begins when all nodes have started.
  * 2. Heal: all faults end, except on permanently failed (retired) nodes. With `heal.mode: quorum` only a quorum of each
- * shard is healed. When all pending messages have arrived, clients send test messages (probes). Every
- * pending delivery and answer must then arrive. The phase times out after `heal.within` without progress.
+ * shard is healed. When all pending messages have arrived, clients send test messages (probes). Every pending delivery
+ * and answer must then arrive. The phase times out after `heal.within` without progress.
  * 3. Final read: every room is read once, from its oldest message, by a member or else a new client (a final reader).
  * 4. Quiescence: if nothing is broken, disks must stop growing, and only heartbeats may be sent.
  */
@@ -177,10 +177,7 @@ export class RunPhases {
     simulator.schedule(lastArrivalUs, () => this.#afterStartup(() => this.#sendProbes()));
   }
 
-  /**
-   * Healthy replicas outside the quorum crash, so that no node can depend on them. The others stay
-   * broken as they are.
-   */
+  /** Healthy replicas outside the quorum crash, so that no node can depend on them. The others stay broken. */
   #excludeFromQuorum(): void {
     const { simulator, status, budget } = this.#options;
     const options = { simulator, status, budget };
@@ -418,9 +415,9 @@ export interface HealQuorumOptions {
 
 /**
  * In quorum mode, heal leaves out all replicas of a shard except a quorum, so that the shard must work without them.
- * (TigerBeetle's simulator does the same, but lets healthy replicas outside the quorum run on.) Nodes that
- * are not replicas are always healed. So is a replica that the quorum needs: a leader that no election replaces,
- * or one with an intact disk if others are damaged.
+ * (TigerBeetle's simulator does the same, but lets healthy replicas outside the quorum run on.) Nodes that are not
+ * replicas are always healed. So is a replica that the quorum needs: a leader that no election replaces, or one with an
+ * intact disk if others are damaged.
  *
  * Returns the excluded replicas in order of node id, without those already retired; none if no quorum is left.
  *

@@ -1,7 +1,7 @@
 /**
- * Quantities with units: durations in microseconds, fractions in parts per million, sizes in bytes, rates
- * in bytes per second, and ranges of each. All are integers. A value that is not a whole number of the smallest unit is
- * an error, never rounded.
+ * Quantities with units: durations in microseconds, fractions in parts per million, sizes in bytes, rates in bytes per
+ * second, and ranges of each. All are integers. A value that is not a whole number of the smallest unit is an error,
+ * never rounded.
  */
 
 import type { Range } from './types.ts';

@@ -1,8 +1,8 @@
 /**
- * The first passes of the shrinker remove whole groups of decisions, entries of `faults:` (rules), and spans of time.
+ * The first passes of the shrinker remove categories of decisions, entries of `faults:` (rules), and spans of time.
  * A run of programs takes up to seconds, so the passes that gain most per run come first. An *element* is one fault,
  * client operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all.
- * *Heal* is the time at which faults end. A group is all elements of one type, such as `loss` or `latency`.
+ * *Heal* is the time at which faults end. A *category* is all elements of one type, such as `loss` or `latency`.
  */
 import { type Schedule, wildcardPatternOf } from '../random/index.ts';
 import { type ScheduleElement, withoutElements } from './elements.ts';
@@ -114,7 +114,7 @@ function bisect(count: number, keep: (kept: number) => boolean, tolerance = defa
   }
 }
 
-/** Removes all faults of each rule, and each type of random fault. The largest group comes first. */
+/** Removes all faults of each rule, and each category of random faults. The largest comes first. */
 function dropRules(shrinker: Shrinker): void {
   for (const name of categoriesOf(shrinker, 'fault')) dropAll(shrinker, (element) => element.category === name);
 }

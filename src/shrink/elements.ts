@@ -10,7 +10,7 @@ import type { Schedule } from '../random/index.ts';
 export interface ScheduleElement {
   /** `random` is a choice that is no fault, such as a latency. */
   readonly kind: 'fault' | 'operation' | 'random';
-  /** Elements of a group are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
+  /** Elements of a category are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
   readonly category: string;
   /** For packets: `c1>s1`. */
   readonly link: string | undefined;

@@ -1,7 +1,7 @@
 /**
- * Distinguishes failures of the same check, so that shrinking does not replace one bug
- * by another. Failures of one kind break the same check on nodes of the same role. Errors in the protocol's code
- * also have the same message and source location.
+ * Distinguishes failures of the same check, so that shrinking does not replace one bug by another. Failures of one kind
+ * break the same check on nodes of the same role. Errors in the protocol's code also have the same message and source
+ * location.
  */
 import { isLivenessProbe } from '../contract/index.ts';
 import type { FailureViolation } from '../failures/failure.ts';

@@ -20,8 +20,7 @@ export function dropFaultClasses(shrinker: Shrinker): void {
   const { prepared, schedule } = shrinker.failing;
   const { faults: rules } = prepared.scenario;
   const verbs = new Map(ruleLabels(rules).map((label, at) => [label, rules[at]!.verb]));
-  // The unsynced disk sectors that a power loss drops have no category: they disappear when the power loss is
-  // removed.
+  // The unsynced disk sectors that a power loss drops have no class: they disappear when the power loss is removed.
   const classOf = ({ kind, category: name, link }: ScheduleElement): FaultClass | undefined => {
     if (kind !== 'fault') return undefined;
     if (link !== undefined) return 'network';

@@ -1,10 +1,10 @@
 /**
  * Shrinks a failure to the few elements (faults, client operations, and *decisions*: the values of random choices) that
  * it needs. First every decision becomes explicit in the schedule, the list of all that happens to a run. Coarse passes
- * remove groups of elements (such as all lost packets) and spans of time. Then halves and single elements are removed
- * until each remaining one is needed, and the rest is simplified. If the result stays long, other seeds and smaller
- * scenarios are tried. Shrinking is deterministic, with a bounded number of runs. A *candidate* is a scenario with a
- * schedule, and a *trial* is a run of a candidate. *Heal* is the time at which faults end.
+ * remove categories of elements (such as all lost packets) and spans of time. Then halves and single elements are
+ * removed until each remaining one is needed, and the rest is simplified. If the result stays long, other seeds and
+ * smaller scenarios are tried. Shrinking is deterministic, with a bounded number of runs. A *candidate* is a scenario
+ * with a schedule, and a *trial* is a run of a candidate. *Heal* is the time at which faults end.
  */
 import {
   type CounterexampleElement,
@@ -277,14 +277,14 @@ function reduceAll(shrinker: Shrinker, trials: Trials): void {
   while (dropSingles(shrinker));
 }
 
-/** Removes all random decisions, then each group of elements, the largest first. */
+/** Removes all random decisions, then each category of elements, the largest first. */
 function dropClasses(shrinker: Shrinker): void {
   shrinker.drop(shrinker.elements.filter(({ kind }) => kind === 'random'));
   for (const name of categoriesOf(shrinker, 'fault', 'random'))
     shrinker.drop(shrinker.elements.filter((element) => element.category === name));
 }
 
-/** Removes each group of elements of one link. */
+/** Removes each category of elements of one link. */
 function dropLinks(shrinker: Shrinker): void {
   const groups = new Map<string, (element: ScheduleElement) => boolean>();
   for (const { category: name, link } of shrinker.elements) {

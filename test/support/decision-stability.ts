@@ -37,7 +37,7 @@ interface Faults {
   readonly faults: ReadonlyMap<string, Fault>;
 }
 
-/** Aspects that decide whether a fault happens, not how long, how late or in which order. */
+/** The kinds of decisions about whether a fault happens, not how long, how late or in which order. */
 const faultDecisionKinds = / (loss|duplicate|reorder|straggle|corrupt|failure|landed|kept|torn|happens)$/;
 
 /** What remains in each of `runs` drawn scenarios. */

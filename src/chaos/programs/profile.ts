@@ -1,8 +1,7 @@
 /**
  * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator of
  * random scenarios scales its times by the result, so it needs no knowledge of the programs. In the run's trace,
- * `observe` is a report of a node to the checker, and `heal` is the end of all
- * faults.
+ * `observe` is a report of a node to the checker, and `heal` is the end of all faults.
  */
 import type { Message, Operation } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';

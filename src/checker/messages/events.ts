@@ -73,10 +73,7 @@ export type FaultScope = 'crash' | 'server' | 'client' | 'network';
 
 export type HistoryEvent = HistoryFact & Moment;
 
-/**
- * All violations of one kind. `property`, `check`, `description`, `messageId` and
- * `nodes` are those of the first.
- */
+/** All violations of one kind. `property`, `check`, `description`, `messageId` and `nodes` are those of the first. */
 export interface MessageFinding extends Finding {
   readonly property: string;
   readonly check: string;

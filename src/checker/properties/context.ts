@@ -1,16 +1,16 @@
-/** The base class and the helpers of the common properties: those that are checked for every protocol. */
+/** The base class and the helpers of the built-in properties: those that are checked for every protocol. */
 import type { Finding, MessageId, NodeId, ObservationName, PropertyContext, RoomId } from '../../contract/index.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { RoomRecord } from '../history/room.ts';
 
-/** The context of a common property: the whole history, and a way to report violations of its own checks. */
+/** The context of a built-in property: the whole history, and a way to report violations of its own checks. */
 export interface CheckerContext<Check extends string> extends Omit<PropertyContext, 'reportViolation' | 'history'> {
   readonly history: HistoryRecorder;
   reportViolation(check: Check, finding: Finding): void;
 }
 
 /**
- * Base of the common properties. For speed, they do not see a `delivered` or `applied` event that is in order, within
+ * Base of the built-in properties. For speed, they do not see a `delivered` or `applied` event that is in order, within
  * the scenario's latency limit, and not the first for its message.
  */
 export abstract class BuiltInProperty<Check extends string> {

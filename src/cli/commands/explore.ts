@@ -53,7 +53,7 @@ const exploreOptions = {
     untilCovered: { help: 'continue until every event listed under `sometimes` has happened' },
     stopOnFirst: { help: 'end with the first failure' },
     shard: { value: 'i/n', help: 'run only the i-th of n parts of the seeds (default: TUTTI_SHARD)' },
-    selfCheck: { value: 'share', help: 'share of the runs to repeat and compare (default: 2%)' },
+    selfCheck: { value: 'fraction', help: 'fraction of the runs to repeat and compare (default: 2%)' },
     shrink: { isNegated: true, help: 'do not shrink failures' },
   }),
   ...optionGroup('Output:', { reporter: reporterOption }),

@@ -226,7 +226,7 @@ describe('tutti replay', () => {
       /^F:1:1: is of format 3, but this version of tutti reads format 2$/,
     ],
     ['is a scenario', '{ "name": "x" }', /^F:1:1: is not a failure file$/],
-    ['has another key', edited('"toolVersion"', '"more": 1, "tool"'), /^F:3:11: unknown key "more"$/],
+    ['has another key', edited('"toolVersion"', '"more": 1, "toolVersion"'), /^F:3:11: unknown key "more"$/],
     [
       'has a wrong fault',
       edited('"overrides": []', '"overrides": [], "faults": [{ "fault": 1 }]'),

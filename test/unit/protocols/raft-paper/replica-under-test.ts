@@ -1,7 +1,7 @@
 /**
  * One replica of a shard, as itself: a test plays everybody else, and holds its clock and its disk.
- * Logs are told by the terms of their entries, as in figure 7 of the Raft paper: `112` is two entries
- * of term 1, then one of term 2.
+ * Logs are told by the terms of their entries, as in figure 7 of the Raft paper: `112` is two entries of term 1, then
+ * one of term 2.
  */
 import type { NodeId, Operation, Process } from '../../../../src/contract/index.ts';
 import { RoomsDiskReader } from '../../../../src/protocols/rooms/disk-reader.ts';
