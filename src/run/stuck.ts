@@ -41,6 +41,7 @@ export class StuckDiagnosis {
   readonly #simulator: Simulator;
   readonly #programs: readonly ProgramNode[];
   readonly #exitsBeforeStall = new Map<NodeId, number>();
+  readonly #childCrashesBeforeStall = new Map<NodeId, number>();
 
   constructor(simulator: Simulator) {
     this.#simulator = simulator;
@@ -49,7 +50,10 @@ export class StuckDiagnosis {
 
   /** Earlier exits are no part of a crash loop. */
   onProgress(): void {
-    for (const { id, status } of this.#programs) this.#exitsBeforeStall.set(id, status.exitCount);
+    for (const { id, status } of this.#programs) {
+      this.#exitsBeforeStall.set(id, status.exitCount);
+      this.#childCrashesBeforeStall.set(id, status.childCrashCount);
+    }
   }
 
   /** A crash loop that is certain enough to end the run early, after `stalledUs` without progress. */
@@ -83,10 +87,7 @@ export class StuckDiagnosis {
     const deeper = symptom.cause === 'crash-loop' ? undefined : this.#findCause(symptom);
     const { cause, nodes } = deeper ?? symptom;
     const named = this.#programs.filter(({ id }) => nodes.includes(id));
-    const output = [...new Set([...named, ...this.#programs])]
-      .filter(({ status }) => status.output.length > 0)
-      .slice(0, maxNodesWithOutput)
-      .map(({ name, status }) => ({ node: name, lines: status.output.map(printable) }));
+    const output = outputOf([...new Set([...named, ...this.#programs])]);
     return {
       reason: printable(deeper === undefined ? symptom.reason : `${deeper.reason}; ${symptom.reason}`),
       // `read-back-short`: the read at the end of the run did not complete.
@@ -98,6 +99,10 @@ export class StuckDiagnosis {
   #findCause({ cause, nodes }: Symptom): Symptom | undefined {
     const looping = this.#programs.find((node) => this.#exitsOf(node) > 1);
     if (looping !== undefined) return crashLoopOf(looping);
+    const parent = this.#programs.find(
+      ({ id, status }) => status.childCrashCount - (this.#childCrashesBeforeStall.get(id) ?? 0) > 1,
+    );
+    if (parent !== undefined) return childCrashLoopOf(parent);
     const clients = this.#programs.filter(({ id }) => nodes.includes(id));
     const suspects = [...clients, ...this.#programs.filter(({ isClient }) => !isClient)];
     // If the clients have got messages, the system works without the unknown host.
@@ -127,8 +132,20 @@ export class StuckDiagnosis {
   }
 }
 
+function outputOf(programs: readonly ProgramNode[]): Stuck['output'] {
+  return programs
+    .filter(({ status }) => status.output.length > 0)
+    .slice(0, maxNodesWithOutput)
+    .map(({ name, status }) => ({ node: name, lines: status.output.map(printable) }));
+}
+
 function crashLoopOf({ id, name, status }: ProgramNode): Symptom {
   const reason = `${name} is in a crash loop: it exited ${status.exitCount} times, last with ${status.exitReason}`;
+  return { cause: 'crash-loop', nodes: [id], reason };
+}
+
+function childCrashLoopOf({ id, name, status }: ProgramNode): Symptom {
+  const reason = `${name} is in a crash loop: its child processes crashed ${status.childCrashCount} times, last with ${status.childCrashReason}`;
   return { cause: 'crash-loop', nodes: [id], reason };
 }
 

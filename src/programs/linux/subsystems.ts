@@ -8,6 +8,7 @@ import type { CallTable } from './kernel/call.ts';
 import type { Kernel, Subsystem } from './kernel/kernel.ts';
 import { cloneCalls } from './processes/clone.ts';
 import { execCalls } from './processes/exec.ts';
+import { ForkBackoff } from './processes/fork-backoff.ts';
 import { identityCalls } from './processes/identity-calls.ts';
 import { Limits, limitCalls } from './processes/limits.ts';
 import { prctlCalls } from './processes/prctl.ts';
@@ -50,6 +51,7 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   Signals,
   ProcessTree,
   Limits,
+  ForkBackoff,
   UserDevice, // `/dev/tutti`, through which a client program gets the actions of its simulated user
   ClockJumps,
   SignalTimers,

@@ -30,11 +30,14 @@ export class Diagnostics implements ProgramStatus {
   output: readonly string[] = [];
   exitCount = 0;
   exitReason: string | undefined;
+  childCrashCount = 0;
+  childCrashReason: string | undefined;
   hasUsedNetwork = false;
   isRunning = false;
   connections: () => readonly OpenConnection[] = () => [];
   readonly #isListening: () => boolean;
   #hasSucceeded = false;
+  #hasWarnedOfCrashLoop = false;
   /** The output up to the last line that names an error. */
   #error: { readonly output: readonly string[]; readonly atUs: number } | undefined;
 
@@ -72,6 +75,19 @@ export class Diagnostics implements ProgramStatus {
 
   #outputWith(lines: readonly string[]): readonly string[] {
     return [...this.output.filter((line) => !lines.includes(line)), ...lines].slice(-maxOutputLines);
+  }
+
+  childCrashed(signal: string, isLoop: boolean, atUs: number): void {
+    const line = this.#error && atUs - this.#error.atUs <= maxErrorAgeUs ? this.#error.output.at(-1) : undefined;
+    // Leaves out the time and the pid before the error, so that runs with the same cause share one warning.
+    const error = line?.slice(Math.max(0, line.search(errorLine)));
+    this.childCrashCount++;
+    this.childCrashReason = error === undefined ? signal : `${signal} after "${error}"`;
+    if (!isLoop || this.#hasWarnedOfCrashLoop) return;
+    this.#hasWarnedOfCrashLoop = true;
+    this.warnings.add(
+      `was in a crash loop, which tutti slowed down: child processes ended with ${this.childCrashReason}`,
+    );
   }
 
   /** After a failure, `output` ends with the error, and not with the stacks or the shutdown that follow it. */

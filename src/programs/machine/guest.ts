@@ -38,6 +38,8 @@ export interface ProcessCalls {
   report(report: UserReport): void;
   /** Records the duration of a timer or timeout. Some generated faults last about as long, to race with it. */
   recordTimeoutDuration(durationUs: number): void;
+  /** `signal` has ended a child process. `isLoop`: so many have crashed in a row that the next start is delayed. */
+  recordChildCrash(signal: string, isLoop: boolean): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
   /**

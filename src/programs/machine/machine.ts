@@ -164,6 +164,7 @@ export class ProgramMachine implements Machine<Packet> {
         if (report.type === 'listens') this.#requests.onListener(report.kind);
       },
       recordTimeoutDuration: (durationUs) => diagnostics.timerSet(durationUs),
+      recordChildCrash: (signal, isLoop) => diagnostics.childCrashed(signal, isLoop, this.#host.nowUs()),
       warn: (description) => void diagnostics.warnings.add(description),
       // A contract violation is a bug that fails the run whatever its guarantees, such as an uncaught error.
       reportViolation: (kind, description, error) =>

@@ -18,6 +18,10 @@ export interface ProgramStatus {
   readonly exitCount: number;
   /** The uncaught exception or the exit code of the latest exit. */
   readonly exitReason: string | undefined;
+  /** How many of its child processes have crashed, such as by SIGABRT. */
+  readonly childCrashCount: number;
+  /** The signal of the latest such crash, and the error that was printed before it. */
+  readonly childCrashReason: string | undefined;
   readonly hasUsedNetwork: boolean;
   /** False between an exit and the next start. */
   readonly isRunning: boolean;

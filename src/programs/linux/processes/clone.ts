@@ -4,6 +4,7 @@ import { errno, unsupported } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { SIGCHLD } from '../tracer/ptrace.ts';
 import { cloneArguments } from '../x86-64.ts';
+import { ForkBackoff } from './fork-backoff.ts';
 import { ProcessTable } from './process-table.ts';
 
 const CSIGNAL = 0xff;
@@ -44,6 +45,7 @@ function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
     unsupported(`clone with the flags 0x${flags.toString(16)}`);
   const { thread, process } = call;
   const isThread = (flags & CLONE_THREAD) !== 0;
+  if (!isThread) yield* call.kernel.get(ForkBackoff).wait();
   // The real kernel runs the injected call. The other arguments stay in their registers.
   const id = call.injectSyscall('clone', (flags & ~(CLONE_VFORK | CLONE_CHILD_CLEARTID)) | CLONE_PARENT, stack);
   if (id < 0) return id;
