@@ -8,6 +8,7 @@ import {
   isFailure,
   type RunResult,
   type SelfCheck,
+  type Stuck,
   signatureOf,
 } from '../run/index.ts';
 import type { Expectation } from '../scenario/index.ts';
@@ -29,13 +30,15 @@ export interface RunRecord {
   readonly selfCheck: SelfCheck | undefined;
 }
 
-/** A run without a result, because its worker died. */
+/** A run without a result, because its worker died or it ran out of real time. */
 export interface RunWithoutResult {
   readonly testCase: number;
   readonly seedIndex: number;
   readonly seed: string;
   /** Such as `out of memory, with 512 MB of heap`. */
   readonly why: string;
+  /** The last lines that its programs printed. */
+  readonly output?: Stuck['output'];
 }
 
 /** A failure with the random choices that replay it. */

@@ -6,7 +6,7 @@
 
 import type { EncodedRunHashes } from '../failures/failure.ts';
 import type { RunResult } from '../run/index.ts';
-import type { ScenarioError } from '../scenario/index.ts';
+import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import {
   type BatchTestCase,
   eventsToFailure,
@@ -52,12 +52,21 @@ export interface SeedLoopOptions {
   readonly buildsTimelines: boolean;
   /** The failures of a run that are worth a failure file. */
   readonly failuresOf: (ran: RunRecord) => readonly FailedRun[];
+  /** The longest real time for one run of a test case. Default: no limit. */
+  readonly timeoutMsOf?: (testCase: number) => number | undefined;
   /** Whether to start no more runs. */
   readonly isInterrupted: () => boolean;
   readonly listener: SeedListener;
 }
 
 type RunId = Pick<RunRecord, 'testCase' | 'seedIndex'>;
+
+/**
+ * The end of an exploration's time cuts off the runs in progress. Such a run counts as hanging if it has taken this
+ * time, and `hangingFactor` times as long as the slowest finished run of its test case.
+ */
+const minHangingMs = 30_000;
+const hangingFactor = 3;
 
 export class SeedLoop {
   /** By test case. A test case with an error gets no more runs. */
@@ -68,8 +77,9 @@ export class SeedLoop {
   readonly #workers: SeedWorkers;
   readonly #options: SeedLoopOptions;
   #runs: RunRecord[] = [];
-  /** Runs without a result, because their worker died. */
+  /** Runs without a result, because their worker died or they hang. */
   readonly #runsWithoutResult: RunWithoutResult[] = [];
+  readonly #runsCutOff: RunWithoutResult[] = [];
   /** The place of the first failure in the order of runs (by seed, then test case), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
   /** By test case, the index of the seed that has its setup error. */
@@ -96,6 +106,11 @@ export class SeedLoop {
 
   get runsWithoutResult(): readonly RunWithoutResult[] {
     return this.#inOrder(this.#runsWithoutResult);
+  }
+
+  /** Runs that were in progress when the time for all runs ended, and not yet for unusually long. */
+  get runsCutOff(): readonly RunWithoutResult[] {
+    return this.#inOrder(this.#runsCutOff);
   }
 
   get isInterrupted(): boolean {
@@ -157,17 +172,15 @@ export class SeedLoop {
     const isRegression = this.#testCases[testCase]?.isRegression === true;
     const hasSelfCheck = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
     const task = { kind: 'run', ...request, hasSelfCheck, buildsTimeline: buildsTimelines || isRegression } as const;
+    const timeoutMs = this.#options.timeoutMsOf?.(testCase);
     listener.onRunStart?.(request);
-    const reply = await this.#workers.run(task, worker);
+    const reply = await this.#workers.run({ ...task, timeoutMs }, worker);
     listener.onRunEnd?.(request);
     if (reply.kind === 'setup-error') this.#addSetupError(request, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
-    else if (reply.kind === 'worker-died') {
-      const run = { testCase, seedIndex, seed, why: reply.why };
-      this.#runsWithoutResult.push(run);
-      listener.onRunWithoutResult?.(run);
-      this.#stopAt(run);
-    } else if (reply.kind === 'ran') {
+    else if (reply.kind === 'worker-died') this.#addRunWithoutResult({ testCase, seedIndex, seed, why: reply.why });
+    else if (reply.kind === 'timed-out') this.#addTimedOut(request, reply, timeoutMs);
+    else if (reply.kind === 'ran') {
       const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
       if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
       const ran = { testCase, seedIndex, result, selfCheck: reply.selfCheck };
@@ -180,6 +193,34 @@ export class SeedLoop {
         this.#knownGroups.add(failed.groupKey);
       }
     }
+  }
+
+  #addRunWithoutResult(run: RunWithoutResult): void {
+    this.#runsWithoutResult.push(run);
+    this.#options.listener.onRunWithoutResult?.(run);
+    this.#stopAt(run);
+  }
+
+  #addTimedOut(
+    { testCase, seedIndex, seed }: RunRequest,
+    { wallMs, virtualUs, output }: Extract<SeedReply, { kind: 'timed-out' }>,
+    timeoutMs = Number.POSITIVE_INFINITY,
+  ): void {
+    const seconds = (ms: number) => `${Math.round(ms / 1000)}s`;
+    const reached = formatDuration(virtualUs - (virtualUs % 1000));
+    const why = `unfinished after ${seconds(wallMs)}, at ${reached} of virtual time`;
+    const run = { testCase, seedIndex, seed, why };
+    const finished = this.#runs.filter((ran) => ran.testCase === testCase);
+    const slowestMs = finished.reduce((slowest, { result }) => Math.max(slowest, result.wallMs), 0);
+    if (wallMs >= timeoutMs) {
+      this.#addRunWithoutResult({ ...run, why: `${why}; --timeout sets this limit`, output });
+    } else if (finished.length > 0 && wallMs >= Math.max(minHangingMs, hangingFactor * slowestMs)) {
+      this.#addRunWithoutResult({
+        ...run,
+        why: `${why}; no finished run took over ${seconds(slowestMs + 500)}`,
+        output,
+      });
+    } else this.#runsCutOff.push(run);
   }
 
   async #record(

@@ -27,6 +27,7 @@ import {
   type RunResult,
   type SelfCheck,
   SetupError,
+  type Stuck,
   signatureOf,
 } from '../run/index.ts';
 import type { CheckedResult, NonDeterminism } from '../run/self-check.ts';
@@ -49,6 +50,8 @@ interface RunTask extends RunRequest {
   readonly hasSelfCheck: boolean;
   /** Whether a failure gets its timeline (the events that caused it), which takes another execution. */
   readonly buildsTimeline?: boolean;
+  /** The run is given up after this much real time. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** Runs a failing seed again up to its violation, for the failure file. */
@@ -87,7 +90,14 @@ export type SeedReply =
       readonly selfCheck?: SelfCheck;
       readonly report?: FailureReport | undefined;
     }
-  /** Time ran out, or the command was interrupted. */
+  /** A run has reached its `untilMs` or `timeoutMs`. */
+  | {
+      readonly kind: 'timed-out';
+      readonly wallMs: number;
+      readonly virtualUs: number;
+      readonly output: Stuck['output'];
+    }
+  /** The command was interrupted. */
   | { readonly kind: 'given-up' }
   /** The worker thread died. */
   | { readonly kind: 'worker-died'; readonly why: string }
@@ -108,7 +118,18 @@ export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'>
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function runSeedTask(task: SeedTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
   if (task.kind === 'record') return record(task, testCase.prepared, hooks);
-  return unlessGivenUp(() => run(task, testCase, hooks)) ?? { kind: 'given-up' };
+  const { untilMs = Infinity, timeoutMs = Infinity } = task;
+  const startedMs = performance.now();
+  let withoutResult: SeedReply = { kind: 'given-up' };
+  const onProgress = (progress: Progress) => {
+    hooks.onProgress(progress);
+    if (hooks.isStopped?.()) throw new GivenUp();
+    const wallMs = performance.now() - startedMs;
+    if (Date.now() < untilMs && wallMs < timeoutMs) return;
+    withoutResult = { kind: 'timed-out', wallMs, virtualUs: progress.virtualUs, output: progress.lastOutput?.() ?? [] };
+    throw new GivenUp();
+  };
+  return unlessGivenUp(() => run(task, testCase, { ...hooks, onProgress })) ?? withoutResult;
 }
 
 /** Turns exceptions into replies. `locate` finds the file and line of a SetupError. */
@@ -130,20 +151,12 @@ export function setupErrorOf(testCase: LoadedTestCase, error: SetupError): Scena
   return inFailureFile ?? asScenarioError(error, testCase.prepared);
 }
 
-function run(
-  { seed, untilMs = Infinity, hasSelfCheck, buildsTimeline }: RunTask,
-  testCase: LoadedTestCase,
-  hooks: TaskHooks,
-): SeedReply {
+function run({ seed, hasSelfCheck, buildsTimeline }: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
   const { prepared } = testCase;
-  const { tracer, keepGoing, onResult } = hooks;
+  const { tracer, keepGoing, onResult, onProgress } = hooks;
   const regression = 'failureFile' in testCase ? testCase : undefined;
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
   const withRegressionName = (result: RunResult) => (regression ? asRegressionResult(result, regression.name) : result);
-  const onProgress = (progress: Progress) => {
-    hooks.onProgress(progress);
-    if (hooks.isStopped?.() || Date.now() >= untilMs) throw new GivenUp();
-  };
   const { result, checkpoints } = runWithCheckpoints(prepared, schedule, {
     tracer,
     keepGoing,

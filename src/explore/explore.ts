@@ -45,6 +45,8 @@ export interface ExplorationOptions extends PoolOptions {
   readonly firstSeed?: number | undefined;
   /** Real time, shrinking included. A run that is still in progress then is aborted. */
   readonly forMs: number | undefined;
+  /** The longest real time for one run. Default: `programTimeoutMs` for programs, and no limit for protocols. */
+  readonly timeoutMs?: number | undefined;
   /** Repeats rounds of `seeds` until every coverage point (`sometimes`) was reached. */
   readonly untilCovered: boolean;
   /** The part of the seeds that this machine runs. Undefined: all. */
@@ -70,6 +72,9 @@ const maxShrunkGroups = 10;
 
 /** Even a very short time limit allows each scenario one run of this length. */
 const firstRunMs = 5_000;
+
+/** `limits.events` ends a run of a protocol within minutes. For programs, as many events could take days. */
+const programTimeoutMs = 300_000;
 
 /** After an interrupt, failures are recorded for this long. Docker kills after 10 seconds, Kubernetes after 30. */
 const graceMs = 8_000;
@@ -106,6 +111,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
   const loop = new SeedLoop(testCases, seedWorkersOf(pool), {
     ...options,
     buildsTimelines: false,
+    timeoutMsOf: (testCase) => options.timeoutMs ?? defaultTimeoutMs(plan, testCase),
     failuresOf: (ran) => failedRunsOf(ran, testCases[ran.testCase]),
     isInterrupted: () => signal?.aborted === true || options.isInterrupted?.() === true,
   });
@@ -124,19 +130,21 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     await pool.close();
   }
   // `bug`: an error in tutti itself.
-  const { runs, runsWithoutResult, bug, setupErrors } = loop;
-  const seedsOfShard = Math.ceil(((options.seeds ?? 0) - shard.index + 1) / shard.of);
-  const made = [...runs, ...runsWithoutResult].filter(({ testCase }) => testCase >= plan.regressions.length).length;
-  const isCutShort = options.forMs !== undefined && made < seedsOfShard * scenarios.length;
+  const { runs, runsWithoutResult, runsCutOff, bug, setupErrors } = loop;
+  const missing = missingRuns(plan, options, loop);
+  const ended = loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done';
+  const hasError = bug !== undefined || setupErrors.size > 0 || mutationCheckResults.some(isMissed);
   return {
     toolVersion,
     plan: explorationFingerprint(plan, options),
     testCases,
-    seeds: isCutShort ? undefined : options.seeds,
+    seeds: missing > 0 ? undefined : options.seeds,
     shard: options.shard,
     wantsCoverage: options.untilCovered,
     runs,
     runsWithoutResult,
+    runsCutOff,
+    runsNotStarted: missing > 0 && ended === 'done' && !hasError ? missing - runsCutOff.length : 0,
     recorded: [
       ...new Set(
         [...groupFailures({ testCases, runs }), ...regrouped(testCases, loop)].flatMap((group) =>
@@ -151,9 +159,22 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     ],
     testCasesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
     bug,
-    ended: loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done',
+    ended,
     timing: { wallMs: performance.now() - startedMs, workers: options.workers },
   };
+}
+
+function defaultTimeoutMs({ regressions, scenarios }: ExplorePlan, testCase: number): number | undefined {
+  const { prepared } = regressions[testCase] ?? scenarios[testCase - regressions.length]!;
+  return prepared.scenario.programs === undefined ? undefined : programTimeoutMs;
+}
+
+/** With `forMs`, the number of requested runs that were cut off or never started. */
+function missingRuns(plan: ExplorePlan, options: ExplorationOptions, { runs, runsWithoutResult }: SeedLoop): number {
+  const { seeds, forMs, shard = unsharded } = options;
+  if (seeds === undefined || forMs === undefined) return 0;
+  const made = [...runs, ...runsWithoutResult].filter(({ testCase }) => testCase >= plan.regressions.length).length;
+  return Math.ceil((seeds - shard.index + 1) / shard.of) * plan.scenarios.length - made;
 }
 
 /**

@@ -83,8 +83,12 @@ export interface ExplorationResults {
   readonly wantsCoverage: boolean;
   /** In order of test case and seed index. */
   readonly runs: readonly RunRecord[];
-  /** Runs without a result, because their worker died. */
+  /** Runs without a result, because their worker died or they hang. They fail the exploration. */
   readonly runsWithoutResult: readonly RunWithoutResult[];
+  /** Runs that were in progress when `--for` ended, and not yet for unusually long. */
+  readonly runsCutOff: readonly RunWithoutResult[];
+  /** The number of runs that `--seeds` asks for, and that `--for` left no time to start. */
+  readonly runsNotStarted: number;
   /** The recorded failures, by test case, table cell, violated rule, events up to the violation, and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly mutationChecks: readonly MutationCheck[];

@@ -70,8 +70,9 @@ function joinResults(
     shard: undefined,
     wantsCoverage,
     runs: all.flatMap(({ runs }) => runs).sort(byTestCaseAndSeed),
-    // Runs whose worker died.
     runsWithoutResult: all.flatMap(({ runsWithoutResult }) => runsWithoutResult).sort(byTestCaseAndSeed),
+    runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
+    runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
     recorded: shortestFailures(all.flatMap(({ recorded }) => recorded)),
     mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
     errors: [...errors.values()],
@@ -119,7 +120,7 @@ function explorationKey({ results: { plan, toolVersion, shard } }: ShardFile): s
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 8;
+const blobFormat = 9;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {

@@ -62,12 +62,16 @@ export interface ExplorationSummary {
 export function summarize(results: ExplorationResults): ExplorationSummary {
   const { testCases, runs, ended, shard, testCasesEndedByError } = results;
   const unfinished = ended !== 'done' || shard !== undefined;
+  const seedsWithoutResult = (testCase: TestCase) =>
+    results.runsWithoutResult.flatMap((run) => (testCases[run.testCase] === testCase ? run.seed : []));
   const batches = testCases.flatMap((testCase, index) => {
     const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
     const isAborted = testCasesEndedByError.includes(index);
     const batch = batchOf(testCase, own, { unfinished: (unfinished || isAborted) && !testCase.isRegression });
-    return isAborted && batch.asExpected ? [] : [{ testCase, batch }];
+    return isAborted && batch.asExpected
+      ? []
+      : [{ testCase, batch: withUnfinished(batch, seedsWithoutResult(testCase)) }];
   });
   const failures = markRepeats(failuresOf(results));
   const survival = batches.flatMap(({ testCase, batch }) => {
@@ -78,9 +82,16 @@ export function summarize(results: ExplorationResults): ExplorationSummary {
     const recorded = results.recorded.filter((one) => testCases[one.testCase] === testCase);
     return testCase.faultClasses === null || testCase.isRegression
       ? []
-      : survivalOf(testCase, batch.runs, fileOf, recorded);
+      : survivalOf(testCase, batch.runs, fileOf, recorded, seedsWithoutResult(testCase));
   });
   return { results, batches, failures, coverage: coverageOf(results), survival };
+}
+
+/** A scenario has not passed while one of its seeds has no result. */
+function withUnfinished(batch: Batch, seeds: readonly string[]): Batch {
+  if (seeds.length === 0) return batch;
+  const description = `no result for ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.join(', ')}`;
+  return { ...batch, asExpected: false, problems: [...batch.problems, { kind: 'unfinished', description }] };
 }
 
 /** The name of the failure file. */

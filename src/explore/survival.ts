@@ -125,7 +125,9 @@ export interface Survival {
   readonly classesNotDrawn: readonly FaultClass[];
   /** Classes that a seed picked, but none of their faults happened. */
   readonly classesWithoutEffect: readonly FaultClass[];
-  /** Undefined if the system fails without faults from `chaos`, or if no class has passed. */
+  /** These runs count in no row. */
+  readonly seedsWithoutResult: readonly string[];
+  /** Undefined if the system fails without faults from `chaos`, if no class has passed, or if a seed has no result. */
   readonly passingSettings: PassingSettings | undefined;
   /** Classes that pass alone, and are left out of `passingSettings` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
@@ -147,6 +149,7 @@ export function survivalOf(
   results: readonly RunResult[],
   fileOf: (cell: Cell) => string | undefined,
   recorded: readonly RecordedFailure[] = [],
+  seedsWithoutResult: readonly string[] = [],
 ): Survival {
   const asFound = failedRuns(results).flatMap((result) => resultsByFinding(result, testCase));
   const failures = asFound.map((failed) => withFaultsLeft(failed, recorded));
@@ -176,7 +179,8 @@ export function survivalOf(
   const missing = (testCase.faultClasses ?? []).filter(
     (name) => !runRows.includes(name) && !reclassified.some(({ to }) => to === name),
   );
-  const passingSettings = findPassingSettings(testCase, results, failures, rows);
+  const passingSettings =
+    seedsWithoutResult.length > 0 ? undefined : findPassingSettings(testCase, results, failures, rows);
   return {
     testCase,
     columns,
@@ -186,6 +190,7 @@ export function survivalOf(
     reclassified,
     harmlessPowerLosses: harmlessPowerLosses(results),
     vacuous,
+    seedsWithoutResult,
     passingSettings,
     failsInMix: greenClasses(testCase, rows).filter((name) => passingSettings?.chaos.includes(name) === false),
     weaker: weakerGuarantees(results[0]!.guarantees, rows),

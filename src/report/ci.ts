@@ -234,6 +234,8 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
     // A failure ends its run early, which can make the batch vacuous too. So beside failures, report only divergence.
     const rest = batch.problems.filter(({ kind }) => kind === 'diverged' || own.length === 0);
     for (const { kind, description } of rest) {
+      // Each run without a result is reported below.
+      if (kind === 'unfinished') continue;
       const title = { verdict: batch.verdict, vacuous: 'vacuous', diverged: 'self-check' }[kind];
       const replayLines = testCase.isRegression ? [replayLine(file)] : [];
       problems.push({ ...of, title, description, details: replayLines });

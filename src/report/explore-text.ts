@@ -4,14 +4,14 @@
  * repeats runs to test determinism, and the mutation check shows that a deliberate bug is caught.
  */
 
-import type { RecordedFailure } from '../batch/records.ts';
+import type { RecordedFailure, RunWithoutResult } from '../batch/records.ts';
 import type { ExplorationResults, TestCase } from '../explore/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { type Colors, colorsAt, formatCount, pluralize, shortDuration } from './format.ts';
 import { explorationTiming } from './json.ts';
-import { batchText, batchWidths, protocolLabel } from './run-text.ts';
+import { batchText, batchWidths, protocolLabel, verdictLabel } from './run-text.ts';
 import { formatCounts, section, sumCounts, wrapItems } from './sections.ts';
 import { counterexampleSection, violationLines } from './violation.ts';
 
@@ -30,6 +30,7 @@ const maxNames = 24;
 export function explorationText(exploration: ExplorationSummary, options: ExplorationTextOptions): string {
   const { batches, failures } = exploration;
   const widths = batchWidths(batches.map(({ batch }) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
+  for (const { batch } of batches) widths[1] = Math.max(widths[1]!, verdictLabel(batch).length);
   const lines = batches.map(({ batch, testCase }) => {
     const rerun = ({ seed }: RunResult) => rerunOf(testCase, seed);
     // `headline` prints only the verdict. `line` adds the violations, if the test case expects another verdict.
@@ -108,7 +109,8 @@ function skippedSeedsLines({ runs, testCases: [testCase, ...others], shard, ende
 
 function summaryLines(exploration: ExplorationSummary, colors: Colors): string[] {
   const { results, coverage, batches } = exploration;
-  const { runs, testCases, runsWithoutResult, shard, seeds, wantsCoverage, ended } = results;
+  const { runs, testCases, runsWithoutResult, runsCutOff, runsNotStarted, shard, seeds, wantsCoverage, ended } =
+    results;
   const { wallMs, workers, runsPerS, eventsPerS } = explorationTiming(exploration);
   const virtualUs = runs.reduce((total, { result }) => total + result.virtualUs, 0);
   const events = runs.reduce((total, { result }) => total + result.events, 0);
@@ -131,6 +133,10 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
     one.never.length === 0 ? [] : [`${one.protocol}: ${someNames(one.never)}`],
   );
   const missingNames = scenarios.map((one) => `${testCases[one.testCase]?.name} expects ${someNames(one.never)}`);
+  const linesOfRun = ({ testCase, seed, why, output = [] }: RunWithoutResult) => [
+    `${testCases[testCase]?.name} seed ${seed}: ${why}`,
+    ...output.flatMap(({ node, lines }) => [`  last output of ${node}:`, ...lines.map((line) => `    ${line}`)]),
+  ];
   return [
     ...section('explored', explored, colors.strong),
     ...section('speed', [speed.join(', ')], colors.strong),
@@ -148,10 +154,16 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
     ...section('self-check', selfCheckSummary(batches), colors.strong),
     ...section('mutant', mutationCheckLines(exploration), colors.strong),
     ...section(
-      'no result',
-      runsWithoutResult.map(({ testCase, seed, why }) => `${testCases[testCase]?.name} seed ${seed}: ${why}`),
-      colors.bad,
+      'time is up',
+      [
+        ...runsCutOff.flatMap(linesOfRun),
+        ...(runsNotStarted === 0
+          ? []
+          : [`${pluralize(runsNotStarted, 'run was', 'runs were')} not started; raise --for`]),
+      ],
+      colors.warn,
     ),
+    ...section('no result', runsWithoutResult.flatMap(linesOfRun), colors.bad),
   ];
 }
 

@@ -102,7 +102,12 @@ const explorationFields = {
   runsWithoutResult: z
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
     .optional()
-    .describe('seeds without a result, because their worker died'),
+    .describe('seeds without a result, because their worker died or they hang'),
+  runsCutOff: z
+    .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
+    .optional()
+    .describe('seeds that were in progress when --for ended'),
+  runsNotStarted: countSchema.optional().describe('runs of --seeds for which --for left no time'),
   // The part of the seeds that this exploration ran, if several share the work.
   shard: z
     .strictObject({ index: countSchema, of: countSchema })

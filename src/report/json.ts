@@ -190,6 +190,8 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
       seed,
       why,
     })),
+    runsCutOff: results.runsCutOff.map(({ testCase, seed, why }) => ({ ...scenarioFieldsOf(testCase), seed, why })),
+    runsNotStarted: results.runsNotStarted,
     // The part of the seeds that this machine ran.
     shard: shard ?? null,
     measured: explorationTiming(exploration),

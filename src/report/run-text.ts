@@ -123,7 +123,7 @@ function selfCheckLines(seeds: readonly string[]): string[] {
 }
 
 function batchHeadline(batch: Batch, { colors, widths }: BatchTextOptions): string {
-  const { asExpected, verdict, runs } = batch;
+  const { asExpected, runs } = batch;
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
   const colour = asExpected
     ? colors.good
@@ -135,7 +135,7 @@ function batchHeadline(batch: Batch, { colors, widths }: BatchTextOptions): stri
   const seeds = runs.map(({ seed }) => seed);
   const row = [
     markOf(batch),
-    asExpected && verdict === 'violated' ? 'caught' : verdict,
+    verdictLabel(batch),
     batch.scenario,
     protocolLabel(batch),
     describeSeeds(seeds, batch.unit),
@@ -148,6 +148,11 @@ function batchHeadline(batch: Batch, { colors, widths }: BatchTextOptions): stri
   const coloured: Column = { align: 'left', paint: colour };
   const name: Column = { align: 'left', paint: colors.strong };
   return formatRow(row, widths, [coloured, coloured, name, left, left, figure, figure, figure]);
+}
+
+export function verdictLabel({ asExpected, verdict, problems }: Batch): string {
+  if (verdict === 'held' && problems.some(({ kind }) => kind === 'unfinished')) return 'unfinished';
+  return asExpected && verdict === 'violated' ? 'caught' : verdict;
 }
 
 function markOf({ asExpected, problems }: Batch): string {

@@ -78,10 +78,18 @@ function reclassifiedNotes(reclassified: Survival['reclassified']): readonly str
 }
 
 /** The settings under which the programs pass: one sentence, and the lines for the scenario file. */
-export function adviceToMakeItPass({ testCase, rows, passingSettings }: Survival): {
+export function adviceToMakeItPass({ testCase, rows, passingSettings, seedsWithoutResult }: Survival): {
   sentence: string;
   lines: readonly string[];
 } {
+  const [seed] = seedsWithoutResult;
+  if (seed !== undefined) {
+    const command = commandLine({ command: 'run', file: testCase.file, options: { seed, set: testCase.sets } });
+    return {
+      sentence: `The table leaves out ${pluralize(seedsWithoutResult.length, 'seed')} without a result. Find the cause first: ${command}`,
+      lines: [],
+    };
+  }
   if (passingSettings === undefined) {
     const failsAlways = rows.some(({ faults, findings }) => faults === 'no faults' && findings.length > 0);
     const sentence = failsAlways

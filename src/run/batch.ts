@@ -11,10 +11,10 @@ import { describeUnmet } from './verdict.ts';
 
 /**
  * Why a batch is not as expected. `vacuous`: too little happened. `diverged`: runs are not deterministic, so they prove
- * nothing.
+ * nothing. `unfinished`: a run has no result.
  */
 export interface BatchProblem {
-  readonly kind: 'verdict' | 'vacuous' | 'diverged';
+  readonly kind: 'verdict' | 'vacuous' | 'diverged' | 'unfinished';
   /** Without the scenario's name and without a full stop. */
   readonly description: string;
 }

@@ -53,15 +53,18 @@ import {
 } from './layout.ts';
 import { recordPersistence } from './persistence.ts';
 import { Requests } from './requests.ts';
-import type { RunResult } from './result.ts';
+import type { RunResult, Stuck } from './result.ts';
 import { RunPhases, type RunPhasesOptions } from './run-phases.ts';
 import { ReconnectTimes, Statistics } from './statistics.ts';
+import { lastOutputOf } from './stuck.ts';
 
 /** How far a run has come. */
 export interface Progress {
   readonly virtualUs: number;
   readonly events: number;
   readonly deliveries: number;
+  /** The last lines that the programs have printed. */
+  readonly lastOutput?: () => Stuck['output'];
 }
 
 export interface RunOptions extends ProtocolUnderTest {
@@ -200,11 +203,11 @@ function executeOnce(
   const tracers = new Tracers();
   if (tracer !== undefined) tracers.add(tracer);
   const isTraced = tracer !== undefined || needsEventNames || needsEvents(scenario.faults);
-  const simulator = createSimulator(options, executionOptions, {
+  const simulator: Simulator = createSimulator(options, executionOptions, {
     plan,
     checking,
     tracer: isTraced ? tracers : undefined,
-    onProgress: () => ({ virtualUs: clock.nowUs(), events: clock.event(), deliveries: statistics.deliveries }),
+    onProgress: () => progressOf(simulator, statistics),
     keepGoing,
   });
   clock.follow(simulator);
@@ -258,6 +261,15 @@ function executeOnce(
     scenario,
     operations,
     chaosEndUs,
+  };
+}
+
+function progressOf(simulator: Simulator, { deliveries }: Statistics): Progress {
+  return {
+    virtualUs: simulator.nowUs,
+    events: simulator.events,
+    deliveries,
+    lastOutput: () => lastOutputOf(simulator),
   };
 }
 

@@ -22,6 +22,7 @@ export {
   failureReportOf,
   type Percentiles,
   type RunResult,
+  type Stuck,
   signatureOf,
   type TimelineStep,
   type UnmetExpectation,

@@ -132,6 +132,11 @@ export class StuckDiagnosis {
   }
 }
 
+/** The last lines that the programs have printed so far. */
+export function lastOutputOf(simulator: Simulator): Stuck['output'] {
+  return outputOf(programNodesOf(simulator));
+}
+
 function outputOf(programs: readonly ProgramNode[]): Stuck['output'] {
   return programs
     .filter(({ status }) => status.output.length > 0)

@@ -44,6 +44,8 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
     wantsCoverage: false,
     runs: [ranAt(0)],
     runsWithoutResult: [],
+    runsCutOff: [],
+    runsNotStarted: 0,
     recorded: [],
     mutationChecks: [],
     errors: [],

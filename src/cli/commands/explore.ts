@@ -60,6 +60,7 @@ const exploreOptions = {
   ...optionGroup('Workers:', {
     workers: workersOption,
     memory: { value: 'mb', help: 'heap of each worker thread (default: its share of 3/4 of the memory, at most 4096)' },
+    timeout: { value: 'time', help: 'give up a seed that runs for so long (default: 5m for programs)' },
     patience: { value: 'time', help: 'give up a seed if its worker is silent for so long (default: 2m)' },
   }),
   ...exhaustiveOptions,
@@ -73,7 +74,7 @@ export const exploreCommand = defineCommand({
   example: 'tutti explore scenarios/disk --for 5m',
   details: `Exit codes:
   0    as expected
-  1    not as expected, a worker died, or a known bug (mutation check) was not found
+  1    not as expected, a run has no result, or a known bug (mutation check) was not found
   2    wrong options, scenario or protocol, or a report could not be written
   3    too little happened to mean anything
   4    a repeated run differs from the first one
@@ -213,6 +214,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     selfCheckPpm: request.selfCheck === undefined ? defaultSelfCheckPpm : parsePpm('--self-check', request.selfCheck),
     heartbeatTimeoutMs:
       request.patience === undefined ? defaultHeartbeatTimeoutMs : parseMs('--patience', request.patience),
+    timeoutMs: request.timeout === undefined ? undefined : parseMs('--timeout', request.timeout),
     shrinkRuns: shrink ? shrinkRuns : 0,
     memoryMb: request.memory === undefined ? undefined : parseCount('--memory', request.memory, 16, 1_000_000),
     untilCovered,

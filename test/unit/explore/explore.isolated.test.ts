@@ -1,10 +1,11 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { eventsToFailure } from '../../../src/batch/records.ts';
 import { type ExplorationOptions, explore } from '../../../src/explore/explore.ts';
 import type { ExplorationResults } from '../../../src/explore/results.ts';
 import { mergeShards } from '../../../src/explore/shards.ts';
 import { summarize } from '../../../src/explore/summary.ts';
 import type { Task, TaskResult } from '../../../src/explore/workers/tasks.ts';
+import { colorsAt, explorationText } from '../../../src/report/index.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
 import { failing, forgets } from '../../support/failures.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
@@ -201,6 +202,48 @@ describe('an exploration', () => {
       .filter(({ result }) => first?.seeds.includes(result.seed))
       .sort((one, other) => eventsToFailure(one) - eventsToFailure(other))[0];
     expect(first?.seed).toBe(fastest?.result.seed);
+  });
+});
+
+describe('a run that does not finish', () => {
+  const output = [{ node: 'db', lines: ['PANIC: no space left'] }];
+
+  /** Seed 2 of the first scenario ends after `wallMs`, and uses up the time of the exploration. */
+  async function reportAfter(wallMs: number, given: Partial<ExplorationOptions> = {}) {
+    vi.useFakeTimers({ toFake: ['Date', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const answer = (task: Task): TaskResult | undefined => {
+      if (task.kind !== 'run') return undefined;
+      if (task.seed !== '2') return held(task.seed);
+      vi.advanceTimersByTime(240_000);
+      return { kind: 'timed-out', wallMs, virtualUs: 302_824_475, output };
+    };
+    const summary = summarize(await exploredWith(answer, { forMs: 240_000, ...given }));
+    const text = explorationText(summary, { colors: colorsAt(0), out: 'failures', unwritten: new Set() });
+    return { text, asExpected: summary.batches.map(({ batch }) => batch.asExpected) };
+  }
+
+  it('fails its scenario if it ran much longer than the others', async () => {
+    const { text, asExpected } = await reportAfter(113_000);
+    expect(asExpected).toEqual([false, true]);
+    expect(text).toMatch(/^✗ {2}unfinished /);
+    expect(text).toMatch(/no result +a seed 2: unfinished after 113s.*\n +last output of db:\n +PANIC: no space left/);
+    expect(text).toContain('3 runs were not started');
+  });
+
+  it('is listed, and does not fail, if the time ended soon after its start', async () => {
+    const { text, asExpected } = await reportAfter(3_000);
+    expect(asExpected).toEqual([true, true]);
+    expect(text).toMatch(/time is up +a seed 2: unfinished after 3s.*\n +3 runs were not started/);
+  });
+
+  it('fails its scenario at the timeout of a run', async () => {
+    expect((await reportAfter(3_000, { timeoutMs: 3_000 })).asExpected).toEqual([false, true]);
+  });
+
+  it('is given up at the timeout, also without a limit for the exploration', async () => {
+    const { runs, runsWithoutResult } = await runExploration(planOf({ a: 'protocol: newsfeed' }), { timeoutMs: 0 });
+    expect([runs, runsWithoutResult.map(({ seed }) => seed)]).toEqual([[], ['1', '2', '3']]);
   });
 });
 

@@ -63,11 +63,12 @@ describe('an exploration as text', () => {
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {
     expect(text(strange)).toBe(
       `
-✗  violated  leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
+✗  violated    leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast
   expected held, but violated (exactly-once) with 1 of 2 seeds (2)
-✓  held      steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
+✗  unfinished  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
    checked for atomic broadcast; persistence was not exercised: no server restarted while it had to keep a message
+  no result for seed 2
 
 leader-crash  rooms  fails with 1 seed (2)
 
