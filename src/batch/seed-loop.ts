@@ -137,12 +137,12 @@ export class SeedLoop {
     });
   }
 
-  /** Records those of the failures that are not recorded yet, even after an interrupt. */
-  async record(failures: readonly FailedRun[]): Promise<void> {
+  /** Records those of the failures that are not recorded yet, even after an interrupt. Gives up at `untilMs` of `Date.now()`. */
+  async record(failures: readonly FailedRun[], untilMs = Number.POSITIVE_INFINITY): Promise<void> {
     const queue = failures.filter(({ ran, signature }) => this.recorded(ran, signature) === undefined);
     await onEachWorker(this.#workers.size, (worker) => {
-      const failed = this.bug === undefined ? queue.shift() : undefined;
-      return failed && this.#record(worker, failed, undefined);
+      const failed = this.bug === undefined && Date.now() < untilMs ? queue.shift() : undefined;
+      return failed && this.#record(worker, failed, undefined, untilMs);
     });
   }
 
@@ -227,13 +227,14 @@ export class SeedLoop {
     worker: number,
     { ran, signature, groupKey }: FailedRun,
     checkpoints: EncodedRunHashes | undefined,
+    untilMs?: number,
   ): Promise<void> {
     const { testCase, seedIndex } = ran;
     const { seed, digest, violations } = ran.result;
     const { toolVersion } = this.#options;
     const found = { seed, digest, violations };
     const reply = await this.#workers.run(
-      { kind: 'record', testCase, seedIndex, found, signature, toolVersion, checkpoints },
+      { kind: 'record', testCase, seedIndex, found, signature, toolVersion, checkpoints, untilMs },
       worker,
     );
     if (reply.kind === 'bug') this.bug = reply;

@@ -55,7 +55,7 @@ interface RunTask extends RunRequest {
 }
 
 /** Runs a failing seed again up to its violation, for the failure file. */
-export interface RecordTask extends Pick<RunRequest, 'testCase' | 'seedIndex'> {
+export interface RecordTask extends Pick<RunRequest, 'testCase' | 'seedIndex' | 'untilMs'> {
   readonly kind: 'record';
   /** The result of the original run. */
   readonly found: CheckedResult;
@@ -117,19 +117,22 @@ export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'>
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function runSeedTask(task: SeedTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
-  if (task.kind === 'record') return record(task, testCase.prepared, hooks);
-  const { untilMs = Infinity, timeoutMs = Infinity } = task;
+  const { untilMs = Infinity } = task;
+  const timeoutMs = (task.kind === 'run' ? task.timeoutMs : undefined) ?? Infinity;
   const startedMs = performance.now();
   let withoutResult: SeedReply = { kind: 'given-up' };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
-    if (hooks.isStopped?.()) throw new GivenUp();
+    // Failures are still recorded after an interrupt.
+    if (task.kind === 'run' && hooks.isStopped?.()) throw new GivenUp();
     const wallMs = performance.now() - startedMs;
     if (Date.now() < untilMs && wallMs < timeoutMs) return;
     withoutResult = { kind: 'timed-out', wallMs, virtualUs: progress.virtualUs, output: progress.lastOutput?.() ?? [] };
     throw new GivenUp();
   };
-  return unlessGivenUp(() => run(task, testCase, { ...hooks, onProgress })) ?? withoutResult;
+  const limited = { ...hooks, onProgress };
+  const perform = () => (task.kind === 'run' ? run(task, testCase, limited) : record(task, testCase.prepared, limited));
+  return unlessGivenUp(perform) ?? withoutResult;
 }
 
 /** Turns exceptions into replies. `locate` finds the file and line of a SetupError. */

@@ -123,7 +123,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     if (!mutationCheckResults.some(isMissed)) await runSeeds(loop, testCases, { ...options, endMs });
     await recordFailures(loop, pool, testCases, { ...options, endMs });
     // Shrinking can change a failure's class of faults, and so its group. Each group still needs a recorded failure.
-    await loop.record(failedRunsIn(regrouped(testCases, loop), 0, 1));
+    await recordShortest(regrouped(testCases, loop), loop, endMs);
   } finally {
     signal?.removeEventListener('abort', stop);
     clearTimeout(grace);
@@ -290,7 +290,7 @@ async function recordFailures(
   options: TimedOptions,
 ): Promise<void> {
   const groups = groupFailures({ testCases, runs: loop.runs });
-  await loop.record(failedRunsIn(groups, 0, 1));
+  await recordShortest(groups, loop, options.endMs);
   if (options.shrinkRuns === 0) return;
   // A group's cell in the table of results: its class of faults and its kind of finding.
   const cellOfGroup = ({ testCase, runs }: FailureGroup) => cellOf(runs[0]!.result, testCases[testCase]);
@@ -308,13 +308,21 @@ async function recordFailures(
     1,
     maxPerGroup,
   );
-  await loop.record(others);
+  await loop.record(others, Date.now() + options.endMs - performance.now());
   await shrinkFailures(
     others.flatMap(({ ran, signature }) => loop.recorded(ran, signature) ?? []),
     loop,
     pool,
     options,
   );
+}
+
+/** Records the shortest failure of each group. Only a group without any recorded failure may take time after `endMs`. */
+async function recordShortest(groups: readonly FailureGroup[], loop: SeedLoop, endMs: number): Promise<void> {
+  const unrecorded = groups.filter((group) => recordedFailuresOf(group, loop).length === 0);
+  const others = groups.filter((group) => !unrecorded.includes(group));
+  await loop.record(failedRunsIn(unrecorded, 0, 1));
+  await loop.record(failedRunsIn(others, 0, 1), Date.now() + endMs - performance.now());
 }
 
 function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number): readonly FailedRun[] {

@@ -10,7 +10,7 @@ import type { Pool } from './workers/pool.ts';
  */
 const programShrinkRuns = { total: 240, min: 20, max: 80 };
 
-/** Once its time is up, shrinking finishes the current run, and takes two more to describe and record the result. */
+/** Once its time is up, shrinking records the result with its timeline. That takes up to three times as long as a run. */
 const runsAfterDeadline = 3;
 
 export interface ShrinkListener {
@@ -46,7 +46,8 @@ export async function shrinkFailures(
     listener.onShrinkStart?.(queue.length);
     const share = Math.min(1, pool.size / (queue.length + 1));
     const untilMs = Date.now() + leftMs * share;
-    const reply = await pool.run({ kind: 'shrink', testCase, failure, runs, untilMs }, worker);
+    const abortAtMs = Date.now() + endMs - performance.now();
+    const reply = await pool.run({ kind: 'shrink', testCase, failure, runs, untilMs, abortAtMs }, worker);
     // A `bug` is an error in tutti itself.
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'recorded' && reply.failure !== undefined)

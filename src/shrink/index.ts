@@ -36,7 +36,7 @@ import {
 import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
 import { describeElements, Shrinker } from './shrinker.ts';
 import { inSmallerCluster, reduceTopology } from './smaller-scenario.ts';
-import { type FailingCandidate, Trials } from './trials.ts';
+import { type FailingCandidate, type TrialHooks, Trials } from './trials.ts';
 
 /** The size of the smallest failure so far, and the number of runs. */
 export interface ShrinkProgress {
@@ -54,7 +54,7 @@ export interface ShrinkOptions {
   readonly isStopped?: ((runs: number) => boolean) | undefined;
 }
 
-interface ShrinkSettings extends ShrinkOptions {
+interface ShrinkSettings extends ShrinkOptions, TrialHooks {
   /** Only removes faults and operations, and gives up early. For explorations of programs, whose runs take seconds. */
   readonly isQuick?: boolean;
 }
@@ -91,16 +91,17 @@ export function shrinkAndExplain(
   options: ShrinkSettings,
 ): ExplainedFailure | undefined {
   const prepared = withPreferredViolationKind(scenarioForSchedule(given, failure.schedule), failure.violation);
-  const { runs = defaultRuns, isStopped = () => false } = options;
+  const { runs = defaultRuns, isStopped = () => false, abortsTrial, onRunProgress } = options;
+  const trialOptions = { runs, isStopped, abortsTrial, onRunProgress };
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
-    const trials = new Trials(failure, { runs, isStopped, runsBefore, healWithinUs });
+    const trials = new Trials(failure, { ...trialOptions, runsBefore, healWithinUs });
     const shrunk = shrinkWith(trials, attempt.prepared, failure, options);
     // `shrunk` comes from a run with the scenario's own limits. It must violate the same rule (`signature`).
     if (shrunk?.failure.violation.signature === failure.violation.signature) return shrunk;
     runsBefore = trials.runs;
   }
-  return shrinkWith(new Trials(failure, { runs, isStopped, runsBefore }), prepared, failure, options);
+  return shrinkWith(new Trials(failure, { ...trialOptions, runsBefore }), prepared, failure, options);
 }
 
 interface ShortLimits {
@@ -345,7 +346,13 @@ function toFailure(
   });
   // `handlerMs` is the short time limit of `withShortTimeLimit`.
   const { handlerMs: _, ...withOwnTimeLimit } = prepared;
-  const shrunk = recordFailure(withOwnTimeLimit, schedule, failing.result, failure.toolVersion);
+  const shrunk = recordFailure(
+    withOwnTimeLimit,
+    schedule,
+    failing.result,
+    failure.toolVersion,
+    trials.hooks.onRunProgress,
+  );
   if (shrunk === undefined) return undefined;
   // `checkpoints`, the hashes taken during the run, stay the last key of the failure file.
   const { checkpoints, ...fields } = shrunk.failure;

@@ -60,7 +60,16 @@ const minFullRuns = 20;
  */
 const emptySchedule: Schedule = { base: 'defaults', overrides: [], operations: [], faults: [], healAtUs: 0 };
 
-interface TrialOptions {
+export interface TrialHooks {
+  /** Polled during each trial but the first. True discards the trial; `isStopped` must then be true too. */
+  readonly abortsTrial?: (() => boolean) | undefined;
+  /** Called periodically during every run. An exception ends shrinking without a result. */
+  readonly onRunProgress?: (() => void) | undefined;
+}
+
+class TrialAborted extends Error {}
+
+interface TrialOptions extends TrialHooks {
   readonly runs: number;
   readonly isStopped: (runs: number) => boolean;
   /** The runs of an earlier attempt to shrink this failure. */
@@ -76,6 +85,7 @@ export class Trials implements TrialRunner {
   runs: number;
   /** Events of all runs together. */
   events = 0;
+  readonly hooks: TrialHooks;
   /** The violated rule, such as `persisted/accepted-lost`. */
   readonly #signature: string;
   /** What a candidate's failure must match: the rule, the symptom, the node's role, and any exception. */
@@ -112,6 +122,7 @@ export class Trials implements TrialRunner {
     this.#maxEvents = Math.max(maxTotalEvents, minFullRuns * lastEventOf(failure));
     this.#totalEventLimit = this.#maxEvents;
     this.#isStopped = options.isStopped;
+    this.hooks = options;
   }
 
   /** The first run is always allowed, because without it there is no result. */
@@ -128,6 +139,20 @@ export class Trials implements TrialRunner {
 
   reproduce(candidate: Candidate, maxEvents: number): FailingCandidate | undefined {
     if (this.isOver) return undefined;
+    try {
+      return this.#reproduce(candidate, maxEvents);
+    } catch (error) {
+      if (error instanceof TrialAborted) return undefined;
+      throw error;
+    }
+  }
+
+  readonly #onProgress = (): void => {
+    this.hooks.onRunProgress?.();
+    if (this.#original !== undefined && this.hooks.abortsTrial?.()) throw new TrialAborted();
+  };
+
+  #reproduce(candidate: Candidate, maxEvents: number): FailingCandidate | undefined {
     const name = hashOf(candidate);
     if (name === this.#latest?.name) return this.#latest.failing;
     if (this.#verdicts.has(name) || this.#verdicts.has(`${name} ${maxEvents}`)) return undefined;
@@ -142,7 +167,9 @@ export class Trials implements TrialRunner {
       this.#reject(candidate, name, tried, maxEvents);
       return undefined;
     }
-    const recorded = recordDecisions ? tried : executeCandidate(candidate, { ...options, recordDecisions: true });
+    const recorded = recordDecisions
+      ? tried
+      : executeCandidate(candidate, { ...options, recordDecisions: true }, this.#onProgress);
     const { result, execution } = recorded ?? tried;
     this.#eventLimit = Math.min(this.#eventLimit, endlessFactor * result.events + endlessEvents);
     // Lists the faults, operations and decisions of this run, so that it needs no seed.
@@ -202,7 +229,7 @@ export class Trials implements TrialRunner {
   }
 
   #run(candidate: Candidate, options: ExecuteOptions): TrialRun | undefined {
-    const tried = executeCandidate(candidate, options);
+    const tried = executeCandidate(candidate, options, this.#onProgress);
     this.runs++;
     this.events += tried?.result.events ?? 0;
     return tried;
@@ -234,6 +261,7 @@ interface ExecuteOptions {
 function executeCandidate(
   { prepared, schedule }: Candidate,
   { maxEvents, healWithinUs, recordDecisions = false }: ExecuteOptions,
+  onProgress: () => void,
 ): TrialRun | undefined {
   const runOptions = runOptionsOf(prepared, schedule);
   const { limits, heal } = runOptions.scenario;
@@ -244,7 +272,10 @@ function executeCandidate(
     heal: { ...heal, withinUs: healWithinUs ?? heal.withinUs },
   };
   try {
-    const { result, execution } = runWithDetails({ ...runOptions, scenario, keepGoing: false }, { recordDecisions });
+    const { result, execution } = runWithDetails(
+      { ...runOptions, scenario, keepGoing: false, onProgress },
+      { recordDecisions },
+    );
     return { result, execution, isCutShort: execution.end === 'events' && bounded.events < limits.events };
   } catch (error) {
     if (error instanceof SetupError) return undefined;

@@ -5,11 +5,13 @@
 
 import {
   catchErrors,
+  GivenUp,
   type LoadedTestCase,
   runSeedTask,
   type SeedReply,
   type SeedTask,
   setupErrorOf,
+  unlessGivenUp,
 } from '../../batch/tasks.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { prepareRegression, type Regression, readRegression } from '../../failures/file.ts';
@@ -44,8 +46,10 @@ export type Task =
       readonly testCase: number;
       readonly failure: Failure;
       readonly runs: number;
-      /** When shrinking ends at the latest, as `Date.now()` gives it. */
+      /** When shrinking ends with the smallest failure so far, as `Date.now()` gives it. */
       readonly untilMs: number;
+      /** When the task ends without a result, even in the first run or while it records the result. */
+      readonly abortAtMs?: number;
     };
 
 export type TaskResult = SeedReply | { readonly kind: 'expanded'; readonly expansion: Expansion };
@@ -119,13 +123,17 @@ function runTask(
       };
       // Runs of real programs take seconds, so shrinking only removes faults and operations, and gives up early.
       const isQuick = prepared.scenario.programs !== undefined;
-      const shrunk = shrinkAndExplain(prepared, task.failure, {
-        runs: task.runs,
-        isQuick,
-        progress,
-        isStopped: isOver,
-      });
-      return { kind: 'recorded', failure: shrunk?.failure, report: shrunk?.report };
+      const onRunProgress = () => {
+        report({ kind: 'alive' });
+        if (Date.now() >= (task.abortAtMs ?? Infinity)) throw new GivenUp();
+      };
+      const abortsTrial = () => Date.now() >= task.untilMs;
+      const settings = { runs: task.runs, isQuick, progress, isStopped: isOver, abortsTrial, onRunProgress };
+      const shrink = (): TaskResult => {
+        const shrunk = shrinkAndExplain(prepared, task.failure, settings);
+        return { kind: 'recorded', failure: shrunk?.failure, report: shrunk?.report };
+      };
+      return unlessGivenUp(shrink) ?? { kind: 'given-up' };
     }
   }
 }

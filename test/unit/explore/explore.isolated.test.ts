@@ -11,13 +11,21 @@ import { failing, forgets } from '../../support/failures.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 /** What is said of the runs of some tests in place of running them. */
-const stand = vi.hoisted((): { in: ((task: Task) => TaskResult) | undefined } => ({ in: undefined }));
+const stand = vi.hoisted(
+  (): {
+    in: ((task: Task) => TaskResult) | undefined;
+    around?: ((task: Task, run: () => TaskResult) => TaskResult) | undefined;
+  } => ({ in: undefined }),
+);
 
 vi.mock('../../../src/explore/workers/tasks.ts', async (original) => {
   const actual = await original<typeof import('../../../src/explore/workers/tasks.ts')>();
   const openTaskRunner: typeof actual.openTaskRunner = (sources, isStopped) => {
     const runner = actual.openTaskRunner(sources, isStopped);
-    return { run: (task, hear) => stand.in?.(task) ?? runner.run(task, hear) };
+    return {
+      run: (task, hear) =>
+        stand.in?.(task) ?? stand.around?.(task, () => runner.run(task, hear)) ?? runner.run(task, hear),
+    };
   };
   return { ...actual, openTaskRunner };
 });
@@ -244,6 +252,41 @@ describe('a run that does not finish', () => {
   it('is given up at the timeout, also without a limit for the exploration', async () => {
     const { runs, runsWithoutResult } = await runExploration(planOf({ a: 'protocol: newsfeed' }), { timeoutMs: 0 });
     expect([runs, runsWithoutResult.map(({ seed }) => seed)]).toEqual([[], ['1', '2', '3']]);
+  });
+});
+
+describe('the time limit of an exploration', () => {
+  const plan = () => planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
+
+  /** The tasks of `kind` take the rest of the time, from the first shrinking on. Returns their replies. */
+  async function repliesAfterTimeIsUp(kind: Task['kind']) {
+    vi.useFakeTimers({ toFake: ['Date', 'performance'] });
+    const replies: TaskResult['kind'][] = [];
+    let isShrinking = false;
+    stand.around = (task, run) => {
+      isShrinking ||= task.kind === 'shrink';
+      if (!isShrinking || task.kind !== kind) return run();
+      vi.advanceTimersByTime(60_000);
+      const reply = run();
+      replies.push(reply.kind);
+      return reply;
+    };
+    onTestFinished(() => {
+      stand.around = undefined;
+      vi.useRealTimers();
+    });
+    const { failures } = summarize(await runExploration(plan(), { seeds: 9, forMs: 60_000, shrinkRuns: 5 }));
+    expect(failures.length).toBeGreaterThan(0);
+    expect(failures.filter(({ file }) => file === undefined)).toEqual([]);
+    return replies;
+  }
+
+  it('ends the shrinking in progress', async () => {
+    expect(await repliesAfterTimeIsUp('shrink')).toEqual(['given-up']);
+  });
+
+  it('ends the recording of further failures of a group that has a file', async () => {
+    expect(await repliesAfterTimeIsUp('record')).toEqual(['timed-out']);
   });
 });
 

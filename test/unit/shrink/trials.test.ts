@@ -4,6 +4,16 @@ import { prepare } from '../../../src/loader/prepare.ts';
 import { scheduleOfSeed } from '../../../src/random/index.ts';
 import { Trials } from '../../../src/shrink/trials.ts';
 import { relay } from '../../fixtures/protocols/relay.ts';
+import { failing, forgets } from '../../support/failures.ts';
+
+it('aborts a trial in progress, but not the first one, and keeps no verdict of it', () => {
+  const { prepared, failure } = failing(forgets, '1');
+  const trials = new Trials(failure, { runs: 10, isStopped: () => false, abortsTrial: () => true });
+  const other = { prepared, schedule: scheduleOfSeed('2') };
+  expect(trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
+  expect(trials.reproduce(other, Number.POSITIVE_INFINITY)).toBeUndefined();
+  expect([trials.runs, trials.verdict(other)]).toEqual([1, undefined]);
+});
 
 it('says that a candidate runs too long if the event limit of the shrinker ends it', () => {
   const protocol = relay('busy', (host) => {
