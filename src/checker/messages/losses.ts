@@ -249,6 +249,6 @@ export function describeCommit(
   const name = sender === undefined ? 'its sender' : nameOfNode(sender);
   if (outcome === 'accepted') return `was confirmed to ${name}`;
   return firstReceiver === undefined
-    ? `was sent by ${name} while nothing failed`
+    ? `was sent by ${name} while no fault was active`
     : `was delivered to ${nameOfNode(firstReceiver)}`;
 }

@@ -94,13 +94,23 @@ const outcomeWords: Readonly<Record<Outcome, string>> = {
 };
 
 function describeReport({ what, name, detail }: TraceEntry, messageId: MessageId): string | undefined {
-  if (what === 'operation')
-    return `sends ${messageId}${isLivenessProbe(messageId) ? ', which tests whether the system still works' : ''}`;
+  if (what === 'operation') {
+    const purpose = isLivenessProbe(messageId) ? ', which tests whether the system still works' : '';
+    return `sends ${messageId}${sizeOf(detail as Operation)}${purpose}`;
+  }
   if (what !== 'observe') return undefined;
   const [room, position, outcome] = detail as readonly [string, number, Outcome];
   if (name === 'outcome') return `${outcomeWords[outcome]} ${messageId}`;
   if (name === 'applied') return `applies ${messageId} at ${room}#${position}`;
   return name === 'delivered' ? `gets ${messageId}` : undefined;
+}
+
+/** From this size on, a message may exceed a limit of a server. */
+const largeMessageBytes = 1_000;
+
+function sizeOf(operation: Operation): string {
+  const size = operation.kind === 'broadcast' ? operation.message.bytes.length : 0;
+  return size < largeMessageBytes ? '' : ` (${String(size).replace(/\B(?=(\d{3})+$)/g, ',')} bytes)`;
 }
 
 function packetLine(
@@ -144,7 +154,7 @@ export function commandOf(entry: TraceEntry, messageId: MessageId): string {
 }
 
 /** The commands or replies in a TCP segment, as far as its summary has room for them. */
-function commandsOf({ detail }: TraceEntry): readonly string[] {
+export function commandsOf({ detail }: TraceEntry): readonly string[] {
   const { summary } = (detail ?? {}) as { readonly summary?: unknown };
   return typeof summary === 'string' ? summary.split('; ') : [];
 }
@@ -202,7 +212,7 @@ function withSync(write: Line, { entries, nameOf }: TracedFailure): readonly Lin
 }
 
 /** Keeps the first and the last of equal lines. */
-function withoutRepetitions(lines: readonly Line[]): readonly Line[] {
+export function withoutRepetitions(lines: readonly Line[]): readonly Line[] {
   const byText = new Map<string, Line[]>();
   for (const line of lines) getOrCreate(byText, line.text, () => []).push(line);
   return [...byText].flatMap(([text, equal]) => {

@@ -5,20 +5,33 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { entriesAbout } from './mentions.ts';
-import { nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
+import { type ErrorReplies, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** This many of the latest output lines of the involved processes are shown. */
 const maxPrinted = 3;
 
-export function latestOutput(failure: TracedFailure, involved: ReadonlySet<NodeId>): readonly TraceEntry[] {
+/** Postgres reports the progress of each checkpoint and recovery. */
+const routineOutput = /\bLOG: +(checkpoint|redo|database system is ready)/;
+
+/** For a rejected message, the output during its requests: later output is about other messages. */
+export function latestOutput(
+  failure: TracedFailure,
+  involved: ReadonlySet<NodeId>,
+  { rejection, reasons }: ErrorReplies,
+): readonly TraceEntry[] {
   const { entries, finding } = failure;
   // If the violation is an exit, its description already gives the reason, so the note would repeat it.
   const last = entries.filter(({ event }) => event === finding.event);
   const repeated = last.some(({ what }) => what === 'violation') ? last.filter(isNote) : [];
-  const hidden = new Set([...startupOutput(failure), ...exitReasons(entries).values(), ...repeated]);
+  const exits = [...exitReasons(entries).values()];
+  const hidden = new Set([...startupOutput(failure), ...exits, ...repeated]);
+  const known = [...reasons, ...exits.map((note) => textOf(note).replace(/^ends with /, ''))];
+  const isNews = (text: string) => !routineOutput.test(text) && !known.some((reason) => text.endsWith(reason));
   return entries
     .filter((entry) => isOutput(entry) && involved.has(entry.node) && !hidden.has(entry))
-    .slice(-maxPrinted);
+    .filter(({ event }) => rejection === undefined || (event >= rejection.from && event <= rejection.to))
+    .slice(-maxPrinted)
+    .filter((entry) => isNews(textOf(entry).trim().split('\n', 1)[0]!));
 }
 
 /**
@@ -58,12 +71,12 @@ function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntr
   const known = new Set<string>();
   const starting = new Set<NodeId>();
   return entries.filter((entry) => {
-    const { what, node, event, detail } = entry;
+    const { what, node, event } = entry;
     if (what === 'boot') starting.add(node);
     if (what === 'send' && kindOf(entry) === 'syn-ack') starting.delete(node);
     if (!isOutput(entry) || isNote(entry) || isClient(node)) return false;
     // Times and process ids differ between starts.
-    const pattern = `${node} ${(detail as readonly string[])[0]!.replace(/\d+/g, '#')}`;
+    const pattern = `${node} ${textOf(entry).replace(/\d+/g, '#')}`;
     if (event < firstSent) known.add(pattern);
     return event < firstSent || (starting.has(node) && known.has(pattern));
   });
@@ -72,6 +85,10 @@ function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntr
 /** A line of output. Its `detail` is `[text]`, or `[text, 'note']` for a note. */
 function isOutput({ what, name }: TraceEntry): boolean {
   return what === 'observe' && name === 'printed';
+}
+
+function textOf({ detail }: TraceEntry): string {
+  return (detail as readonly string[])[0]!;
 }
 
 function isNote(entry: TraceEntry): boolean {

@@ -9,6 +9,8 @@ import { describeEvent } from '../describe.ts';
 import { isEvent } from '../event-list.ts';
 import type { TimelineStep } from '../result.ts';
 import { Connections, connectionOf, opensStream } from './connections.ts';
+import { errorRepliesOf } from './error-replies.ts';
+import { foldFailedStarts } from './failed-starts.ts';
 import { faultLines, foldCrashLoops, foldFaults, isTcpAccept } from './fault-lines.ts';
 import { mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
@@ -29,8 +31,9 @@ export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
   const involved = new Set([...finding.nodes, ...ofFinding.map(({ entry }) => entry.node)]);
   const connections = new Connections(failure);
   const faults = faultLines(failure, involved, connections);
+  const errors = errorRepliesOf(failure);
   const context = [
-    ...latestOutput(failure, involved),
+    ...latestOutput(failure, involved, errors),
     ...workerOutputOnReceivingJob(failure),
     ...contextOf(failure),
   ].map((entry) => plainLine(entry, failure));
@@ -46,17 +49,27 @@ export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
     [
       ...context,
       ...backendRequests,
+      ...errors.lines,
       ...firstConnectionLines(failure, ofFinding),
       ...faults.filter((line) => !isReplaced(line, ofRequests)),
       ...ofRequests,
       ...ofFinding,
-      ...overtakingLines(failure),
+      // A later message does not overtake a rejected one.
+      ...(errors.rejection === undefined ? overtakingLines(failure) : []),
       ...ofRequests.filter(({ entry }) => entry.what === 'send'),
       // The faults that are not about a packet: only a packet has a peer in `other`.
       ...faults.filter(({ entry }) => entry.other === 0),
     ].map((line) => [line.entry, line]),
   );
-  const ordered = entries.flatMap((entry) => byEntry.get(entry) ?? []);
+  const { messageId } = finding;
+  const sending = ofFinding.find(
+    ({ entry }) => entry.what === 'operation' && messageId !== undefined && mentions(entry.detail, messageId),
+  );
+  const ordered = foldFailedStarts(
+    entries.flatMap((entry) => byEntry.get(entry) ?? []),
+    failure,
+    sending?.entry.event,
+  );
   const lines = failure.showsAllFaults ? foldCrashLoops(ordered) : foldFaults(ordered);
   const suffixes = lineSuffixesOf(lines, finding.nodes[0], connections);
   const steps = lines.map(({ entry, text, role }, nth): TimelineStep => {

@@ -27,6 +27,15 @@ export interface Line {
   readonly role?: 'fault' | 'recovery' | undefined;
 }
 
+/** The errors with which servers have answered the requests that carry the message of the finding. */
+export interface ErrorReplies {
+  readonly lines: readonly Line[];
+  /** The errors without their prefixes. */
+  readonly reasons: readonly string[];
+  /** If the message is missing and its last request failed: the events from its first request to its last error. */
+  readonly rejection: { readonly from: number; readonly to: number } | undefined;
+}
+
 export function isMessageMissing({ finding: { kind } }: TracedFailure): boolean {
   return kind === 'lost' || kind === 'not-delivered';
 }

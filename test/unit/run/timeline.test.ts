@@ -162,6 +162,21 @@ describe('the output of programs in a timeline', () => {
     ]);
   });
 
+  it('lacks the progress of a recovery, and a line that an exit repeats', () => {
+    const exit: Entry[] = [
+      report(4, 'printed', 'ends with it is starting up', 'note'),
+      { node: 4, what: 'crash', name: 'exit' },
+    ];
+    const output = [
+      '[3] LOG:  checkpoint complete',
+      '[5] LOG:  invalid record length',
+      '[9] FATAL:  it is starting up',
+    ];
+    expect(linesOf([sent, ...output.map(prints), ...exit], stuck).filter((line) => line.includes('prints'))).toEqual([
+      'q1 prints: [5] LOG:  invalid record length',
+    ]);
+  });
+
   it('has the start of a server if no message was sent', () => {
     expect(linesOf([boot, prints('no configuration')], stuck)).toContain('q1 prints: no configuration');
   });
@@ -172,6 +187,33 @@ describe('the output of programs in a timeline', () => {
     expect(linesOf([note], stuck).slice(0, -1)).toEqual(['q1 ends with SIGTERM']);
     const violation: Entry = { event: 1, what: 'violation', detail: { description: 'q1 throws' } };
     expect(linesOf([note, violation], { nodes: [1], event: 1 })).toEqual(['✗ q1 throws']);
+  });
+});
+
+describe('a server that exits at each start', () => {
+  const boot: Entry = { what: 'boot' };
+  const exit: Entry[] = [report(1, 'printed', 'ends with no database', 'note'), { what: 'crash', name: 'exit' }];
+  const accepts: Entry = { what: 'send', other: 3, detail: { kind: 'syn-ack' } };
+  const loop = [boot, ...exit, boot, ...exit, boot, ...exit, boot];
+  const faultsOf = (trace: readonly Entry[]) => linesOf(trace, lost).filter((line) => /^!|restarts/.test(line));
+
+  it('has one line for all exits in a row', () => {
+    expect(faultsOf([boot, accepts, sent, ...exit, ...loop])).toEqual([
+      '! q1 ends with no database',
+      '! q1 ends with no database (the last of 3 failed starts)',
+      'q1 restarts',
+    ]);
+  });
+
+  it('has no line if it has come up before the message is sent', () => {
+    expect(faultsOf([...loop, accepts, sent])).toEqual([]);
+    expect(faultsOf([...loop.slice(0, -1), sent, boot])).toHaveLength(2);
+  });
+
+  it('keeps each exit of a process that has received a message', () => {
+    const detail = { kind: 'data', connection: '1.1', sequence: 1, bytes: message.bytes };
+    const life = [boot, { what: 'receive', other: 4, detail } as const, ...exit];
+    expect(faultsOf([sent, ...life, ...life, ...life])).toHaveLength(5);
   });
 });
 
@@ -313,6 +355,51 @@ describe('the requests of a client in a timeline', () => {
       'c1 sends c1-1',
       '✗ no client has got c1-1',
     ]);
+  });
+});
+
+describe('a message that a server rejects', () => {
+  const large = makeMessage('c1-1', 'x'.repeat(8_995));
+  const segment = (node: number, other: number, summary: string, bytes = Buffer.from(summary)): Entry[] => {
+    const detail = { kind: 'data', connection: `${Math.max(node, other)}.1`, sequence: 1, bytes, summary };
+    return [
+      { what: 'send', node, other, detail },
+      { what: 'receive', node: other, other: node, detail },
+    ];
+  };
+  const request = [
+    { ...sent, detail: { kind: 'broadcast', room: 'general', message: large } },
+    ...segment(2, 1, 'POST / c1-1 x'),
+    ...segment(1, 4, 'Bind (c1-1 x)'),
+  ];
+  const rejection = [
+    report(4, 'printed', 'ERROR:  payload string too long\nSTATEMENT:  select\n'),
+    ...segment(4, 1, 'Error payload string too long; ReadyForQuery'),
+    report(1, 'printed', 'cannot publish'),
+    ...segment(1, 2, 'HTTP 500 Internal Server Error'),
+  ];
+  const later = report(1, 'printed', 'something else');
+
+  it('has its size, the errors, and only the output from that time', () => {
+    expect(linesOf([...request, ...rejection, later], lost)).toEqual([
+      'c1 sends c1-1 (9,000 bytes)',
+      'q1 receives c1-1 (POST /) from c1',
+      'q2 receives c1-1 (Bind) from q1',
+      'q2 answers q1: Error payload string too long',
+      'q1 prints: cannot publish',
+      'q1 answers c1: HTTP 500 Internal Server Error',
+      '✗ no client has got c1-1',
+    ]);
+  });
+
+  it('has the latest output if a retry gets through', () => {
+    const retry = [...segment(2, 1, 'POST / c1-1 x'), ...segment(1, 2, 'HTTP 201 Created')];
+    expect(linesOf([...request, ...rejection, ...retry, later], lost)).toContain('q1 prints: something else');
+  });
+
+  it('does not get the error of a later request', () => {
+    const trace = [...request, ...segment(4, 1, 'INSERT 0 1'), ...segment(4, 1, 'Error syntax')];
+    expect(linesOf(trace, lost).join()).not.toContain('Error');
   });
 });
 
