@@ -239,7 +239,11 @@ function weakerGuarantees(claimed: Guarantees, rows: readonly SurvivalRow[]): Su
     (kind === 'duplicated' && claimed.delivery === 'exactly-once') || kind === 'out-of-order';
   const tolerable = rows.filter(({ findings }) => findings.length > 0 && findings.every(isTolerable));
   const has = (kind: string) => tolerable.some(({ findings }) => findings.some((each) => each.kind === kind));
-  if (tolerable.length === 0) return undefined;
+  // A client that resumes after the last id that it saw repeats or skips messages that arrive out of order.
+  const mayFollowFromOrder = ({ kind }: SurvivalRow['findings'][number]) =>
+    ['duplicated', 'not-delivered'].includes(kind);
+  const isOrderNeeded = has('out-of-order') && rows.some(({ findings }) => findings.some(mayFollowFromOrder));
+  if (tolerable.length === 0 || isOrderNeeded) return undefined;
   const claims = [
     ...(has('duplicated') ? ['`delivery: at-least-once`'] : []),
     ...(has('out-of-order') ? [`\`order: ${claimed.order === 'total' ? 'per-sender' : 'none'}\``] : []),

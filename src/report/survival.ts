@@ -61,10 +61,14 @@ export function survivalNotes(survival: Survival): readonly string[] {
     hasFewRuns && `a green row with fewer than ${minConvincingRuns} runs proves little: explore for longer`,
     vacuous.length > 0 &&
       `vacuous, and not counted: ${vacuousCounts.join(', ')}; \`tutti run --seed ${vacuous[0]?.seeds[0]}\` says why`,
-    weaker &&
-      `${weaker.rows.join(', ')}: if this is by design, claim ${weaker.claims.join(' and ')}, and explore again`,
+    weaker && weakerGuaranteesNote(weaker),
   ];
   return notes.filter((note) => typeof note === 'string');
+}
+
+function weakerGuaranteesNote({ rows, claims }: NonNullable<Survival['weaker']>): string {
+  const condition = claims.some((claim) => claim.includes('order')) ? ' and no client resumes after its last id' : '';
+  return `${rows.join(', ')}: if this is by design${condition}, claim ${claims.join(' and ')}, and explore again`;
 }
 
 /** A failure moves to another row if it also happens with fewer classes of faults. One note for each pair of rows. */

@@ -80,6 +80,14 @@ describe('the table', () => {
     expect(tableOf(explore(8, (classes) => (classes.length > 0 ? 'lost' : undefined))).passingSettings).toBeUndefined();
   });
 
+  it('advises a weaker order only if no client got a message twice or missed one, as a cursor would cause', () => {
+    const claimsOf = (kind: FindingKind | undefined) =>
+      tableOf(explore(8, (classes) => (classes.includes('crashes') ? kind : 'out-of-order'))).weaker?.claims;
+    expect(claimsOf(undefined)).toEqual(['`order: per-sender`']);
+    expect(claimsOf('duplicated')).toBeUndefined();
+    expect(claimsOf('not-delivered')).toBeUndefined();
+  });
+
   it('reads as the answer to "what does my system survive?"', () => {
     const system: System = (classes) => (classes.includes('disconnects') ? 'duplicated' : unsynced(classes));
     const results = [...'1234567'].map((seed) => runOf(seed, system, 'disk-errors'));
