@@ -2,7 +2,7 @@
 name: jetstream-power-loss
 summary: JetStream confirms messages before it syncs them. Three replicas lose power together, and the messages are gone.
 programs:
-  nats: { exec: nats-server -c nats.conf --name $HOSTNAME, count: 3 }
+  nats: { exec: nats-server -c nats.conf --name $HOSTNAME, count: 3, restart: 1s }
   client: { run: ./client.mjs, role: client, count: 2, after: [nats] }
 topology: { rooms: [general] }
 workload: { broadcasts: 20, every: 500ms }

@@ -4,6 +4,7 @@ summary: Readers poll a Postgres outbox by id, and skip a row whose transaction 
 programs:
   db:
     exec: postgres -D /data -h 0.0.0.0 -k /tmp -B 16MB
+    restart: 1s
     setup: |
       initdb -D /data -U postgres -A trust --locale=C --wal-segsize=1 --no-sync
       echo 'host all all all trust' >> /data/pg_hba.conf

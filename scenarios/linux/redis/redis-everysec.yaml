@@ -8,6 +8,7 @@ programs:
     exec: |
       echo y | redis-check-aof --fix appendonlydir/appendonly.aof.manifest || true
       exec redis-server --protected-mode no --appendonly yes --appendfsync everysec
+    restart: 1s
   client: { run: ./client.mjs, role: client, count: 2, after: [redis] }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }

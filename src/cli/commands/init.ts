@@ -10,6 +10,10 @@ import { ExitCode } from '../exit-codes.ts';
 import { defineCommand } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
+const chaosHint = `# Lets each seed of \`npx tutti explore\` draw faults of its own.
+# chaos: everything
+`;
+
 export const scenarioTemplate = `# One room, six people, two hundred messages. Run it with
 #   npx tutti run tutti.yaml
 summary: Six people talk in one room, over a network without surprises.
@@ -22,9 +26,7 @@ network:
   loss: 0%
 workload: { broadcasts: 200, every: 5ms..15ms }
 
-# Lets each seed of \`npx tutti explore\` draw faults of its own.
-# chaos: everything
-
+${chaosHint}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.
 # faults:
 #   - { every: 400ms..900ms, crash: s1, restart: 50ms }
@@ -88,9 +90,7 @@ workload: { broadcasts: 30, every: 100ms }
 # The default is atomic broadcast: ordered, exactly once, to all members, persisted. If your service claims less:
 # guarantees: { to: connected, delivery: at-least-once }
 
-# Lets each seed of \`npx tutti explore\` draw faults of its own.
-# chaos: everything
-
+${chaosHint}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.
 faults:
   - { at: 1s, disconnect: client, for: 1s }
@@ -122,6 +122,8 @@ function programTemplates(): readonly Template[] {
 interface ServerExample {
   readonly scenario: string;
   readonly files: readonly (readonly [name: string, about: string])[];
+  /** The keys with which a service of the user reaches the server. */
+  readonly serviceKeys: string;
   readonly debianPackage: string;
   readonly npmPackages: string;
 }
@@ -133,19 +135,27 @@ const serverExamples = new Map<string, ServerExample>([
     {
       scenario: 'redis/redis-everysec.yaml',
       files: [clientFile],
+      serviceKeys: "after: [redis], env: { REDIS_URL: 'redis://redis' }",
       debianPackage: 'redis-server',
       npmPackages: 'ioredis',
     },
   ],
   [
     'postgres',
-    { scenario: 'postgres/outbox-skips.yaml', files: [clientFile], debianPackage: 'postgresql', npmPackages: 'pg' },
+    {
+      scenario: 'postgres/outbox-skips.yaml',
+      files: [clientFile],
+      serviceKeys: "after: [db], env: { DATABASE_URL: 'postgres://postgres@db/postgres' }",
+      debianPackage: 'postgresql',
+      npmPackages: 'pg',
+    },
   ],
   [
     'nats',
     {
       scenario: 'nats/jetstream-power-loss.yaml',
       files: [clientFile, ['nats.conf', 'the configuration of three servers']],
+      serviceKeys: "after: [nats], env: { NATS_URL: 'nats://nats' }",
       debianPackage: 'nats-server',
       npmPackages: '@nats-io/transport-node @nats-io/jetstream',
     },
@@ -162,10 +172,17 @@ function serverExample(server: string): ServerExample {
   );
 }
 
-/** Removes the example's expected verdict (`expect`), so that its bug fails the run until the user fixes it. */
-function serverTemplates({ scenario, files }: ServerExample): readonly Template[] {
+/**
+ * Removes the example's expected verdict (`expect`), so that its bug fails the run until the user fixes it. Adds the
+ * lines for a service of the user and for `chaos`, as comments.
+ */
+function serverTemplates({ scenario, files, serviceKeys }: ServerExample): readonly Template[] {
   const path = join(linuxExamplesFolder, scenario);
-  const text = readText(path).replace(/^(?:# yaml-language-server|name|expect):.*\n/gm, '');
+  const service = `  # Your service goes here. Let client.mjs call it at http://server:PORT, and give the client \`after: [server]\`.
+  # server: { run: ./server.js, count: 2, restart: 1s, ${serviceKeys} }
+`;
+  const example = readText(path).replace(/^(?:# yaml-language-server|name|expect):.*\n/gm, '');
+  const text = `${example.replace(/^(?=topology:)/m, service)}\n${chaosHint}`;
   return [
     { name: 'tutti.yaml', text, about: 'a scenario: who takes part, and what goes wrong' },
     ...files.map(([name, about]) => ({ name, text: readText(join(dirname(path), name)), about })),
