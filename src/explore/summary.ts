@@ -13,7 +13,7 @@ import type { FailedRun } from '../batch/seed-loop.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import { failureFileName } from '../failures/failure.ts';
 import { faultCounterNames } from '../faults/index.ts';
-import { type Batch, type FailureReport, signatureOf } from '../run/index.ts';
+import { type Batch, type FailureReport, type RunResult, signatureOf } from '../run/index.ts';
 import { elementsOf } from '../shrink/elements.ts';
 import type { ExplorationResults, TestCase } from './results.ts';
 import {
@@ -21,6 +21,7 @@ import {
   type Cell,
   cellOf,
   resultsByFinding,
+  rowOf,
   rowsOf,
   type Survival,
   survivalOf,
@@ -56,6 +57,14 @@ export interface ExplorationSummary {
   readonly coverage: Coverage;
   /** One for each batch of programs under `chaos`, unless it was aborted. */
   readonly survival: readonly Survival[];
+  /** The run with the slowest delivery in each row of a survival table, or in each other scenario. Slowest first. */
+  readonly slowestRuns: readonly SlowestRun[];
+}
+
+interface SlowestRun {
+  readonly testCase: TestCase;
+  readonly row: string | undefined;
+  readonly result: RunResult;
 }
 
 /** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
@@ -84,7 +93,19 @@ export function summarize(results: ExplorationResults): ExplorationSummary {
       ? []
       : survivalOf(testCase, batch.runs, fileOf, recorded, seedsWithoutResult(testCase));
   });
-  return { results, batches, failures, coverage: coverageOf(results), survival };
+  return { results, batches, failures, coverage: coverageOf(results), survival, slowestRuns: slowestRunsOf(results) };
+}
+
+function slowestRunsOf({ testCases, runs }: ExplorationResults): readonly SlowestRun[] {
+  const byRow = new Map<string, SlowestRun>();
+  for (const { testCase: index, result } of runs) {
+    const testCase = testCases[index];
+    if (testCase === undefined || testCase.isRegression) continue;
+    const row = testCase.faultClasses === null ? undefined : rowOf(result, testCase);
+    const key = `${index} ${row}`;
+    if (result.latencyUs.max > (byRow.get(key)?.result.latencyUs.max ?? 0)) byRow.set(key, { testCase, row, result });
+  }
+  return [...byRow.values()].sort((one, other) => other.result.latencyUs.max - one.result.latencyUs.max);
 }
 
 /** A scenario has not passed while one of its seeds has no result. */

@@ -12,7 +12,7 @@ import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { type Colors, colorsAt, formatCount, pluralize, shortDuration } from './format.ts';
 import { explorationTiming } from './json.ts';
 import { batchText, batchWidths, protocolLabel, verdictLabel } from './run-text.ts';
-import { formatCounts, section, sumCounts, wrapItems } from './sections.ts';
+import { crashesSection, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
 import { counterexampleSection, violationLines } from './violation.ts';
 
 export interface ExplorationTextOptions {
@@ -103,7 +103,9 @@ function skippedSeedsLines({ runs, testCases: [testCase, ...others], shard, ende
   const seeds = runs.map(({ result }) => Number(result.seed)).sort((a, b) => a - b);
   const [first = 0, last = 0] = [seeds[0], seeds.at(-1)];
   return last - first >= seeds.length
-    ? [`seeds ${first} to ${last}; seeds of excluded or red fault classes may be skipped`]
+    ? [
+        `${formatCount(seeds.length)} of the seeds ${first} to ${last}: each seed has its own fault classes, and excluded or red ones are skipped`,
+      ]
     : [];
 }
 
@@ -145,6 +147,11 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
       wrapItems(formatCounts(sumCounts(runs.map(({ result }) => result.faults))), 'none'),
       colors.strong,
     ),
+    ...crashesSection(
+      runs.map(({ result }) => result),
+      colors,
+    ),
+    ...section('latency', latencyLines(exploration), colors.strong),
     ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),
     ...section(
       'never',
@@ -165,6 +172,17 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
     ),
     ...section('no result', runsWithoutResult.flatMap(linesOfRun), colors.bad),
   ];
+}
+
+const maxSlowestRuns = 3;
+
+/** Several are listed, because a client that was offline for minutes would hide an outage of the servers. */
+function latencyLines({ slowestRuns, batches }: ExplorationSummary): string[] {
+  const items = slowestRuns.slice(0, maxSlowestRuns).map(({ testCase, row, result: { latencyUs, seed } }) => {
+    const source = [batches.length > 1 && testCase.name, row, `seed ${seed}`].filter(Boolean).join(', ');
+    return `${shortDuration(latencyUs.max)} (${source})`;
+  });
+  return wrapItems(items.map((item, nth) => (nth === 0 ? `up to ${item}` : item)));
 }
 
 function someNames(all: readonly string[]): string {

@@ -233,6 +233,10 @@ const runSchema = z.strictObject({
     .describe('the scenario that `chaos` drew for this seed'),
   notes: z.array(z.string()),
   warnings: z.array(z.string()),
+  crashes: z
+    .array(z.strictObject({ program: z.string(), reason: z.string() }))
+    .optional()
+    .describe('the errors with which programs crashed by themselves, and were restarted'),
   clientPrograms: z
     .array(z.strictObject({ client: z.string(), program: z.string() }))
     .optional()

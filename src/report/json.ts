@@ -42,10 +42,11 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // Internal fields: the check that a stuck run left undecided, unmet expectations, and whether a violation ended it.
-  const { violations, clientPrograms, undecidedCheck: _, unmet: __, endedEarly: ___, ...run } = result;
+  const { violations, crashes, clientPrograms, undecidedCheck: _, unmet: __, endedEarly: ___, ...run } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,
+    ...(crashes.length > 0 && { crashes: [...crashes] }),
     ...(clientPrograms.length > 0 && { clientPrograms: [...clientPrograms] }),
     violation,
     otherViolations,

@@ -4,6 +4,7 @@
  */
 
 import { isAtomicBroadcast } from '../contract/index.ts';
+import { getOrCreate } from '../contract/maps.ts';
 import type { Failure } from '../failures/failure.ts';
 import type { Percentiles, RunResult } from '../run/index.ts';
 import { guaranteesText, persistenceText, toleratedText, totalCounts } from './finding.ts';
@@ -48,6 +49,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('checked', checkedLines(runs), colors.strong),
     ...section('exercised', figures, colors.strong),
     ...faultsSection(runs, colors),
+    ...crashesSection(runs, colors),
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
     ...section('never', wrapItems(never), colors.warn),
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.skippedChecks)) : [], colors.warn),
@@ -61,6 +63,27 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
 export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors: Colors): string[] {
   const counts = formatCounts(sumCounts(runs.map(({ faults }) => faults)));
   return section('faults', wrapItems(counts, 'none'), colors.strong);
+}
+
+const maxCrashLines = 4;
+
+/** The errors with which programs crashed by themselves, the most common first. Errors that differ in numbers are one. */
+export function crashesSection(runs: readonly RunResult[], colors: Colors): string[] {
+  const byPattern = new Map<string, { readonly text: string; readonly runs: Set<RunResult> }>();
+  for (const run of runs) {
+    for (const { program, reason } of run.crashes) {
+      const text = `${program}, by itself: ${reason}`;
+      getOrCreate(byPattern, text.replace(/\d+/g, '#'), () => ({ text, runs: new Set<RunResult>() })).runs.add(run);
+    }
+  }
+  const lines = [...byPattern.values()]
+    .sort((one, other) => other.runs.size - one.runs.size)
+    .map(({ text, runs: [first, ...others] }) => {
+      const count = others.length === 0 ? '' : `${pluralize(others.length + 1, 'run')}, such as `;
+      return runs.length === 1 ? text : `${text} (${count}seed ${first?.seed})`;
+    });
+  const rest = lines.length > maxCrashLines ? [`and ${pluralize(lines.length - maxCrashLines, 'other error')}`] : [];
+  return section('crashed', [...lines.slice(0, maxCrashLines), ...rest], colors.warn);
 }
 
 /** Lines with a label in the left margin. Empty if there are no lines. */

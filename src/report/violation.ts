@@ -99,6 +99,9 @@ function describeCluster(counts: NodeCounts): string {
 /** The most elements that are listed. A failure can have more if shrinking was interrupted. */
 const maxElements = 30;
 
+/** More messages are only counted, unless each one is known to be needed. */
+const maxUnprovenMessages = 3;
+
 function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
   if (counterexample === undefined) return [];
   const { elements, sizeBeforeShrinking, isMinimal } = counterexample;
@@ -112,11 +115,18 @@ function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
   // Before shrinking is done there can be hundreds of delays and random numbers, and most of them do not matter.
   const others = elements.filter(({ kind }) => kind !== 'random');
   const listed = isMinimal || elements.length - others.length === 1 ? elements : others;
-  const elementLines = listed.slice(0, maxElements).map(({ description, resultWithout }) => {
-    return resultWithout === undefined ? description : `${description} (without this: ${resultWithout})`;
-  });
-  const rest = elements.length - elementLines.length;
-  return [needed, ...elementLines, ...(rest === 0 ? [] : [`and ${formatCount(rest)} more`])];
+  // The same holds for messages, and the timeline shows those that matter.
+  const messages = listed.filter(({ description }) => description.includes(' is asked to broadcast '));
+  const counted = isMinimal || messages.length <= maxUnprovenMessages ? [] : messages;
+  const elementLines = listed
+    .filter((element) => !counted.includes(element))
+    .slice(0, maxElements)
+    .map(({ description, resultWithout }) => {
+      return resultWithout === undefined ? description : `${description} (without this: ${resultWithout})`;
+    });
+  const rest = elements.length - elementLines.length - counted.length;
+  const countLines = counted.length === 0 ? [] : [pluralize(counted.length, 'message')];
+  return [needed, ...elementLines, ...countLines, ...(rest === 0 ? [] : [`and ${formatCount(rest)} more`])];
 }
 
 /** The timeline: the events that led to the violation. */

@@ -14,7 +14,7 @@ import { copiesBeforeLossOf } from './copies-before-loss.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import { rejectProgramMisuse } from './program-misuse.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
-import { warningsOf } from './stuck.ts';
+import { crashesOf, warningsOf } from './stuck.ts';
 import { DiskDamage } from './timeline/disk-damage.ts';
 import { timelineOf } from './timeline/timeline.ts';
 import type { TimelineFinding } from './timeline/types.ts';
@@ -105,6 +105,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     persistence,
     stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
     warnings: warningsOf(simulator),
+    crashes: crashesOf(simulator),
     clientPrograms: decided.verdict === 'violated' || decided.verdict === 'stuck' ? clientProgramsOf(simulator) : [],
     undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
     violations: withViolationKindFirst(violations, options.leadingKind).map((each) =>

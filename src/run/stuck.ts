@@ -168,6 +168,14 @@ export function warningsOf(simulator: Simulator): readonly string[] {
   return [...unknownHostsOf(programs), ...new Set(warnings)];
 }
 
+/** The distinct errors with which programs have crashed by themselves, and were restarted. */
+export function crashesOf(simulator: Simulator): readonly { readonly program: string; readonly reason: string }[] {
+  const crashes = programNodesOf(simulator).flatMap(({ status }) =>
+    Array.from(status.crashReasons, (reason) => ({ program: status.name, reason })),
+  );
+  return [...new Map(crashes.map((crash) => [`${crash.program} ${crash.reason}`, crash])).values()];
+}
+
 function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
   const descriptions = programs.flatMap(({ status: { name, unknownHosts } }) =>
     Array.from(unknownHosts, (host) => `${name} looks up the host "${host}", but no program has this name`),

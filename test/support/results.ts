@@ -44,6 +44,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     notes: [],
     timeline: [],
     copiesBeforeLoss: null,
+    crashes: [],
     clientPrograms: [],
     ...given,
   };

@@ -13,6 +13,8 @@ const errorLine =
 /** An older error does not explain an exit. */
 const maxErrorAgeUs = 1_000_000;
 
+const maxCrashReasons = 10;
+
 const minTimerUs = 5_000;
 /** A bound is needed, because timers with jitter have a new duration each time. */
 const maxTimers = 200;
@@ -27,6 +29,7 @@ export class Diagnostics implements ProgramStatus {
   readonly warnings = new Set<string>();
   /** The durations of the program's timers and timeouts. */
   readonly timersUs = new Set<number>();
+  readonly crashReasons = new Set<string>();
   output: readonly string[] = [];
   exitCount = 0;
   exitReason: string | undefined;
@@ -99,5 +102,13 @@ export class Diagnostics implements ProgramStatus {
     this.exitCount++;
     // A missing module comes with a list of the modules that require it.
     this.exitReason = signal ?? error?.message.split('\n', 1)[0] ?? `exit code ${code}`;
+  }
+
+  /** The latest exit was a failure that no signal of the scenario had asked for. */
+  crashed({ error }: Exit): void {
+    const line = error === undefined ? (this.output.at(-1) ?? '') : '';
+    // Postgres begins each line with the time.
+    const printed = errorLine.test(line) ? `, after ${line.slice(line.search(errorLine))}` : '';
+    if (this.crashReasons.size < maxCrashReasons) this.crashReasons.add(`${this.exitReason}${printed}`);
   }
 }

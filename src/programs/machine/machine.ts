@@ -180,8 +180,11 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.exited(exit, restartUs !== undefined, this.#host.nowUs());
     this.#host.note(`ends with ${diagnostics.exitReason}`);
     if (mayExit) return;
+    const hasFailed = signal === undefined && exit.code !== 0;
+    // Without a supervisor, the crash is a violation.
+    if (hasFailed && restartUs !== undefined) diagnostics.crashed(exit);
     if (restartUs === undefined) this.#reportFailure(exit);
-    else this.#host.exit(restartUs, signal === undefined && exit.code !== 0);
+    else this.#host.exit(restartUs, hasFailed);
   }
 
   /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, like a failed assertion. */

@@ -22,6 +22,8 @@ export interface ProgramStatus {
   readonly childCrashCount: number;
   /** The signal of the latest such crash, and the error that was printed before it. */
   readonly childCrashReason: string | undefined;
+  /** The errors with which it has crashed by itself, and was restarted. */
+  readonly crashReasons: ReadonlySet<string>;
   readonly hasUsedNetwork: boolean;
   /** False between an exit and the next start. */
   readonly isRunning: boolean;

@@ -31,6 +31,7 @@ describe('reports of clients', () => {
   it('may repeat the history after a restart by the supervisor', () => {
     const run = runChat('plain', { faults: [{ at: '550ms', signal: 'c1', restart: '200ms' }] });
     expect([run.verdict, run.faults.get('restart')]).toEqual(['held', 1]);
+    expect(run.crashes).toEqual([]);
   });
 
   it('are held to a latency limit only if it is stated', () => {
@@ -148,6 +149,7 @@ describe('a work queue', () => {
     const faults = [{ at: '2s', 'disk-full': 'server', for: '150ms' }];
     const operations = [{ at: '2010ms', client: 'c1', broadcast: 'general' }];
     const run = runChat('queue roles', { ...queue, faults, operations });
+    expect(run.crashes).toEqual([{ program: 'server', reason: expect.stringContaining('ENOSPC') }]);
     expect([run.verdict, run.persistence, run.faults.get('restart')]).toEqual(['held', 'untestable', 1]);
   });
 

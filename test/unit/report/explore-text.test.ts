@@ -45,12 +45,53 @@ describe('an exploration as text', () => {
     const testCase = testCaseWith({ faultClasses: ['crashes'] });
     const textOf = (given: Partial<ExplorationResults>) =>
       text(summarize(explorationWith({ testCases: [testCase], runs: [ranAt(7), ranAt(9)], ...given })));
-    expect(textOf({})).toContain('seeds 8 to 10; seeds of excluded or red fault classes may be skipped');
+    expect(textOf({})).toContain(
+      '2 of the seeds 8 to 10: each seed has its own fault classes, and excluded or red ones are skipped',
+    );
     expect(textOf({ runs: [ranAt(7), ranAt(8)] })).not.toContain('skipped');
     expect(textOf({ testCases: [testCaseWith()] })).not.toContain('skipped');
     expect(textOf({ testCases: [testCase, testCase] })).not.toContain('skipped');
     expect(textOf({ shard: { index: 1, of: 2 } })).not.toContain('skipped');
     expect(textOf({ ended: 'interrupted' })).not.toContain('skipped');
+  });
+
+  it('names the slowest delivery of each fault class, also if all runs hold', () => {
+    const ran = (seedIndex: number, fault: string, max: number) =>
+      ranAt(seedIndex, { faults: new Map([[fault, 1]]), latencyUs: { p50: 1, p99: 1, max } });
+    const testCases = [testCaseWith({ faultClasses: ['disconnects', 'power-loss'] })];
+    const runs = [ran(2, 'disconnect', 3_000_000), ran(5, 'power-loss', 62_500_000)];
+    expect(text(summarize(explorationWith({ testCases, runs })))).toContain(
+      '  latency     up to 62.5s (power-loss, seed 6), 3s (disconnects, seed 3)',
+    );
+  });
+
+  it('lists the errors with which programs crashed by themselves, the most common first', () => {
+    const refused = (port: number) => ({ program: 'api', reason: `port ${port} is closed` });
+    const runs = [
+      ranAt(0, { crashes: [{ program: 'api', reason: 'no table' }, refused(1)] }),
+      ranAt(1, { crashes: [refused(2), refused(3)] }),
+    ];
+    expect(text(summarize(explorationWith({ runs })))).toContain(
+      '  crashed     api, by itself: port 1 is closed (2 runs, such as seed 1)\n              api, by itself: no table (seed 1)\n',
+    );
+  });
+
+  it('counts the messages of a failure that is not fully shrunk', () => {
+    const recorded = recordedAt(failing, ['crash-leader #1']);
+    const sends = [1, 2, 3, 4].map((nth) => ({
+      kind: 'operation' as const,
+      description: `c1 is asked to broadcast c1-${nth} in general (1s)`,
+    }));
+    const counterexample = {
+      elements: [{ kind: 'fault' as const, description: 'r1 crashes' }, ...sends],
+      sizeBeforeShrinking: 9,
+      runs: 4,
+      isMinimal: false,
+    };
+    const failure = { ...recorded.failure, counterexample };
+    expect(text(summarize(explorationWith({ runs: [failing], recorded: [{ ...recorded, failure }] })))).toMatch(
+      /to 5, which may not all be needed\n +r1 crashes\n +4 messages\n {2}repeat/,
+    );
   });
 
   it('says that parallel runs add up to more than the real time', () => {
@@ -84,6 +125,7 @@ leader-crash  rooms  fails with 1 seed (2)
               36s of virtual time, 243,702 events
   speed       1.5 runs and 121,851 events per second, by 2 workers, in 2s
   faults      crash 9, drop 636
+  latency     up to 412ms (leader-crash, seed 1), 412ms (steady, seed 1)
   sometimes   leader-changed 3
   never       rooms: torn
   mutant      rooms+forgets was NOT caught in steady with seed 1: persisted should have been violated, and the run held
