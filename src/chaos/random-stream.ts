@@ -73,7 +73,7 @@ function stepOf(value: number): number {
   return Math.floor((exponent + whole / 2 ** exponent - 1) * stepsPerDoubling);
 }
 
-function roundToTwoDigits(value: number): number {
+export function roundToTwoDigits(value: number): number {
   return Number(Math.round(value).toPrecision(2));
 }
 

@@ -8,7 +8,7 @@
  */
 import { formatDuration, type Range } from '../../scenario/index.ts';
 import { formatSize } from '../../scenario/units.ts';
-import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import { duration, type RandomStream, roundToTwoDigits, type ScenarioFragment } from '../random-stream.ts';
 import { formatLength, nodesHitBy, type OutageKind } from './outages.ts';
 import type { ProfiledNode, ProgramProfile } from './profile.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
@@ -24,6 +24,8 @@ export interface EpisodeOptions {
   readonly swarm: SwarmConfig;
   /** For each fault class of the seed, its kinds of outages. */
   readonly kinds: readonly (readonly OutageKind[])[];
+  /** The seed's fault classes allow a client to go offline. */
+  readonly canDisconnect: boolean;
   readonly senders: readonly Sender[];
   readonly sizeBytes: Range;
   /** Between a client and a server. */
@@ -40,6 +42,9 @@ const secondUs = 1_000_000;
 
 /** Linux writes dirty pages back within this time, so a longer silence makes all earlier messages durable. */
 const writeBackUs = 35 * secondUs;
+
+/** TCP retransmits a lost SYN after this time (RFC 6298, 2.1). */
+const synRetransmitUs = secondUs;
 
 /** Bounds the bytes of a run. A backlog needs up to 7 MiB to fill the buffers of a connection. */
 const maxSentBytes = 8_000_000;
@@ -155,13 +160,17 @@ export class Episodes {
     const reconnect = { from: formatDuration(this.nowUs), after: { sent: 'syn', from: client ?? 'clients' } };
     const handshakeUs =
       random.logUniform(2 * roundTripUs, 8 * roundTripUs) + random.integer(0, 2 * profile.broadcastUs);
-    if (this.#has('at-reconnect')) this.#addBurst(reconnect, client, handshakeUs);
+    const hasBurst = this.#has('at-reconnect');
+    const delayUs = hasBurst ? this.#addLostSyn(reconnect, client) : 0;
+    if (hasBurst) this.#addBurst(reconnect, client, delayUs, handshakeUs);
+    this.nowUs += delayUs;
     // Clients back off, so a longer outage takes longer to recover from.
     const recoveryUs = 2 * profile.reconnectUs + 20 * roundTripUs + Math.min(durationUs, 5 * secondUs) + secondUs / 2;
     const second = random.oneOf(random.oneOf(kinds));
     if (hasSecondFault && random.chance(this.#has('at-reconnect') ? 80 : 25)) {
       const secondRule = this.#ruleOf(second, this.#drawTarget(second, client), random.logUniform(10_000, secondUs));
-      this.#addFault(this.nowUs, { ...reconnect, wait: `0s..${duration(handshakeUs)}`, ...secondRule });
+      const wait = `${formatDuration(delayUs)}..${formatDuration(delayUs + roundToTwoDigits(handshakeUs))}`;
+      this.#addFault(this.nowUs, { ...reconnect, wait, ...secondRule });
       this.nowUs += 2 * recoveryUs;
     } else if (hasSecondFault) {
       this.nowUs += random.chance(second.restarts ? 50 : 15) ? random.logUniform(1_000, recoveryUs) : recoveryUs;
@@ -228,11 +237,31 @@ export class Episodes {
     this.#send(this.#drawOtherSender(client), this.nowUs + 1, count, Math.floor(durationUs / (3 * count)), sizeBytes);
   }
 
-  #addBurst(timing: ScenarioFragment, client: string | undefined, durationUs: number): void {
+  /**
+   * A message takes longer to commit than a client to connect, so a burst that begins with the SYN is often too late.
+   * Clients back off at random, so the time of the first SYN is unknown. But if that SYN is lost, the time of its
+   * retransmission is known. Returns the delay of the connection: 0 if no SYN is lost.
+   */
+  #addLostSyn(reconnect: ScenarioFragment, client: string | undefined): number {
+    // The other reconnects stay fast, and so race with the end of the old connection.
+    const isLost = this.#random.fork(`syn ${this.nowUs}`).chance(75);
+    if (!isLost || !this.#options.canDisconnect || client === undefined) return 0;
+    const rule = { disconnect: client, silent: true, for: formatLength(synRetransmitUs / 2) };
+    this.#addFault(this.nowUs + synRetransmitUs, { ...reconnect, ...rule });
+    return synRetransmitUs;
+  }
+
+  /** The handshake begins `delayUs` after the first SYN. One burst spans it. With a delay, another precedes it. */
+  #addBurst(reconnect: ScenarioFragment, client: string | undefined, delayUs: number, handshakeUs: number): void {
     const senders = [this.#drawOtherSender(client), this.#drawSender(client)].flatMap((sender) => sender?.client ?? []);
     if (senders.length === 0) return;
     const burst = [...new Set(senders.slice(0, this.#random.integer(1, 2)))];
-    this.#addFault(this.nowUs, { ...timing, burst, messages: this.#random.integer(6, 20), for: duration(durationUs) });
+    const rule = { ...reconnect, burst, messages: this.#random.integer(6, 20) };
+    const add = (waitUs: number, forUs: number) =>
+      this.#addFault(this.nowUs + waitUs, { ...rule, wait: formatDuration(waitUs), for: duration(forUs) });
+    add(delayUs, handshakeUs);
+    const leadUs = Math.min(delayUs, handshakeUs + this.#messageLatencyUs);
+    if (leadUs > 0) add(delayUs - leadUs, leadUs);
   }
 
   #addFault(endUs: number, rule: ScenarioFragment): void {

@@ -59,10 +59,10 @@ export function drawProgramRun(
   const startUs = joiner === undefined ? connectedUs : 2 * connectedUs;
   const affordableUs = episodeCount * Math.max(3 * secondUs, idleEventsPerEpisode * profile.idleEventGapUs);
   const lastStartUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
+  const canDisconnect = classes.includes('disconnects');
   const options = { profile, swarm, kinds, senders, sizeBytes, roundTripUs, startUs, lastStartUs, endUs };
-  const episodes = new Episodes(random.fork('episodes'), options);
-  if (swarm.has('late-joiner') && joiner === undefined && classes.includes('disconnects'))
-    episodes.addInitialDisconnect();
+  const episodes = new Episodes(random.fork('episodes'), { ...options, canDisconnect });
+  if (swarm.has('late-joiner') && joiner === undefined && canDisconnect) episodes.addInitialDisconnect();
   episodes.addAll(episodeCount);
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
   const restarted = restart ? drawRestartedAtEnd(random.fork('restart'), restart, input, seedsBefore) : [];

@@ -11,7 +11,7 @@ const extraPercent = {
   'in-flight': 25,
   /** Clients send during a fault. */
   during: 40,
-  /** A burst comes right when a client connects again. */
+  /** A burst comes right when a client connects again, or begins just before. */
   'at-reconnect': 10,
   /** A second fault hits the recovery from the first. */
   again: 15,

@@ -3,8 +3,9 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/chaos/index.ts';
 import { type Scenario, scheduleOfSeed, simulate } from '../../../src/index.ts';
-import { scenarioForSchedule } from '../../../src/loader/prepare.ts';
+import { runPrepared, scenarioForSchedule } from '../../../src/loader/prepare.ts';
 import { targetsOf } from '../../../src/scenario/index.ts';
+import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { chaosChat, chatProgram } from '../../support/fixture-chat.ts';
 
 function drawn(folder: string, rounds: number): Scenario[] {
@@ -90,6 +91,19 @@ describe('drawn scenarios', () => {
     expect(seed).toBeLessThanOrEqual(seedsPerRound);
     const { faults } = simulate(file, { seed });
     expect(faults.has('lost-sector') || faults.has('kept-sector')).toBe(true);
+  });
+
+  it('begin a burst before a client connects again, and continue it afterwards', () => {
+    const seed = 1 + scenarios.findIndex(({ summary }) => /: disconnects\..*at-reconnect/.test(summary));
+    const [synsUs, burstUs]: [number[], number[]] = [[], []];
+    const record = ({ what, name, atUs, detail }: TraceEntry) => {
+      if (what === 'send' && (detail as { kind: string }).kind === 'syn') synsUs.push(atUs);
+      if (what === 'observe' && name === 'broadcast' && /-b\d/.test((detail as string[])[1]!)) burstUs.push(atUs);
+    };
+    const prepared = prepareScenario(join(chaosChat('plain'), 'chat.yaml'), {});
+    expect(runPrepared(prepared, scheduleOfSeed(`${seed}`), { tracer: { record } }).verdict).toBe('held');
+    const sendsBetween = (fromUs: number, toUs: number) => burstUs.some((us) => fromUs < us && us < toUs);
+    expect(synsUs.some((us) => sendsBetween(us - 10_000, us) && sendsBetween(us, us + 10_000))).toBe(true);
   });
 
   it('wait for no write of a server that writes only when it starts', () => {
