@@ -132,7 +132,7 @@ function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, se
       ...ran,
       result: asRun(one, scheduleOfSeed(ran.result.seed), ran.result),
     }));
-    const batch = batchOf(one.scenario, withRuns, { unfinished: isInterrupted && records.length < seeds });
+    const batch = batchOf(one.scenario, withRuns, { isPartial: isInterrupted && records.length < seeds });
     return [{ batch, failing: earliestFailures(withRuns.map(({ result }) => result)) }];
   });
   return {

@@ -59,13 +59,13 @@ export interface RecordedFailure {
 
 /**
  * Evaluates all runs of one test case (a batch) against its expectation. `records` has at least one. `unit`
- * says whether the runs differ by seed, or by the disk sync at which the power fails. `unfinished`: some runs are
+ * says whether the runs differ by seed, or by the disk sync at which the power fails. `isPartial`: some runs are
  * missing.
  */
 export function batchOf(
   testCase: Pick<BatchTestCase, 'expect' | 'seed'>,
   records: readonly RunRecord[],
-  options: { readonly unfinished: boolean; readonly unit?: Batch['unit'] },
+  options: { readonly isPartial: boolean; readonly unit?: Batch['unit'] },
 ): Batch {
   const results = records.map(({ result }) => result);
   return evaluateBatch(testCase, results, {

@@ -70,14 +70,14 @@ interface SlowestRun {
 /** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
 export function summarize(results: ExplorationResults): ExplorationSummary {
   const { testCases, runs, ended, shard, testCasesEndedByError } = results;
-  const unfinished = ended !== 'done' || shard !== undefined;
+  const isPartial = ended !== 'done' || shard !== undefined;
   const seedsWithoutResult = (testCase: TestCase) =>
     results.runsWithoutResult.flatMap((run) => (testCases[run.testCase] === testCase ? run.seed : []));
   const batches = testCases.flatMap((testCase, index) => {
     const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
     const isAborted = testCasesEndedByError.includes(index);
-    const batch = batchOf(testCase, own, { unfinished: (unfinished || isAborted) && !testCase.isRegression });
+    const batch = batchOf(testCase, own, { isPartial: (isPartial || isAborted) && !testCase.isRegression });
     return isAborted && batch.asExpected
       ? []
       : [{ testCase, batch: withUnfinished(batch, seedsWithoutResult(testCase)) }];

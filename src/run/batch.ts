@@ -43,28 +43,28 @@ export type BatchDimension = 'seed' | 'sync';
 
 interface BatchOptions {
   readonly unit?: BatchDimension;
-  readonly unfinished?: boolean;
+  readonly isPartial?: boolean;
   readonly selfChecks?: readonly SelfCheck[];
 }
 
 type BatchExpectation = Pick<Scenario, 'expect' | 'seed'>;
 
 /**
- * An unfinished batch was interrupted, or is only one part of the seeds. Then the missing seeds may still show what
+ * A partial batch was interrupted, or is only one part of the seeds. Then the missing seeds may still show what
  * these runs did not.
  */
 export function evaluateBatch(
   scenario: BatchExpectation,
   runs: readonly RunResult[],
-  { unfinished = false, selfChecks = [], unit = 'seed' }: BatchOptions = {},
+  { isPartial = false, selfChecks = [], unit = 'seed' }: BatchOptions = {},
 ): Batch {
   const [first] = runs;
   if (first === undefined) throw new Error('a batch has at least one run, not 0');
-  const unmet = unfinished ? [] : unmetByBatch(runs, unit);
-  const isSingle = runs.length === 1 && !unfinished;
+  const unmet = isPartial ? [] : unmetByBatch(runs, unit);
+  const isSingle = runs.length === 1 && !isPartial;
   const problems = isSingle
     ? singleRunProblems(scenario, first)
-    : batchProblems(scenario, runs, { unmet, unfinished, unit });
+    : batchProblems(scenario, runs, { unmet, isPartial, unit });
   problems.unshift(...divergenceProblems(selfChecks));
   return {
     scenario: first.scenario,
@@ -102,19 +102,19 @@ function singleRunProblems(scenario: BatchExpectation, run: RunResult): BatchPro
 
 interface BatchFacts {
   readonly unmet: readonly string[];
-  readonly unfinished: boolean;
+  readonly isPartial: boolean;
   readonly unit: BatchDimension;
 }
 
 function batchProblems(
   scenario: BatchExpectation,
   runs: readonly RunResult[],
-  { unmet, unfinished, unit }: BatchFacts,
+  { unmet, isPartial, unit }: BatchFacts,
 ): BatchProblem[] {
   const { expect } = scenario;
   const problems: BatchProblem[] = [];
   if (expect.kind === 'violated') {
-    if (!unfinished) problems.push(...missingViolations(expect.names, runs, { unmet, unit }));
+    if (!isPartial) problems.push(...missingViolations(expect.names, runs, { unmet, unit }));
     problems.push(...unexpectedViolations(expect, runs, unit));
   } else {
     problems.push(...unexpectedVerdicts(expect, runs, unit));

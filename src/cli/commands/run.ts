@@ -227,8 +227,8 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
     const seed = runLabel(runs[ran.seedIndex] as PlannedRun);
     return { ...ran, result: { ...result, seed }, selfCheck: selfCheck && { ...selfCheck, seed } };
   });
-  const unfinished = records.length < runs.length;
-  const batch = records.length === 0 ? undefined : batchOf(testCase, records, { unit: batchUnit(runs), unfinished });
+  const isPartial = records.length < runs.length;
+  const batch = records.length === 0 ? undefined : batchOf(testCase, records, { unit: batchUnit(runs), isPartial });
   return { loop, batch, failure: batch && recorded && savedFailureOf(recorded, fileNameOf(recorded), batch, output) };
 }
 

@@ -184,12 +184,12 @@ describe('many seeds that must hold', () => {
   });
 
   it('need not show everything after an interrupt', () => {
-    expect(sentences(held, [vacuous('2'), vacuous('3')], { unfinished: true })).toEqual([]);
-    expect(sentences(held, [violated('2', 'ordered/gap'), vacuous('3')], { unfinished: true })).toHaveLength(1);
+    expect(sentences(held, [vacuous('2'), vacuous('3')], { isPartial: true })).toEqual([]);
+    expect(sentences(held, [violated('2', 'ordered/gap'), vacuous('3')], { isPartial: true })).toHaveLength(1);
     const uncaught = resultWith({ seed: '2', asExpected: false });
-    expect(sentences(caught, [uncaught], { unfinished: true })).toEqual([]);
-    expect(sentences(caught, [uncaught, uncaught], { unfinished: true })).toEqual([]);
-    expect(sentences(caught, [violated('2', 'ordered/gap')], { unfinished: true })).toHaveLength(1);
+    expect(sentences(caught, [uncaught], { isPartial: true })).toEqual([]);
+    expect(sentences(caught, [uncaught, uncaught], { isPartial: true })).toEqual([]);
+    expect(sentences(caught, [violated('2', 'ordered/gap')], { isPartial: true })).toHaveLength(1);
   });
 });
 
