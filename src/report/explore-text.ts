@@ -9,7 +9,7 @@ import type { ExplorationResults, TestCase } from '../explore/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
-import { type Colors, colorsAt, formatCount, pluralize, shortDuration } from './format.ts';
+import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { explorationTiming } from './json.ts';
 import { batchText, batchWidths, protocolLabel, verdictLabel } from './run-text.ts';
 import { crashesSection, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
@@ -45,21 +45,10 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
   return [...lines, ...(lines.length === 0 ? [] : ['']), ...summaryLines(exploration, options.colors)].join('\n');
 }
 
-/**
- * Printed when a failure is found. Names no file, because a smaller failure may replace it. `showsTimeline`
- * explains the failure at once.
- */
-export function foundText(
-  { seed, failure, report }: RecordedFailure,
-  testCase: TestCase,
-  showsTimeline: boolean,
-): string {
-  const found = `found a failure in ${testCase.name} with seed ${seed}`;
-  const rerun = commandLine(rerunOf(testCase, seed));
-  if (!showsTimeline || report === undefined)
-    return `${found}: ${failure.violation.description}\n  to see its timeline now: ${rerun}`;
-  const lines = violationLines(report, colorsAt(0));
-  return [`${found}:`, '', ...lines, '', `  to repeat it now: ${rerun}`, ''].join('\n');
+/** Printed when a failure is found. Names no file, because a smaller failure may replace it. */
+export function foundText({ seed, failure }: RecordedFailure, testCase: TestCase): string {
+  const found = `found a failure in ${testCase.name} with seed ${seed}: ${failure.violation.description}`;
+  return `${found}\n  to see its timeline now: ${commandLine(rerunOf(testCase, seed))}`;
 }
 
 /** The call that repeats a run. `sets` are the values of `--set`, which override keys of the scenario. */

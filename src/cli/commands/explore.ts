@@ -119,7 +119,7 @@ export async function exploreScenarios(
   const show = () => terminal.progress(progress.text());
   // A single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
-  const announce = failureAnnouncer(terminal, settings.shrinkRuns > 0);
+  const announce = failureAnnouncer(terminal);
   try {
     const results = await explore(plan, {
       ...settings,
@@ -159,20 +159,13 @@ export async function exploreScenarios(
   }
 }
 
-/**
- * Logs the first failure of each group: the failures of one test case that violate a guarantee in the same way, in the
- * same cell of the final table.
- */
-function failureAnnouncer(
-  terminal: Terminal,
-  shrinks: boolean,
-): (recorded: RecordedFailure, testCase: TestCase) => void {
-  const groups = new Set<string>();
+/** Logs the first failure of each failed check in each test case. Only the final report has timelines. */
+function failureAnnouncer(terminal: Terminal): (recorded: RecordedFailure, testCase: TestCase) => void {
+  const announced = new Set<string>();
   return (recorded, testCase) => {
-    // Failures of programs (those with a `folder`) take minutes to shrink, so the first one is explained at once.
-    const showsTimeline = shrinks && recorded.failure.folder !== undefined && groups.size === 0;
-    if (!groups.has(recorded.groupKey)) terminal.log(foundText(recorded, testCase, showsTimeline));
-    groups.add(recorded.groupKey);
+    const key = `${recorded.testCase} ${recorded.signature}`;
+    if (!announced.has(key)) terminal.log(foundText(recorded, testCase));
+    announced.add(key);
   };
 }
 
