@@ -90,6 +90,7 @@ export class SeedLoop {
   readonly #recorded = new Map<string, RecordedFailure>();
   /** Groups with a recorded failure, or one in `#toRecord`. */
   readonly #knownGroups = new Set<string>();
+  readonly #inProgress = new Map<RunRequest, Promise<void>>();
   /** Failures that wait for recording, each with the hashes taken during its run. */
   readonly #toRecord: (readonly [FailedRun, EncodedRunHashes | undefined])[] = [];
 
@@ -126,15 +127,30 @@ export class SeedLoop {
     return this.#knownGroups.size;
   }
 
-  /** Makes the requested runs. Records the first failure of each new group at once. */
-  async run(requests: Iterator<RunRequest>): Promise<void> {
+  /**
+   * Makes the requested runs. Records the first failure of each new group at once. A worker that gets a promise instead
+   * of a request waits for it, and asks again.
+   */
+  async run(requests: Iterator<RunRequest | Promise<void>>): Promise<void> {
     await onEachWorker(this.#workers.size, (worker) => {
       if (this.isInterrupted || this.bug !== undefined) return undefined;
       const failed = this.#toRecord.shift();
       if (failed !== undefined) return this.#record(worker, ...failed);
       const request = this.#nextOf(requests);
-      return request && this.#run(worker, request);
+      if (request === undefined || request instanceof Promise) return request;
+      const run = this.#run(worker, request).finally(() => this.#inProgress.delete(request));
+      this.#inProgress.set(request, run);
+      return run;
     });
+  }
+
+  /** Resolves at the end of the run. Undefined unless the run is in progress. */
+  endOf(request: RunRequest): Promise<void> | undefined {
+    return this.#inProgress.get(request);
+  }
+
+  resultOf({ testCase, seedIndex }: RunId): RunResult | undefined {
+    return this.#runs.findLast((ran) => ran.testCase === testCase && ran.seedIndex === seedIndex)?.result;
   }
 
   /** Records those of the failures that are not recorded yet, even after an interrupt. Gives up at `untilMs` of `Date.now()`. */
@@ -157,11 +173,11 @@ export class SeedLoop {
     this.#options.listener.onFailure?.(recorded);
   }
 
-  #nextOf(requests: Iterator<RunRequest>): RunRequest | undefined {
+  #nextOf(requests: Iterator<RunRequest | Promise<void>>): RunRequest | Promise<void> | undefined {
     while (!this.isStoppedByFailure) {
       const step = requests.next();
       if (step.done === true) break;
-      if (!this.setupErrors.has(step.value.testCase)) return step.value;
+      if (step.value instanceof Promise || !this.setupErrors.has(step.value.testCase)) return step.value;
     }
     return undefined;
   }

@@ -24,7 +24,7 @@ import {
   testCaseOf,
   unsharded,
 } from './results.ts';
-import { batchEndAfter, SeedOrder } from './seed-order.ts';
+import { runsToLearnFrom, SeedOrder } from './seed-order.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredTestCases } from './summary.ts';
 import { alsoFailsWithoutFaults, cellOf } from './survival.ts';
@@ -243,36 +243,50 @@ async function runMutationChecks(
 /** `endMs` is a time of `performance.now()`. */
 type TimedOptions = ExplorationOptions & { readonly endMs: number };
 
+/** The choice of seeds for one test case. `order` has learned from the first `learnedRuns` of the `requests`. */
+interface Search {
+  readonly order: SeedOrder;
+  readonly requests: RunRequest[];
+  learnedRuns: number;
+}
+
+/** Learns from the runs that choose the next seed. Yields a promise while one of them is in progress. */
+function* learn(search: Search, loop: SeedLoop): Generator<Promise<void>> {
+  for (; search.learnedRuns < runsToLearnFrom(search.requests.length); search.learnedRuns++) {
+    const request = search.requests[search.learnedRuns]!;
+    // Each idle worker resumes this generator, so a single `yield` is not enough.
+    for (let end = loop.endOf(request); end !== undefined; end = loop.endOf(request)) yield end;
+    const result = loop.resultOf(request);
+    if (result !== undefined) search.order.learn(result);
+  }
+}
+
 async function runSeeds(loop: SeedLoop, testCases: readonly TestCase[], options: TimedOptions): Promise<void> {
   const { seeds = Number.POSITIVE_INFINITY, firstSeed = 1, shard = unsharded, forMs, endMs, shrinkRuns } = options;
-  const orders = testCases.map((testCase) => new SeedOrder(testCase, firstSeed, shard));
+  const searches = testCases.map(
+    (testCase): Search => ({ order: new SeedOrder(testCase, firstSeed, shard), requests: [], learnedRuns: 0 }),
+  );
   // Reserves time for shrinking the failures found so far.
   const leftMs = () =>
     endMs - performance.now() - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures * shrinkMs) : 0);
-  function* requests(from: number, to: number, testCaseIndexes: ReadonlySet<number>): Generator<RunRequest> {
+  function* requests(from: number, to: number, indexes: ReadonlySet<number>): Generator<RunRequest | Promise<void>> {
     for (let seedIndex = from; seedIndex < to; seedIndex++) {
       if (!isInShard(seedIndex, shard)) continue;
-      for (const testCase of testCaseIndexes) {
+      if ([...indexes].every((testCase) => loop.setupErrors.has(testCase))) return;
+      for (const testCase of indexes) {
+        const search = searches[testCase]!;
+        yield* learn(search, loop);
         const allowedMs = seedIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;
-        yield { testCase, seedIndex, seed: orders[testCase]!.next(), untilMs: Date.now() + allowedMs };
+        const request = { testCase, seedIndex, seed: search.order.next(), untilMs: Date.now() + allowedMs };
+        // Only for programs under `chaos` do results influence which seeds come next.
+        if (testCases[testCase]!.faultClasses !== null) search.requests.push(request);
+        yield request;
       }
     }
   }
   const scenarios = new Set([...testCases.entries()].flatMap(([at, { isRegression }]) => (isRegression ? [] : [at])));
-  // For programs under `chaos`, the results of each batch of runs influence which seeds come next.
-  const isAdaptive = [...scenarios].some((index) => testCases[index]?.faultClasses);
-  for (let from = 0; from < seeds && (from === 0 || leftMs() > 0); ) {
-    const to = isAdaptive ? Math.min(seeds, batchEndAfter(from, shard.of)) : seeds;
-    await loop.run(requests(from, to, scenarios));
-    const hasEnded = loop.isInterrupted || loop.isStoppedByFailure || loop.bug !== undefined;
-    if (hasEnded || [...scenarios].every((index) => loop.setupErrors.has(index))) break;
-    const { runs } = loop;
-    if (isAdaptive)
-      for (const index of scenarios)
-        orders[index]!.learn(runs.flatMap(({ testCase, result }) => (testCase === index ? result : [])));
-    from = to;
-  }
+  await loop.run(requests(0, seeds, scenarios));
   for (let round = 1; options.untilCovered && round < maxRounds && !loop.isInterrupted; round++) {
     const testCaseIndexes = uncoveredTestCases({ testCases, runs: loop.runs });
     if (testCaseIndexes.size === 0) return;

@@ -16,11 +16,11 @@ const throttleFactor = 3;
 const minRunsForFaultless = 3;
 
 /**
- * The total number of runs at the end of the next batch. A `SeedOrder` adapts only between batches, so that it does not
- * depend on which worker is faster.
+ * The number of earliest runs whose results choose the next seed. The lag is fixed, so that the choice does not depend
+ * on which worker is faster. It lets the workers go on while one run is slow: at least 8 runs may be in progress.
  */
-export function batchEndAfter(runsSoFar: number, shardCount = 1): number {
-  return runsSoFar + Math.max(singleClassSeeds * shardCount, Math.floor(runsSoFar / 2));
+export function runsToLearnFrom(startedRuns: number): number {
+  return Math.max(0, startedRuns - Math.max(singleClassSeeds - 1, Math.floor(startedRuns / 3)));
 }
 
 export class SeedOrder {
@@ -28,8 +28,11 @@ export class SeedOrder {
   readonly #firstSeed: number;
   readonly #shard: Shard;
   #index = -1;
-  #failedRows: ReadonlySet<string> = new Set();
-  #faultlessRows: ReadonlySet<string> = new Set();
+  readonly #failedRows = new Set<string>();
+  /** The rows of the faults that really happened. */
+  readonly #exercisedRows = new Set<string>();
+  /** By the row of their seed. */
+  readonly #runCounts = new Map<string, number>();
   readonly #skipCounts = new Map<string, number>();
 
   constructor(testCase: TestCase, firstSeed: number, shard: Shard) {
@@ -50,18 +53,18 @@ export class SeedOrder {
     }
   }
 
-  /** `results`: all runs of the test case so far. */
-  learn(results: readonly RunResult[]): void {
-    const seedRows = results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes));
-    const actualRows = new Set(results.map((result) => rowOf(result, this.#testCase)));
-    const isFaultless = (row: string) =>
-      !actualRows.has(row) && seedRows.filter((each) => each === row).length >= minRunsForFaultless;
-    this.#failedRows = new Set(failedRuns(results).map((result) => rowOf(result, this.#testCase)));
-    this.#faultlessRows = new Set([...new Set(seedRows)].filter(isFaultless));
+  learn(result: RunResult): void {
+    const seedRow = rowOfClasses(classesOfSeed(result.seed).classes);
+    const row = rowOf(result, this.#testCase);
+    this.#runCounts.set(seedRow, (this.#runCounts.get(seedRow) ?? 0) + 1);
+    this.#exercisedRows.add(row);
+    if (failedRuns([result]).length > 0) this.#failedRows.add(row);
   }
 
   #isWanted(classes: readonly FaultClass[]): boolean {
-    const isThrottled = (row: string) => this.#failedRows.has(row) || this.#faultlessRows.has(row);
+    const isFaultless = (row: string) =>
+      !this.#exercisedRows.has(row) && (this.#runCounts.get(row) ?? 0) >= minRunsForFaultless;
+    const isThrottled = (row: string) => this.#failedRows.has(row) || isFaultless(row);
     if (classes.length > 1 && classes.some(isThrottled)) return false;
     const row = rowOfClasses(classes);
     if (!isThrottled(row)) return true;

@@ -2,7 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { testCaseOf, unsharded } from '../../src/explore/results.ts';
-import { batchEndAfter, SeedOrder } from '../../src/explore/seed-order.ts';
+import { runsToLearnFrom, SeedOrder } from '../../src/explore/seed-order.ts';
 import { rowOf } from '../../src/explore/survival.ts';
 import { type RunResult, type ScenarioData, scheduleOfSeed, simulate } from '../../src/index.ts';
 import { runPrepared } from '../../src/loader/prepare.ts';
@@ -22,19 +22,17 @@ export function* attempts(file: string, set: readonly string[], firstSeed: numbe
   const testCase = testCaseOf(prepared, set);
   const order = new SeedOrder(testCase, firstSeed, unsharded);
   const results: RunResult[] = [];
-  for (;;) {
-    for (const end = batchEndAfter(results.length); results.length < end; ) {
-      const seed = order.next();
-      const result = runPrepared(prepared, scheduleOfSeed(seed), { skipsTimeline: true });
-      results.push(result);
-      yield {
-        seed: Number(seed),
-        kinds: kindsOf(result),
-        row: rowOf(result, testCase),
-        drawn: result.generatedScenario!,
-      };
-    }
-    order.learn(results);
+  for (let learned = 0; ; ) {
+    while (learned < runsToLearnFrom(results.length)) order.learn(results[learned++]!);
+    const seed = order.next();
+    const result = runPrepared(prepared, scheduleOfSeed(seed), { skipsTimeline: true });
+    results.push(result);
+    yield {
+      seed: Number(seed),
+      kinds: kindsOf(result),
+      row: rowOf(result, testCase),
+      drawn: result.generatedScenario!,
+    };
   }
 }
 

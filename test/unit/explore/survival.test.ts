@@ -37,7 +37,7 @@ function explore(count: number, system: System, given = testCase, shard: Shard =
   const results: RunResult[] = [];
   while (results.length < count) {
     results.push(runOf(order.next(), system));
-    order.learn(results);
+    order.learn(results.at(-1)!);
   }
   return results;
 }
