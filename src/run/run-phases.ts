@@ -148,6 +148,7 @@ export class RunPhases {
     this.workloadStartUs = workloadStartUs;
     simulator.schedule(workloadStartUs, () => {
       this.#bootNewNodes();
+      this.#diagnosis.onWorkloadStart();
       nemesis.start(workloadStartUs);
       this.#scheduleFrom(0, workloadStartUs);
     });

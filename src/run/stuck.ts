@@ -9,6 +9,7 @@ import { formatDuration } from '../scenario/index.ts';
 import type { ProgramStatus, Simulator } from '../simulator/index.ts';
 import { printable } from './describe.ts';
 import type { Stuck, StuckCause } from './result.ts';
+import { withoutRoutine } from './routine-output.ts';
 
 export interface Symptom {
   readonly cause: StuckCause;
@@ -42,10 +43,15 @@ export class StuckDiagnosis {
   readonly #programs: readonly ProgramNode[];
   readonly #exitsBeforeStall = new Map<NodeId, number>();
   readonly #childCrashesBeforeStall = new Map<NodeId, number>();
+  readonly #startupOutput = new Map<NodeId, readonly string[]>();
 
   constructor(simulator: Simulator) {
     this.#simulator = simulator;
     this.#programs = programNodesOf(simulator);
+  }
+
+  onWorkloadStart(): void {
+    for (const { id, status } of this.#programs) this.#startupOutput.set(id, status.output);
   }
 
   /** Earlier exits are no part of a crash loop. */
@@ -87,7 +93,17 @@ export class StuckDiagnosis {
     const deeper = symptom.cause === 'crash-loop' ? undefined : this.#findCause(symptom);
     const { cause, nodes } = deeper ?? symptom;
     const named = this.#programs.filter(({ id }) => nodes.includes(id));
-    const output = outputOf([...new Set([...named, ...this.#programs])]);
+    // If the stuck clients have never got a message, the startup of any program may show a mistake in the set-up.
+    const hasWorked = this.#programs.some(
+      ({ id, status }) => symptom.nodes.includes(id) && status.deliveredIds.size > 0,
+    );
+    const isHealthy = ({ id, status }: ProgramNode) =>
+      hasWorked && status.isRunning && !(cause === 'crash-loop' && nodes.includes(id));
+    const output = outputOf([...new Set([...named, ...this.#programs])], (node) =>
+      isHealthy(node)
+        ? withoutRoutine(node.status.outputSinceStart, this.#startupOutput.get(node.id) ?? [])
+        : node.status.output,
+    );
     return {
       reason: printable(deeper === undefined ? symptom.reason : `${deeper.reason}; ${symptom.reason}`),
       // `read-back-short`: the read at the end of the run did not complete.
@@ -134,14 +150,17 @@ export class StuckDiagnosis {
 
 /** The last lines that the programs have printed so far. */
 export function lastOutputOf(simulator: Simulator): Stuck['output'] {
-  return outputOf(programNodesOf(simulator));
+  return outputOf(programNodesOf(simulator), ({ status }) => status.output);
 }
 
-function outputOf(programs: readonly ProgramNode[]): Stuck['output'] {
+function outputOf(
+  programs: readonly ProgramNode[],
+  linesOf: (node: ProgramNode) => readonly string[],
+): Stuck['output'] {
   return programs
-    .filter(({ status }) => status.output.length > 0)
-    .slice(0, maxNodesWithOutput)
-    .map(({ name, status }) => ({ node: name, lines: status.output.map(printable) }));
+    .map((node) => ({ node: node.name, lines: linesOf(node).map(printable) }))
+    .filter(({ lines }) => lines.length > 0)
+    .slice(0, maxNodesWithOutput);
 }
 
 function crashLoopOf({ id, name, status }: ProgramNode): Symptom {

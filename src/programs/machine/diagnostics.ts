@@ -31,6 +31,7 @@ export class Diagnostics implements ProgramStatus {
   readonly timersUs = new Set<number>();
   readonly crashReasons = new Set<string>();
   output: readonly string[] = [];
+  outputSinceStart: readonly string[] = [];
   exitCount = 0;
   exitReason: string | undefined;
   childCrashCount = 0;
@@ -56,6 +57,7 @@ export class Diagnostics implements ProgramStatus {
 
   started(): void {
     this.isRunning = true;
+    this.outputSinceStart = [];
     this.#error = undefined;
     this.#hasSucceeded = false;
   }
@@ -72,12 +74,10 @@ export class Diagnostics implements ProgramStatus {
       .filter((line) => /\w/.test(line) && !/^\s+at /.test(line))
       .map((line) => line.trimEnd().slice(0, maxLineLength));
     const errorEnd = all.findLastIndex((line) => errorLine.test(line)) + 1;
-    if (errorEnd > 0) this.#error = { output: this.#outputWith(all.slice(0, errorEnd)), atUs };
-    this.output = this.#outputWith(all.slice(0, maxOutputLines));
-  }
-
-  #outputWith(lines: readonly string[]): readonly string[] {
-    return [...this.output.filter((line) => !lines.includes(line)), ...lines].slice(-maxOutputLines);
+    if (errorEnd > 0) this.#error = { output: appendLines(this.output, all.slice(0, errorEnd)), atUs };
+    const lines = all.slice(0, maxOutputLines);
+    this.output = appendLines(this.output, lines);
+    this.outputSinceStart = appendLines(this.outputSinceStart, lines);
   }
 
   childCrashed(signal: string, isLoop: boolean, atUs: number): void {
@@ -111,4 +111,8 @@ export class Diagnostics implements ProgramStatus {
     const printed = errorLine.test(line) ? `, after ${line.slice(line.search(errorLine))}` : '';
     if (this.crashReasons.size < maxCrashReasons) this.crashReasons.add(`${this.exitReason}${printed}`);
   }
+}
+
+function appendLines(output: readonly string[], lines: readonly string[]): readonly string[] {
+  return [...output.filter((line) => !lines.includes(line)), ...lines].slice(-maxOutputLines);
 }

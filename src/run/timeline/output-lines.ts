@@ -4,14 +4,12 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
+import { isRoutine, patternOf } from '../routine-output.ts';
 import { entriesAbout } from './mentions.ts';
 import { type ErrorReplies, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** This many of the latest output lines of the involved processes are shown. */
 const maxPrinted = 3;
-
-/** Postgres reports the progress of each checkpoint and recovery. */
-const routineOutput = /\bLOG: +(checkpoint|redo|database system is ready)/;
 
 /** For a rejected message, the output during its requests: later output is about other messages. */
 export function latestOutput(
@@ -26,7 +24,7 @@ export function latestOutput(
   const exits = [...exitReasons(entries).values()];
   const hidden = new Set([...startupOutput(failure), ...exits, ...repeated]);
   const known = [...reasons, ...exits.map((note) => textOf(note).replace(/^ends with /, ''))];
-  const isNews = (text: string) => !routineOutput.test(text) && !known.some((reason) => text.endsWith(reason));
+  const isNews = (text: string) => !isRoutine(text) && !known.some((reason) => text.endsWith(reason));
   return entries
     .filter((entry) => isOutput(entry) && involved.has(entry.node) && !hidden.has(entry))
     .filter(({ event }) => rejection === undefined || (event >= rejection.from && event <= rejection.to))
@@ -75,8 +73,7 @@ function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntr
     if (what === 'boot') starting.add(node);
     if (what === 'send' && kindOf(entry) === 'syn-ack') starting.delete(node);
     if (!isOutput(entry) || isNote(entry) || isClient(node)) return false;
-    // Times and process ids differ between starts.
-    const pattern = `${node} ${textOf(entry).replace(/\d+/g, '#')}`;
+    const pattern = `${node} ${patternOf(textOf(entry))}`;
     if (event < firstSent) known.add(pattern);
     return event < firstSent || (starting.has(node) && known.has(pattern));
   });

@@ -12,6 +12,8 @@ export interface ProgramStatus {
   readonly deliveredIds: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;
   /** The last lines that it printed, oldest first. */
   readonly output: readonly string[];
+  /** The same, without the lines of earlier processes. */
+  readonly outputSinceStart: readonly string[];
   /** Host names that it has looked up, and that belong to no program. */
   readonly unknownHosts: ReadonlySet<string>;
   /** How often it has exited by itself. */

@@ -180,15 +180,28 @@ describe('a stuck run', () => {
   const powerLoss = { ...oneSender, faults: [{ at: '550ms', 'power-loss': 'server', restart: '100ms' }] };
 
   it.each([
-    ['crash-loop', 'server', 'boot-error', {}],
-    ['unknown-host', 'c1', 'typo', {}],
-    ['dead-connection', 'c2', 'plain', powerLoss],
-    ['not-resubscribed', 'c2', 'live subscribe-once', { ...offline, guarantees: { to: 'connected' } }],
-    ['read-unanswered', expect.any(String), 'read ignore-reads', { workload: { broadcasts: 3, reads: 1 } }],
-  ])('names the cause %s', (cause, node, traits, keys) => {
-    const run = runChat(traits, keys);
-    expect([signatureOf(run), run.stuck?.nodes[0]]).toEqual([`liveness/${cause}`, node]);
-    expect(run.stuck?.output).toEqual([{ node: 'server', lines: ['starting'] }]);
+    ['crash-loop', 'server', 'boot-error', {}, ['starting']],
+    ['unknown-host', 'c1', 'typo', {}, ['starting']],
+    ['dead-connection', 'c2', 'plain', powerLoss, []],
+    ['not-resubscribed', 'c2', 'live subscribe-once', { ...offline, guarantees: { to: 'connected' } }, []],
+    ['read-unanswered', expect.any(String), 'read ignore-reads', { workload: { broadcasts: 3, reads: 1 } }, []],
+  ])(
+    'names the cause %s, and shows the startup of a server only if it may help',
+    (cause, node, traits, keys, lines) => {
+      const run = runChat(traits, keys);
+      expect([signatureOf(run), run.stuck?.nodes[0]]).toEqual([`liveness/${cause}`, node]);
+      expect(run.stuck?.output.flatMap((output) => output.lines)).toEqual(lines);
+    },
+  );
+
+  it('shows an error that a running server has printed after its startup', () => {
+    const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
+    expect(run.stuck?.output).toEqual([{ node: 'server', lines: ['cannot notify'] }]);
+  });
+
+  it('shows no output of an earlier process of a running server', () => {
+    const run = runChat('lost-wake-up', powerLoss);
+    expect([run.stuck?.cause, run.stuck?.output]).toEqual(['dead-connection', []]);
   });
 
   it('names the workers of a queue, and not its producer', () => {

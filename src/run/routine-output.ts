@@ -1,0 +1,24 @@
+/** Recognizes the output of a healthy server, which explains no failure. */
+
+/** Postgres reports the progress of each checkpoint and recovery. */
+const progressLine = /\bLOG: +(checkpoint|redo|database system is ready)/;
+
+/** Postgres and Redis print this line after their recovery. */
+const readyLine = /\bready to accept connections/i;
+
+export function isRoutine(line: string): boolean {
+  return progressLine.test(line);
+}
+
+/** Equal for lines that differ only in times and process ids. */
+export function patternOf(line: string): string {
+  return line.replace(/\d+/g, '#');
+}
+
+/** Leaves out a finished recovery, routine lines, and repetitions of the lines of the first start. */
+export function withoutRoutine(lines: readonly string[], startupLines: readonly string[]): readonly string[] {
+  const known = new Set(startupLines.map(patternOf));
+  return lines
+    .slice(lines.findLastIndex((line) => readyLine.test(line)) + 1)
+    .filter((line) => !isRoutine(line) && !known.has(patternOf(line)));
+}
