@@ -101,6 +101,35 @@ export class Episodes {
     this.#addFault(this.nowUs, { at: formatDuration(this.nowUs), ...this.#ruleOf(kind, target, 100_000) });
   }
 
+  /**
+   * A client connects again, and the last messages of the run commit while its server reads the backlog. A short cut
+   * drops the backend's reply to that read. TCP retransmits the reply after at least 200 ms, so notifications on other
+   * connections overtake it. No later message hides a lost wake-up.
+   */
+  addFinalReconnect(): void {
+    const { profile, roundTripUs } = this.#options;
+    const servers = profile.nodes.filter(({ isClient }) => !isClient);
+    const from = servers.flatMap(({ name, isBackend }) => (isBackend ? name : []));
+    const to = servers.flatMap(({ name, isBackend, isReliable }) => (isBackend || isReliable ? [] : name));
+    // A reconnect of the main target could repair the damage of the earlier outages.
+    const client = this.#random.oneOf(this.#clients.filter((name) => name !== this.#mainTarget));
+    const senders = new Set(this.#options.senders.flatMap((sender) => (sender.client === client ? [] : sender.client)));
+    const onlineUs = this.nowUs + this.#messageLatencyUs;
+    const cutUs = 4 * roundTripUs + profile.broadcastUs;
+    const endUs = onlineUs + 2 * profile.reconnectUs + 2 * cutUs + secondUs;
+    if (client === undefined || senders.size === 0 || from.length === 0 || to.length === 0) return;
+    if (endUs > this.#options.endUs) return;
+    const reconnect = { from: formatDuration(onlineUs), after: { sent: 'syn', from: client } };
+    this.faults.push(
+      { at: formatDuration(this.nowUs), disconnect: client, for: formatLength(this.#messageLatencyUs) },
+      { ...reconnect, partition: { from, to }, for: formatLength(cutUs) },
+      { ...reconnect, wait: formatLength(cutUs), burst: [...senders].slice(0, 2), messages: 1, for: '1ms' },
+    );
+    // The client is online already. This operation only delays the heal, after which no fault would begin.
+    this.operations.push({ at: formatDuration(endUs), connect: client });
+    this.nowUs = endUs;
+  }
+
   /** A restart can lose only jobs that are waiting. So the workers of a job queue stop until the servers are back. */
   #fillQueue(kind: OutageKind): void {
     const workers = nodesHitBy(kind, this.#options.profile).flatMap((node) => (node.isQueueWorker ? node.name : []));

@@ -67,6 +67,7 @@ export function drawProgramRun(
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
   const restarted = restart ? drawRestartedAtEnd(random.fork('restart'), restart, input, seedsBefore) : [];
   if (restart && restarted.length > 0) episodes.addFinalRestart(restart, restarted);
+  else if (canDisconnect && classes.includes('network')) episodes.addFinalReconnect();
   const durationUs = Math.min(episodes.nowUs, endUs);
   const membership = [
     { at: formatDuration(connectedUs), client: joiner, leave: rooms[0]?.name },

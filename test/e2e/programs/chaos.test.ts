@@ -189,6 +189,19 @@ it.each([
   expect(simulate(join(chaosChat('plain', keys, { reliable }), 'chat.yaml')).faults.has('failed-sync')).toBe(isHit);
 });
 
+it.each([
+  ['subscribe-late', 'stranded'],
+  ['plain', 'held'],
+])('the first mix of network and disconnects ends with a race at a reconnect: %s is %s', (traits, outcome) => {
+  const programs = {
+    db: chatProgram('server', 'plain'),
+    server: { ...chatProgram('gateway', traits), after: ['db'] },
+    client: { ...chatProgram('client', 'plain'), role: 'client', count: 3, after: ['server'] },
+  };
+  const { stuck, verdict } = simulate(join(chaosChat('plain', { programs }), 'chat.yaml'), { seed: 14 });
+  expect(stuck?.cause ?? verdict).toBe(outcome);
+});
+
 it('a server that exits on every disk error is not stuck, because the errors begin after the startup', () => {
   const keys = { chaos: undefined, topology: { rooms: 1 }, workload: { broadcasts: 3 }, disk: { failSync: '100%' } };
   const { verdict, faults } = simulate(join(chaosChat('plain', keys), 'chat.yaml'));
