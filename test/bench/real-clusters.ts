@@ -62,6 +62,12 @@ export function natsVersion(): string | undefined {
   return spawnSync('nats-server', ['--version'], { encoding: 'utf8' }).stdout?.trim();
 }
 
+/** Older servers reject `sync_interval`. Without that option they confirm unsynced messages, which is less work. */
+export function canSyncAlways(version: string): boolean {
+  const [, major = '0', minor = '0'] = /v(\d+)\.(\d+)/.exec(version) ?? [];
+  return Number(major) > 2 || (major === '2' && Number(minor) >= 10);
+}
+
 /** As in tutti, each message has an id against repeats, and each client keeps its own position (an ordered consumer). */
 export async function startNats(folder: string, _senders: number, defer: Defer): Promise<RealCluster> {
   const addresses = (await freePorts(6)).map((port) => `127.0.0.1:${port}`);

@@ -5,7 +5,15 @@
 import { closeSync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join, resolve } from 'node:path';
-import { type Defer, natsVersion, type RealCluster, startNats, startTutti, waitUntil } from './real-clusters.ts';
+import {
+  canSyncAlways,
+  type Defer,
+  natsVersion,
+  type RealCluster,
+  startNats,
+  startTutti,
+  waitUntil,
+} from './real-clusters.ts';
 import type { Row } from './table.ts';
 
 const messageBytes = 100;
@@ -20,8 +28,10 @@ const ratioGoals = new Map([
 export async function* realRows(): AsyncIterable<Row> {
   const nats = natsVersion();
   const systems = new Map([['tutti', startTutti]]);
-  if (nats !== undefined) systems.set('JetStream', startNats);
-  const machine = `${availableParallelism()} cores; ${nats ?? 'no comparison: nats-server is not on the PATH'}`;
+  const isComparable = nats !== undefined && canSyncAlways(nats);
+  if (isComparable) systems.set('JetStream', startNats);
+  const missing = `no comparison: it needs nats-server 2.10 or newer, and the PATH has ${nats ?? 'none'}`;
+  const machine = `${availableParallelism()} cores; ${isComparable ? nats : missing}`;
   yield { ...row('load average at the start', loadavg()[0] ?? 0, '', machine), better: 'less' };
   for (const senders of [1, 10, 100]) {
     yield await inFolder(async (folder) => diskRow(folder));
