@@ -9,5 +9,5 @@ workload: { broadcasts: 20, every: 500ms }
 heal: { within: 15s }
 faults:
   # With `crash: nats`, nothing is lost.
-  - { at: 7s, power-loss: servers, restart: 1s }
+  - { at: 7s, power-loss: [nats1, nats2, nats3], restart: 1s }
 expect: lost

@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { exists, readText } from '../../files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../files/write.ts';
 import { linuxExamplesFolder, shippedFolder } from '../../loader/shipped-scenarios.ts';
@@ -109,33 +109,40 @@ const protocolTemplates: readonly Template[] = [
   { name: 'echo-room.ts', text: protocolTemplate, about: 'a protocol: one server and its clients' },
 ];
 
-/** The service and its client are those of a scenario that comes with tutti. */
-function programTemplates(): readonly Template[] {
-  const shipped = (name: string) => readText(join(shippedFolder, 'programs/http-chat', name));
+/** A copy of an example file that comes with tutti. */
+function copyOf(path: string, about: string): Template {
+  return { name: basename(path), text: readText(path), about };
+}
+
+/** The scenario, the given server, and the client that both servers share. */
+function programTemplates(
+  scenario = programScenarioTemplate,
+  server = join(shippedFolder, 'programs/http-chat/server.mjs'),
+): readonly Template[] {
   return [
-    { name: 'tutti.yaml', text: programScenarioTemplate, about: 'a scenario: who takes part, and what goes wrong' },
-    { name: 'server.mjs', text: shipped('server.mjs'), about: 'a chat server: replace it with your own service' },
-    { name: 'client.mjs', text: shipped('client.mjs'), about: 'a person who uses it' },
+    { name: 'tutti.yaml', text: scenario, about: 'a scenario: who takes part, and what goes wrong' },
+    copyOf(server, 'a chat server: replace it with your own service'),
+    copyOf(join(shippedFolder, 'programs/http-chat/client.mjs'), 'a person who uses it'),
   ];
 }
 
 interface ServerExample {
   readonly scenario: string;
   readonly files: readonly (readonly [name: string, about: string])[];
-  /** The keys with which a service of the user reaches the server. */
-  readonly serviceKeys: string;
+  /** The address at which a service of the user reaches the server. */
+  readonly url: string;
   readonly debianPackage: string;
   readonly npmPackages: string;
 }
 
-const clientFile = ['client.mjs', 'a person who sends and reads messages'] as const;
+const storeFile = ['store.mjs', 'how the server stores and reads messages'] as const;
 const serverExamples = new Map<string, ServerExample>([
   [
     'redis',
     {
       scenario: 'redis/redis-everysec.yaml',
-      files: [clientFile],
-      serviceKeys: "after: [redis], env: { REDIS_URL: 'redis://redis' }",
+      files: [storeFile],
+      url: 'redis://redis',
       debianPackage: 'redis-server',
       npmPackages: 'ioredis',
     },
@@ -144,8 +151,8 @@ const serverExamples = new Map<string, ServerExample>([
     'postgres',
     {
       scenario: 'postgres/outbox-skips.yaml',
-      files: [clientFile],
-      serviceKeys: "after: [db], env: { DATABASE_URL: 'postgres://postgres@db/postgres' }",
+      files: [storeFile],
+      url: 'postgres://postgres@db/postgres',
       debianPackage: 'postgresql',
       npmPackages: 'pg',
     },
@@ -154,8 +161,8 @@ const serverExamples = new Map<string, ServerExample>([
     'nats',
     {
       scenario: 'nats/jetstream-power-loss.yaml',
-      files: [clientFile, ['nats.conf', 'the configuration of three servers']],
-      serviceKeys: "after: [nats], env: { NATS_URL: 'nats://nats' }",
+      files: [storeFile, ['nats.conf', 'the configuration of three NATS servers']],
+      url: 'nats://nats',
       debianPackage: 'nats-server',
       npmPackages: '@nats-io/transport-node @nats-io/jetstream',
     },
@@ -173,19 +180,21 @@ function serverExample(server: string): ServerExample {
 }
 
 /**
- * Removes the example's expected verdict (`expect`), so that its bug fails the run until the user fixes it. Adds the
- * lines for a service of the user and for `chaos`, as comments.
+ * Removes the example's expected verdict (`expect`), so that its bug fails the run until the user fixes it. The clients
+ * of the example use the store directly. Here a service does, and takes over their `after` and `env`.
  */
-function serverTemplates({ scenario, files, serviceKeys }: ServerExample): readonly Template[] {
+function serverTemplates({ scenario, files, url }: ServerExample): readonly Template[] {
   const path = join(linuxExamplesFolder, scenario);
-  const service = `  # Your service goes here. Let client.mjs call it at http://server:PORT, and give the client \`after: [server]\`.
-  # server: { run: ./server.js, count: 2, restart: 1s, ${serviceKeys} }
-`;
-  const example = readText(path).replace(/^(?:# yaml-language-server|name|expect):.*\n/gm, '');
-  const text = `${example.replace(/^(?=topology:)/m, service)}\n${chaosHint}`;
+  const programs = `  server: { run: ./server.mjs, count: 2, restart: 1s, $<storeKeys>
+  # To test your own service, change \`run\` above, and add its variables to \`env\`. It can connect to ${url}.
+  # The client simulates a user of the service, at http://server:3000.
+  $<client> after: [server] }`;
+  const text = readText(path)
+    .replace(/^(?:# yaml-language-server|name|expect):.*\n/gm, '')
+    .replace(/^ {2}(?<client>client: .*) (?<storeKeys>after: .*)$/m, programs);
   return [
-    { name: 'tutti.yaml', text, about: 'a scenario: who takes part, and what goes wrong' },
-    ...files.map(([name, about]) => ({ name, text: readText(join(dirname(path), name)), about })),
+    ...programTemplates(`${text}\n${chaosHint}`, join(linuxExamplesFolder, 'postgres/server.mjs')),
+    ...files.map(([name, about]) => copyOf(join(dirname(path), name), about)),
   ];
 }
 
@@ -195,7 +204,7 @@ function installationText({ debianPackage, npmPackages }: ServerExample): string
 
 const initOptions = {
   program: { help: 'write a small Node service and its client, instead of a protocol' },
-  with: { value: 'server', help: 'write programs that use a real server: redis, postgres or nats' },
+  with: { value: 'server', help: 'write a Node service and its client, with a real server: redis, postgres or nats' },
 } as const;
 
 export const initCommand = defineCommand({
