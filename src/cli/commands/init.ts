@@ -186,7 +186,7 @@ function serverExample(server: string): ServerExample {
 function serverTemplates({ scenario, files, url }: ServerExample): readonly Template[] {
   const path = join(linuxExamplesFolder, scenario);
   const programs = `  server: { run: ./server.mjs, count: 2, restart: 1s, $<storeKeys>
-  # To test your own service, change \`run\` above, and add its variables to \`env\`. It can connect to ${url}.
+  # Your own service replaces server.mjs above. Pass it ${url} in \`env\`.
   # The client simulates a user of the service, at http://server:3000.
   $<client> after: [server] }`;
   const text = readText(path)
