@@ -9,7 +9,7 @@
  */
 
 import type { NodeId } from '../contract/index.ts';
-import type { FaultTime, ScheduledFault } from '../random/index.ts';
+import type { FaultTime, IdTranslation, ScheduledFault } from '../random/index.ts';
 import type { CutShape, FaultAction, FaultRule, Target } from '../scenario/types.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { type EventNames, type MatchesTarget, Triggers } from './events.ts';
@@ -48,6 +48,8 @@ export interface NemesisOptions {
    * events, or if `injectedFaults` has to name the events.
    */
   readonly eventNames?: EventNames | undefined;
+  /** Gives the name that `scheduledFaults` use for an event. */
+  readonly translate?: IdTranslation | undefined;
 }
 
 /**
@@ -73,6 +75,7 @@ export class Nemesis {
   /** Undefined if the rules decide. */
   readonly #scheduled: ScheduledFaults | undefined;
   readonly #eventNames: EventNames | undefined;
+  readonly #translate: IdTranslation | undefined;
   readonly #injectedFaults: InjectedFault[] = [];
   /** Injections that run after all other events of this microsecond. */
   #waitingForIdle: (() => void)[] = [];
@@ -96,6 +99,7 @@ export class Nemesis {
     this.#triggers = new Triggers(options.rules, matchesTarget);
     this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.#labels);
     this.#eventNames = options.eventNames;
+    this.#translate = options.translate;
   }
 
   /** The faults so far. Passing them as `scheduledFaults` replays them. */
@@ -157,11 +161,12 @@ export class Nemesis {
     if (isStartup) return;
     // Save this event's name first: injecting a fault causes newer events.
     const event = this.#eventNames?.latest ?? '';
+    const scheduledName = this.#translate?.(event) ?? event;
     this.#injector.onEvent(entry);
     if (this.#scheduled === undefined) {
       this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), this.#workloadStartUs);
     } else {
-      this.#scheduled.onEvent(event, entry.node, (...due) => this.#onFaultDue(event, ...due));
+      this.#scheduled.onEvent(scheduledName, entry.node, (...due) => this.#onFaultDue(event, ...due));
     }
   }
 

@@ -1,7 +1,13 @@
 import type { NodeId } from '../contract/index.ts';
 import type { NodeNameLookup } from './decision-id.ts';
 import { deriveKey, hashText, mix32, type RandomKey } from './hash.ts';
-import { type DecisionRecorder, type NodeIdLookup, Overrides, type RecordedDecision } from './overrides.ts';
+import {
+  type DecisionRecorder,
+  type IdTranslation,
+  type NodeIdLookup,
+  Overrides,
+  type RecordedDecision,
+} from './overrides.ts';
 import { PacketDecisions } from './packet-decisions.ts';
 import { type Schedule, seedOf } from './schedule.ts';
 
@@ -34,12 +40,13 @@ export class Decisions {
       readonly idOf?: NodeIdLookup;
       readonly record?: boolean;
       readonly nowUs?: () => number;
+      readonly translate?: IdTranslation | undefined;
     },
   ) {
     const seed = seedOf(schedule);
     this.#key = seed === undefined ? undefined : deriveKey(seed, 'decisions');
     this.#nameOf = options.nameOf;
-    this.#overrides = new Overrides(schedule.overrides, options.idOf);
+    this.#overrides = new Overrides(schedule.overrides, options.idOf, options.translate);
     this.recorded = options.record === true ? [] : undefined;
     this.determined = options.record === true ? [] : undefined;
     this.#nowUs = options.nowUs ?? (() => 0);

@@ -1,7 +1,7 @@
 export { type NodeNameLookup, wildcardPatternOf } from './decision-id.ts';
 export { Decisions } from './decisions.ts';
 export { bernoulli, hashText, mix32, uniformBelow } from './hash.ts';
-export type { RecordedDecision } from './overrides.ts';
+export type { IdTranslation, RecordedDecision } from './overrides.ts';
 export { PacketDecisionKind, type PacketDecisions } from './packet-decisions.ts';
 export {
   describeSeed,

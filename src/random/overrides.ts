@@ -22,25 +22,33 @@ export type DecisionRecorder = (decision: Omit<RecordedDecision, 'atUs'>) => voi
 /** Nodes by name; undefined for a name that no node has. */
 export type NodeIdLookup = (name: string) => NodeId | undefined;
 
+/**
+ * Translates an id of this run into the id that the schedule uses for the same decision or event. Ids contain counts
+ * (`#7`), which shift when shrinking removes something earlier. Must give the same answer whenever it gets the same id.
+ */
+export type IdTranslation = (id: string) => string;
+
 /** The overrides of a run. An id takes precedence over a pattern. */
 export class Overrides {
   readonly #byId = new Map<string, number | string>();
   readonly #byPattern = new Map<string, number | string>();
   readonly #idOf: NodeIdLookup;
+  readonly #translate: IdTranslation | undefined;
 
   /**
    * An override with the name of an unknown node is ignored. The name is looked up when the decision is
    * made, because the number of nodes may itself be a decision.
    */
-  constructor(overrides: readonly Override[], idOf: NodeIdLookup = () => undefined) {
+  constructor(overrides: readonly Override[], idOf: NodeIdLookup = () => undefined, translate?: IdTranslation) {
     this.#idOf = idOf;
+    this.#translate = translate;
     for (const { decision, value } of overrides)
       (decision.includes('*') ? this.#byPattern : this.#byId).set(decision, value);
   }
 
   /** Check this first: a lookup costs more than a draw, and most runs have no overrides. */
   get hasAny(): boolean {
-    return this.#byId.size + this.#byPattern.size > 0;
+    return this.#byId.size + this.#byPattern.size > 0 || this.#translate !== undefined;
   }
 
   /** The pattern whose override applies to a decision; undefined if there is none, or if the id has its own. */
@@ -63,7 +71,7 @@ export class Overrides {
   }
 
   #valueOfId(decisionId: string): number | undefined {
-    return this.#numberOf(this.#byId.get(decisionId));
+    return this.#numberOf(this.#byId.get(this.#translate?.(decisionId) ?? decisionId));
   }
 
   #valueOfPattern(decisionId: string): number | undefined {

@@ -10,10 +10,10 @@
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
-import type { ContractViolation, FindingKind, NodeId, Topology } from '../contract/index.ts';
+import type { ContractViolation, FindingKind } from '../contract/index.ts';
 import { EventNames, Nemesis, needsEvents, ScheduledFaults } from '../faults/index.ts';
-import { Decisions, type Schedule, type TimedOperation } from '../random/index.ts';
-import { type FaultRule, formatDuration, type Scenario } from '../scenario/index.ts';
+import type { Schedule, TimedOperation } from '../random/index.ts';
+import type { Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import {
   type CheckpointOptions,
@@ -24,7 +24,6 @@ import {
   type TraceEntry,
   type Tracer,
 } from '../simulator/index.ts';
-import { planWorkload } from '../workload/index.ts';
 import {
   type Checker,
   type CheckerOptions,
@@ -32,29 +31,22 @@ import {
   createChecker,
   observationsOf,
 } from './checker.ts';
-import { diskOf, networkOf, topologyOf } from './config.ts';
+import { diskOf, networkOf } from './config.ts';
 import { checkDiskReaders } from './disk-readers.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { FinalReadPlan } from './final-read.ts';
 import {
-  buildNodeLayout,
   callUserCodeOrThrow,
-  checkCommands,
-  checkNodeNames,
-  checkScheduledFaults,
   instantiatePerProcess,
-  instantiateProtocol,
-  type Layout,
-  nodesByRegionOf,
   type ProtocolUnderTest,
-  resolveOperations,
   SetupError,
   UserCodeError,
 } from './layout.ts';
 import { recordPersistence } from './persistence.ts';
+import { planRun, type RunPlan } from './plan.ts';
 import { Requests } from './requests.ts';
 import type { RunResult, Stuck } from './result.ts';
-import { RunPhases, type RunPhasesOptions } from './run-phases.ts';
+import { RunPhases } from './run-phases.ts';
 import { ReconnectTimes, Statistics } from './statistics.ts';
 import { lastOutputOf } from './stuck.ts';
 
@@ -109,6 +101,7 @@ export interface Execution {
   readonly diskReaders: CheckerWithReaders['diskReaders'];
   readonly phases: RunPhases;
   readonly nemesis: Nemesis;
+  readonly requests: Requests;
   readonly statistics: Statistics;
   readonly reconnectTimes: ReconnectTimes;
   readonly budget: FaultBudgetTracker;
@@ -126,6 +119,8 @@ export interface ExecutionOptions {
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */
   readonly recordDecisions?: boolean;
+  /** An `IdTranslation` for decisions and events, which also gets the virtual time. */
+  readonly translateAt?: ((id: string, nowUs: number) => string) | undefined;
   /** Called before the first event. */
   readonly onStart?: ((execution: Pick<Execution, 'simulator' | 'diskReaders'>) => void) | undefined;
   /** Keeps the inputs of each process, so that an exhaustive search can recognize equal states. */
@@ -191,7 +186,7 @@ function executeOnce(
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const { recordDecisions = false, tracer } = executionOptions;
   const clock = new RunClock();
-  const plan = planRun(options, clock, recordDecisions);
+  const plan = planRun(options, { ...executionOptions, nowUs: clock.nowUs });
   const { protocol, scenario, layout, operations, chaosEndUs } = plan;
   const checking = checkerFor(options, plan, clock);
   const { checker, status, budget, diskReaders } = checking;
@@ -235,9 +230,8 @@ function executeOnce(
   });
   tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });
   phases.start();
-  for (const { description, ...violation } of layout.contractViolations) {
+  for (const { description, ...violation } of layout.contractViolations)
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
-  }
   // `isDecided`: a violation is already certain. `event-timeout`: an event ran out of time outside any handler.
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'event-timeout') finishChecks({ plan, checking, simulator, phases });
@@ -254,6 +248,7 @@ function executeOnce(
     diskReaders,
     phases,
     nemesis,
+    requests,
     statistics,
     reconnectTimes,
     budget,
@@ -290,107 +285,6 @@ function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): Checke
     recoveryLimitUs: scenario.heal.withinUs,
     clock,
   });
-}
-
-/** Everything that is decided before the first event. */
-interface RunPlan {
-  readonly protocol: SystemUnderTest;
-  readonly scenario: Scenario;
-  readonly topology: Topology;
-  readonly layout: Layout;
-  readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
-  readonly nameOf: (id: NodeId) => string;
-  readonly decisions: Decisions;
-  /** The rooms and clients for the test messages (probes) that follow heal. */
-  readonly probing: RunPhasesOptions['probing'];
-  readonly operations: readonly TimedOperation[];
-  readonly chaosEndUs: number;
-}
-
-/** @throws SetupError when protocol, scenario and schedule do not fit each other. */
-function planRun(options: RunOptions, { nowUs }: RunClock, record: boolean): RunPlan {
-  const { scenario, schedule, setupMs = scenario.limits.handlerMs } = options;
-  // A scenario with the key `chaos` is a template, from which each seed generates a scenario that can run.
-  if (scenario.chaos !== undefined) {
-    throw new SetupError('`chaos` needs a seed that draws the scenario: use simulate() or explore() with seeds', [
-      'chaos',
-    ]);
-  }
-  const protocol = instantiateProtocol(options);
-  const topology = topologyOf(scenario, protocol);
-  const violationsAtLoad = options.contractViolations ?? [];
-  const layout = buildNodeLayout(protocol, topology, { violationsAtLoad, timeLimitMs: setupMs });
-  const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
-  const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs });
-  checkNodeNames(scenario, layout);
-  checkCommands(scenario, layout, protocol);
-  const nodesByRegion = nodesByRegionOf(scenario, layout);
-  if (scenario.network.wire === 'encoded' && protocol.codec === undefined) {
-    throw new SetupError(`\`wire: encoded\` needs a codec, and ${protocol.name} has none`, ['network', 'wire']);
-  }
-  checkScheduledFaults(schedule, scenario.faults);
-  const probing = { rooms: topology.rooms, clients: layout.clients, decisions };
-  const planned =
-    schedule.operations === undefined
-      ? planWorkload({
-          ...probing,
-          plan: scenario.workload,
-          operations: scenario.operations,
-          nodeId: layout.nodeId,
-          retention: topology.retention,
-        })
-      : resolveOperations(schedule.operations, layout);
-  const endUs = schedule.healAtUs ?? chaosEndOf(planned, scenario.faults, layout);
-  checkFaultCounts(scenario.faults, endUs);
-  const operations = planned.filter(({ atUs }) => atUs <= endUs);
-  return {
-    protocol,
-    scenario,
-    topology,
-    layout,
-    nodesByRegion,
-    nameOf,
-    decisions,
-    probing,
-    operations,
-    chaosEndUs: endUs,
-  };
-}
-
-/** The chaos ends after the last operation, and after the last fault with a fixed time has ended. */
-function chaosEndOf(operations: readonly TimedOperation[], faults: readonly FaultRule[], layout: Layout): number {
-  let endUs = operations.at(-1)?.atUs ?? 0;
-  for (const rule of faults) {
-    if (rule.timing.kind === 'at') endUs = Math.max(endUs, rule.timing.atUs + longestFaultUs(rule, layout));
-  }
-  return endUs;
-}
-
-/** The time that a deploy allows each new process until it listens. Heal ends a slower deploy. */
-const deployStartupUs = 2_000_000;
-
-function longestFaultUs(rule: FaultRule, { nodes }: Layout): number {
-  // `roll-back` restores a disk to its state of `ageUs` ago.
-  if (rule.verb === 'roll-back') return rule.ageUs.max + rule.durationUs.max;
-  if (rule.verb !== 'deploy') return rule.durationUs.max;
-  const { target } = rule;
-  const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodes.length : 1;
-  return count * (rule.graceUs.max + rule.durationUs.max + deployStartupUs);
-}
-
-/** A fault that happens more often than this would fill the run. */
-const maxFaultsPerRule = 100_000;
-
-/** @throws SetupError for a fault that is repeated without end. */
-function checkFaultCounts(faults: readonly FaultRule[], endUs: number): void {
-  for (const [rule, { timing }] of faults.entries()) {
-    if (timing.kind !== 'every') continue;
-    const { fromUs, untilUs = endUs, everyUs } = timing;
-    const count = Math.floor((2 * (Math.min(untilUs, endUs) - fromUs)) / (everyUs.min + everyUs.max));
-    if (count <= maxFaultsPerRule) continue;
-    const message = `this fault would happen ${count} times in ${formatDuration(endUs)}; the limit is ${maxFaultsPerRule}`;
-    throw new SetupError(`${message}. Write a longer time after \`every\``, ['faults', rule, 'every']);
-  }
 }
 
 /** @throws SetupError if a disk reader hangs, throws or violates the contract on the initial files. */
@@ -474,14 +368,15 @@ function createNemesis(
     // Limits how many replicas of an entry the disk faults may corrupt.
     badCopies: budget,
     // For the fault `burst`, in which clients send extra messages.
-    sendMessage(client) {
+    sendMessage(client, decisionId) {
       const number = plan.layout.clients.indexOf(client) + 1;
       const room = plan.topology.rooms.find(({ members }) => members.includes(number));
-      if (room !== undefined) requests.sendInBurst(client, room.name, scenario.workload);
+      if (room !== undefined) requests.sendInBurst(client, room.name, scenario.workload, decisionId);
     },
     chaosEndUs: plan.chaosEndUs,
     scheduledFaults: faults,
     eventNames: needsEventNames ? new EventNames(plan.nameOf) : undefined,
+    translate: plan.translate,
   });
 }
 

@@ -10,8 +10,9 @@ export class Requests {
   readonly all: TimedOperation[] = [];
   /** The operations that reached a running node, in order. */
   readonly performed: TimedOperation[] = [];
+  /** The messages of the fault `burst`, by the id of the decision to send each. */
+  readonly ofBursts = new Map<string, TimedOperation>();
   readonly #simulator: Simulator;
-  #burstCount = 0;
 
   constructor(simulator: Simulator) {
     this.#simulator = simulator;
@@ -27,12 +28,14 @@ export class Requests {
    * Sends one message of an injected load spike (the fault `burst`). These messages have the ids `c1-b1`, `c2-b2` and
    * so on, and the workload's smallest size.
    */
-  sendInBurst(node: NodeId, room: RoomId, { sizeBytes, alphabet }: WorkloadPlan): void {
-    const messageId = `${this.#simulator.node(node).name}-b${++this.#burstCount}`;
-    this.perform(node, {
-      kind: 'broadcast',
-      room,
-      message: makeMessage(messageId, messageBody(this.#burstCount, sizeBytes.min, alphabet)),
-    });
+  sendInBurst(node: NodeId, room: RoomId, { sizeBytes, alphabet }: WorkloadPlan, decisionId: string): void {
+    const nth = this.ofBursts.size + 1;
+    const message = makeMessage(
+      `${this.#simulator.node(node).name}-b${nth}`,
+      messageBody(nth, sizeBytes.min, alphabet),
+    );
+    const operation = { kind: 'broadcast', room, message } as const;
+    this.ofBursts.set(decisionId, { atUs: this.#simulator.nowUs, node, operation });
+    this.perform(node, operation);
   }
 }

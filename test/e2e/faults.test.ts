@@ -36,14 +36,6 @@ it('region shows as a higher latency between regions than within one', () => {
     const sends = decisions.filter(({ decisionId: id }) => id.startsWith(`send ${link} `) && id.endsWith(' latency'));
     return sends.map(({ value }) => Number(value)).sort((a, b) => a - b)[sends.length >> 1]!;
   };
-  console.log(
-    medianUs('gw1>s1r1'),
-    medianUs('gw1>s1r2'),
-    medianUs('gw2>s1r2'),
-    medianUs('gw2>s1r1'),
-    medianUs('gw3>s1r3'),
-    medianUs('gw3>s1r1'),
-  );
   expect(medianUs('gw1>s1r2')).toBeGreaterThan(2 * medianUs('gw1>s1r1'));
 });
 

@@ -14,8 +14,8 @@ import { drawInRange, type FaultContext, type FaultTarget, type Injectors, param
 /** A paused client cannot connect, so the injector retries after this time. */
 const retryDelayUs = 10_000;
 
-/** Asks a client to broadcast a new message. */
-export type SendMessage = (client: NodeId) => void;
+/** Asks a client to broadcast a new message. `decisionId` names the decision to send it. */
+export type SendMessage = (client: NodeId, decisionId: string) => void;
 
 export class ClientInjector {
   readonly #context: FaultContext;
@@ -87,8 +87,9 @@ export class ClientInjector {
     for (const id of targetIds) {
       const { name } = this.#context.node(id);
       for (let nth = 1; nth <= messages; nth++) {
-        if (simulator.decisions.decide(`${decisionId} ${name} sends ${nth}`, 0, () => 1) === 0) continue;
-        this.#context.runAfter(Math.floor((spanUs * (nth - 1)) / messages), () => this.#sendMessage(id));
+        const sends = `${decisionId} ${name} sends ${nth}`;
+        if (simulator.decisions.decide(sends, 0, () => 1) === 0) continue;
+        this.#context.runAfter(Math.floor((spanUs * (nth - 1)) / messages), () => this.#sendMessage(id, sends));
       }
     }
     return true;

@@ -82,3 +82,8 @@ describe('a retired node', () => {
     expect(wiped('[s1r2, s1r3]')).toEqual(['wipe']);
   });
 });
+
+it('a fault that takes no time happens even if it comes last', () => {
+  const { verdict, faults } = outcome('protocol: chat-server, faults: [{ at: 7s, clock-step: c3 }]');
+  expect([verdict, faults.get('clock-step')]).toEqual(['held', 1]);
+});

@@ -1,0 +1,146 @@
+/**
+ * Decides what precedes the first event of a run: its nodes (the *layout*), its operations, and the end of its *chaos*
+ * phase, which has the operations and faults. The *schedule* is a seed, or a list of *decisions* (values of random
+ * choices) to replay. *Heal* ends all faults.
+ */
+import type { ContractViolation, NodeId, Topology } from '../contract/index.ts';
+import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../random/index.ts';
+import { type FaultRule, formatDuration, type Scenario } from '../scenario/index.ts';
+import type { SystemUnderTest } from '../simulator/index.ts';
+import { planWorkload } from '../workload/index.ts';
+import { topologyOf } from './config.ts';
+import {
+  buildNodeLayout,
+  checkCommands,
+  checkNodeNames,
+  checkScheduledFaults,
+  instantiateProtocol,
+  type Layout,
+  nodesByRegionOf,
+  type ProtocolUnderTest,
+  resolveOperations,
+  SetupError,
+} from './layout.ts';
+import type { RunPhasesOptions } from './run-phases.ts';
+
+/** Everything that is decided before the first event. */
+export interface RunPlan {
+  readonly protocol: SystemUnderTest;
+  readonly scenario: Scenario;
+  readonly topology: Topology;
+  readonly layout: Layout;
+  readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
+  readonly nameOf: (id: NodeId) => string;
+  readonly decisions: Decisions;
+  readonly translate: IdTranslation | undefined;
+  /** The rooms and clients for the test messages (probes) that follow heal. */
+  readonly probing: RunPhasesOptions['probing'];
+  readonly operations: readonly TimedOperation[];
+  readonly chaosEndUs: number;
+}
+
+interface PlanOptions extends ProtocolUnderTest {
+  readonly scenario: Scenario;
+  readonly schedule: Schedule;
+  readonly setupMs?: number | undefined;
+  readonly contractViolations?: readonly ContractViolation[];
+}
+
+interface DecisionOptions {
+  readonly nowUs: () => number;
+  readonly recordDecisions?: boolean;
+  readonly translateAt?: ((id: string, nowUs: number) => string) | undefined;
+}
+
+/** @throws SetupError when protocol, scenario and schedule do not fit each other. */
+export function planRun(
+  options: PlanOptions,
+  { nowUs, recordDecisions: record = false, translateAt }: DecisionOptions,
+): RunPlan {
+  const { scenario, schedule, setupMs = scenario.limits.handlerMs } = options;
+  // A scenario with the key `chaos` is a template, from which each seed generates a scenario that can run.
+  if (scenario.chaos !== undefined) {
+    throw new SetupError('`chaos` needs a seed that draws the scenario: use simulate() or explore() with seeds', [
+      'chaos',
+    ]);
+  }
+  const protocol = instantiateProtocol(options);
+  const topology = topologyOf(scenario, protocol);
+  const violationsAtLoad = options.contractViolations ?? [];
+  const layout = buildNodeLayout(protocol, topology, { violationsAtLoad, timeLimitMs: setupMs });
+  const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
+  const translate = translateAt && ((id: string) => translateAt(id, nowUs()));
+  const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs, translate });
+  checkNodeNames(scenario, layout);
+  checkCommands(scenario, layout, protocol);
+  const nodesByRegion = nodesByRegionOf(scenario, layout);
+  if (scenario.network.wire === 'encoded' && protocol.codec === undefined) {
+    throw new SetupError(`\`wire: encoded\` needs a codec, and ${protocol.name} has none`, ['network', 'wire']);
+  }
+  checkScheduledFaults(schedule, scenario.faults);
+  const probing = { rooms: topology.rooms, clients: layout.clients, decisions };
+  const planned =
+    schedule.operations === undefined
+      ? planWorkload({
+          ...probing,
+          plan: scenario.workload,
+          operations: scenario.operations,
+          nodeId: layout.nodeId,
+          retention: topology.retention,
+        })
+      : resolveOperations(schedule.operations, layout);
+  const endUs = schedule.healAtUs ?? chaosEndOf(planned, scenario.faults, layout);
+  checkFaultCounts(scenario.faults, endUs);
+  const operations = planned.filter(({ atUs }) => atUs <= endUs);
+  return {
+    protocol,
+    scenario,
+    topology,
+    layout,
+    nodesByRegion,
+    nameOf,
+    decisions,
+    translate,
+    probing,
+    operations,
+    chaosEndUs: endUs,
+  };
+}
+
+/** The chaos ends after the last operation, and after the last fault with a fixed time has ended. */
+function chaosEndOf(operations: readonly TimedOperation[], faults: readonly FaultRule[], layout: Layout): number {
+  // A heal in the same microsecond would come first, and cancel a fault that takes no time.
+  const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout));
+  let endUs = operations.at(-1)?.atUs ?? 0;
+  for (const rule of faults) {
+    if (rule.timing.kind === 'at') endUs = Math.max(endUs, rule.timing.atUs + lastsUs(rule));
+  }
+  return endUs;
+}
+
+/** The time that a deploy allows each new process until it listens. Heal ends a slower deploy. */
+const deployStartupUs = 2_000_000;
+
+function longestFaultUs(rule: FaultRule, { nodes }: Layout): number {
+  // `roll-back` restores a disk to its state of `ageUs` ago.
+  if (rule.verb === 'roll-back') return rule.ageUs.max + rule.durationUs.max;
+  if (rule.verb !== 'deploy') return rule.durationUs.max;
+  const { target } = rule;
+  const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodes.length : 1;
+  return count * (rule.graceUs.max + rule.durationUs.max + deployStartupUs);
+}
+
+/** A fault that happens more often than this would fill the run. */
+const maxFaultsPerRule = 100_000;
+
+/** @throws SetupError for a fault that is repeated without end. */
+function checkFaultCounts(faults: readonly FaultRule[], endUs: number): void {
+  for (const [rule, { timing }] of faults.entries()) {
+    if (timing.kind !== 'every') continue;
+    const { fromUs, untilUs = endUs, everyUs } = timing;
+    const count = Math.floor((2 * (Math.min(untilUs, endUs) - fromUs)) / (everyUs.min + everyUs.max));
+    if (count <= maxFaultsPerRule) continue;
+    const message = `this fault would happen ${count} times in ${formatDuration(endUs)}; the limit is ${maxFaultsPerRule}`;
+    throw new SetupError(`${message}. Write a longer time after \`every\``, ['faults', rule, 'every']);
+  }
+}
