@@ -10,8 +10,8 @@ import type { Pool } from './workers/pool.ts';
  */
 const programShrinkRuns = { total: 240, min: 20, max: 80 };
 
-/** Once its time is up, shrinking records the result with its timeline. That takes up to three times as long as a run. */
-const runsAfterDeadline = 3;
+/** Once its time is up, shrinking records the result with its timeline. That takes up to twice as long as a run. */
+const runsAfterDeadline = 2;
 
 export interface ShrinkListener {
   /** `waiting` counts the failures that come after this one. */

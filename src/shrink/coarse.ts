@@ -1,10 +1,9 @@
 /**
  * The first passes of the shrinker remove categories of decisions, entries of `faults:` (rules), and spans of time.
- * A run of programs takes up to seconds, so the passes that gain most per run come first. An *element* is one fault,
+ * The passes that gain most per run come first. An *element* is one fault,
  * client operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all.
  * *Heal* is the time at which faults end. A *category* is all elements of one type, such as `loss` or `latency`.
  */
-import { type Schedule, wildcardPatternOf } from '../random/index.ts';
 import { type ScheduleElement, withoutElements } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
 
@@ -30,20 +29,6 @@ export function reduceCoarsely(shrinker: Shrinker): void {
   for (const pass of passes) if (shrinker.elements.length > fewElements) pass(shrinker);
 }
 
-/**
- * A quick shrink, which only shows which faults and messages a failure needs: some passes of `reduceCoarsely`, and then
- * delta debugging of the remaining elements.
- */
-export const quickPasses: readonly ((shrinker: Shrinker) => void)[] = [
-  dropDecisions,
-  healEarlier,
-  dropRules,
-  dropOperations,
-  dropDecisions,
-  // Removing a message changes the timing, so this seldom works for a failure that needs its random decisions.
-  (shrinker) => shrinker.elements.some(isRandomDecision) || shrinker.reduce(() => true),
-];
-
 /** Whether the element is a decision that is no fault, such as a latency. */
 function isRandomDecision({ kind }: ScheduleElement): boolean {
   return kind === 'random';
@@ -52,26 +37,11 @@ function isRandomDecision({ kind }: ScheduleElement): boolean {
 /** Removes the random decisions and the random faults of packets, or else only the decisions. True if it did. */
 function dropDecisions(shrinker: Shrinker): boolean {
   if (dropAll(shrinker, (element) => isRandomDecision(element) || element.link !== undefined)) return true;
-  if (dropAll(shrinker, isRandomDecision)) return true;
-  const { prepared, schedule } = shrinker.failing;
-  const plain = withoutElements(schedule, namesOf(shrinker.elements.filter(isRandomDecision)));
-  // Decisions identify disk writes by number. With other timing, a program's 6th write may be a different one.
-  const hasPrograms = prepared.scenario.programs !== undefined;
-  return hasPrograms && shrinker.tryCandidate({ schedule: withAllUnsyncedSectorsLost(plain) });
+  return dropAll(shrinker, isRandomDecision);
 }
 
 function dropDecisionsAfterHeal(shrinker: Shrinker): boolean {
   return healAt(shrinker, shrinker.failing.schedule.healAtUs ?? 0);
-}
-
-/**
- * Where a power loss drops one sector (`write s2 log #7 sector 1 kept`), replaces the numbers in the decision's id with
- * wildcards. Similarly named files then lose all unsynced sectors.
- */
-function withAllUnsyncedSectorsLost(schedule: Schedule): Schedule {
-  const widen = (decision: string) => (/ sector \d+ kept$/.test(decision) ? wildcardPatternOf(decision) : decision);
-  const values = new Map(schedule.overrides.map(({ decision, value }) => [widen(decision), value]));
-  return { ...schedule, overrides: Array.from(values, ([decision, value]) => ({ decision, value })) };
 }
 
 /** The timing around the last fault often matters, and the timing long before it does not. */

@@ -40,6 +40,9 @@ export function elementOf(decisionId: string): ScheduleElement | undefined {
   const [first = ''] = decisionId.split(' ', 1);
   switch (first) {
     case 'fault': {
+      // One message of the fault `burst`.
+      if (/ sends \d+$/.test(decisionId))
+        return { kind: 'operation', category: 'broadcast', link: undefined, name: decisionId };
       // `crash-leader #3` is the third fault of the scenario's rule `crash-leader`.
       const [, name, rule] = /^fault ((\S+) #\d+) /.exec(decisionId) ?? [];
       return name === undefined ? undefined : { kind: 'fault', category: rule ?? '', link: undefined, name };

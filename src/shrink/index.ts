@@ -3,8 +3,9 @@
  * it needs. First every decision becomes explicit in the schedule, the list of all that happens to a run. Coarse passes
  * remove categories of elements (such as all lost packets) and spans of time. Then halves and single elements are
  * removed until each remaining one is needed, and the rest is simplified. If the result stays long, other seeds and
- * smaller scenarios are tried. Shrinking is deterministic, with a bounded number of runs. A *candidate* is a scenario
- * with a schedule, and a *trial* is a run of a candidate. *Heal* is the time at which faults end.
+ * smaller scenarios are tried. Failures of programs begin with `programs/` instead. Shrinking is deterministic, with a
+ * bounded number of runs. A *candidate* is a scenario with a schedule, and a *trial* is a run of a candidate. *Heal* is
+ * the time at which faults end.
  */
 import {
   type CounterexampleElement,
@@ -20,9 +21,8 @@ import {
   withPreferredViolationKind,
   withShortTimeLimit,
 } from '../loader/prepare.ts';
-import { categoriesOf, quickPasses, reduceCoarsely } from './coarse.ts';
+import { categoriesOf, reduceCoarsely } from './coarse.ts';
 import { elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
-import { dropFaultClasses } from './fault-classes.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
   isDiskFault,
@@ -33,6 +33,7 @@ import {
   simplify,
   splitPatterns,
 } from './passes.ts';
+import { reducePrograms } from './programs/index.ts';
 import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
 import { describeElements, Shrinker } from './shrinker.ts';
 import { inSmallerCluster, reduceTopology } from './smaller-scenario.ts';
@@ -136,11 +137,11 @@ function shrinkWith(
   if (original === undefined) return undefined;
   const onImprovement = (smaller: FailingCandidate) =>
     progress?.({ elements: listedElements(smaller).length, events: smaller.result.events, runs: trials.runs });
-  const coarse = new Shrinker(healedAtViolation(original, trials), trials, onImprovement);
-  if (isQuick) {
-    dropFaultClasses(coarse);
-    return toFailure(reduceQuickly(coarse.failing, trials, onImprovement), trials, failure, original);
+  if (prepared.scenario.programs !== undefined) {
+    const reduction = reduceFailureOfPrograms(new Shrinker(original, trials, onImprovement), trials, isQuick);
+    return toFailure(reduction, trials, failure, original);
   }
+  const coarse = new Shrinker(healedAtViolation(original, trials), trials, onImprovement);
   reduceCoarsely(coarse);
   const start = coarse.failing;
   const reduceFully = (failing: FailingCandidate, maxRuns: number, fractionOfEvents: number): Reduction => {
@@ -204,28 +205,19 @@ interface Reduction {
   readonly isMinimal: boolean;
 }
 
-/** In quick shrinking, a pass ends after this many runs in a row that remove no fault and no operation. */
-const maxFruitlessRuns = 4;
+const programPasses = {
+  quick: { maxMisses: 10, splitsTiming: false },
+  full: { maxMisses: 30, splitsTiming: true },
+} as const;
 
-function reduceQuickly(
-  start: FailingCandidate,
-  trials: Trials,
-  onImprovement: (smaller: FailingCandidate) => void,
-): Reduction {
-  let fewest = countFaultsAndOperations(start);
-  const shrinker = new Shrinker(start, trials, (smaller) => {
-    if (countFaultsAndOperations(smaller) < fewest) trials.allow(maxFruitlessRuns, 1);
-    fewest = countFaultsAndOperations(smaller);
-    onImprovement(smaller);
-  });
-  for (const pass of quickPasses) {
-    trials.allow(maxFruitlessRuns, 1);
-    pass(shrinker);
-  }
-  if (shrinker.elements.length >= maxFruitlessRuns) return { shrinker, isMinimal: false };
-  trials.allow(maxFruitlessRuns, 1);
-  while (dropSingles(shrinker));
-  return { shrinker, isMinimal: !trials.isOver };
+/** The passes for protocols take a few runs for each element, so they follow only if few elements are left. */
+function reduceFailureOfPrograms(shrinker: Shrinker, trials: Trials, isQuick = false): Reduction {
+  reducePrograms(shrinker, isQuick ? programPasses.quick : programPasses.full);
+  if (shrinker.elements.length > (isQuick ? shortLength : maxRemovableDecisions)) return { shrinker, isMinimal: false };
+  if (isQuick) while (dropSingles(shrinker));
+  else reduceAll(shrinker, trials);
+  const reduction = { shrinker, isMinimal: !trials.isOver };
+  return isQuick ? reduction : withFewerLines(reduction, trials);
 }
 
 /** Removes the lines of the scenario that the failure does not need. More elements may become needless then. */

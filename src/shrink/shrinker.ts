@@ -4,6 +4,7 @@
  * random choices). A *trial* is a run of a candidate.
  */
 
+import type { Operation } from '../contract/index.ts';
 import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';
 import type { Schedule } from '../random/index.ts';
 import { execute } from '../run/execution.ts';
@@ -44,9 +45,13 @@ export class Shrinker {
   }
 
   /** Adopts the candidate if it fails. Missing parts are taken from the best so far. */
-  tryCandidate({ prepared = this.failing.prepared, schedule = this.failing.schedule }: Partial<Candidate>): boolean {
+  tryCandidate({
+    prepared = this.failing.prepared,
+    schedule = this.failing.schedule,
+    alignedTo,
+  }: Partial<Candidate>): boolean {
     const maxEvents = 2 * this.failing.result.events + extraEvents;
-    return this.#adopt(this.#trials.reproduce({ prepared, schedule }, maxEvents));
+    return this.#adopt(this.#trials.reproduce({ prepared, schedule, alignedTo }, maxEvents));
   }
 
   /** Like `tryCandidate` without a limit on events, which costs more. */
@@ -118,10 +123,10 @@ export function traceUntilHeal({ prepared, schedule }: Candidate): {
 /** Describes what an element does in the run. */
 export type DescribeElement = (element: ScheduleElement) => string;
 
-/** Runs the candidate to see the effects of its faults. */
-export function describeElements(candidate: Candidate): DescribeElement {
+/** Without a `trace`, runs the candidate to see the effects of its faults. */
+export function describeElements(candidate: Candidate & Pick<FailingCandidate, 'trace'>): DescribeElement {
   const { schedule } = candidate;
-  const { execution, entries } = traceUntilHeal(candidate);
+  const { execution, entries } = candidate.trace ?? traceUntilHeal(candidate);
   // Events of no particular node have the id 0, printed as `the environment`.
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the environment';
   const { workloadStartUs = 0 } = execution.phases;
@@ -137,21 +142,14 @@ export function describeElements(candidate: Candidate): DescribeElement {
     const description = effects.join(', ') || fault.replace(/^burst-([^/ ]+).*/, 'a burst of messages from $1');
     descriptions.set(fault, `${description} (${formatDuration(atUs)})`);
   }
-  for (const timed of schedule.operations ?? []) {
-    const entry = {
-      event: 0,
-      cause: 0,
-      atUs: timed.atUs,
-      node: 1,
-      other: 0,
-      what: 'operation',
-      detail: timed.operation,
-    } as const;
-    descriptions.set(
-      operationName(timed),
-      `${describeEvent(entry, () => timed.node)} (${formatDuration(workloadStartUs + timed.atUs)})`,
-    );
-  }
+  const describeOperation = (name: string, client: string, detail: Operation, atUs: number) => {
+    const entry = { event: 0, cause: 0, atUs, node: 1, other: 0, what: 'operation', detail } as const;
+    descriptions.set(name, `${describeEvent(entry, () => client)} (${formatDuration(atUs)})`);
+  };
+  for (const timed of schedule.operations ?? [])
+    describeOperation(operationName(timed), timed.node, timed.operation, workloadStartUs + timed.atUs);
+  for (const [name, { node, operation, atUs }] of execution.requests.ofBursts)
+    describeOperation(name, nodeName(node), operation, atUs);
   // `overrides` are the decisions with fixed values. Several may belong to one element, such as a duplicated packet.
   for (const { decision, value } of schedule.overrides) {
     const element = elementOf(decision);
@@ -191,6 +189,9 @@ function describeDecision(decision: string, value: number | string): string {
     const which = nth === '*' ? `whenever it draws "${name}"` : `as its ${ordinal(Number(nth))} "${name}"`;
     return `${node} draws ${(Number(value) / 4294967296).toFixed(3)} ${which}`;
   }
+  const [, host, choice] = /^kernel (\S+)\/\d+ (join|split) /.exec(decision) ?? [];
+  if (choice === 'join') return `TCP on ${host} puts consecutive writes into one packet`;
+  if (choice === 'split') return `a read on ${host} returns only a part of the bytes that have arrived`;
   const clock = /^clock (\S+) (\w+)$/.exec(decision);
   if (clock !== null) {
     const [, node, decisionKind] = clock;

@@ -16,8 +16,10 @@ import {
   SetupError,
   signatureOf,
 } from '../run/index.ts';
+import type { TraceEntry } from '../simulator/index.ts';
 import { elementOf, operationName } from './elements.ts';
 import { isAboutProbe, kindOfFailure, stuckCauseOf } from './failure-kind.ts';
+import { Alignment, type Occurrences } from './programs/alignment.ts';
 
 /**
  * A run to try: a scenario, and a schedule of its faults, operations and *decisions* (the values of random choices).
@@ -27,6 +29,15 @@ export interface Candidate {
   /** The loaded scenario. Its `data` is the content of the scenario file. */
   readonly prepared: PreparedScenario;
   readonly schedule: Schedule;
+  /** The run whose ids the schedule uses. `Alignment` matches them by time. Default: ids match only if equal. */
+  readonly alignedTo?: Occurrences | undefined;
+}
+
+/** All events of a run. */
+export interface Trace {
+  readonly execution: Execution;
+  readonly entries: readonly TraceEntry[];
+  readonly occurrences: Occurrences;
 }
 
 /** A candidate that fails like the original. Its schedule contains only decisions that the run used. */
@@ -36,6 +47,8 @@ export interface FailingCandidate extends Candidate {
   readonly patternMatches: ReadonlyMap<string, readonly string[]>;
   /** When each element first takes effect, by its name. Counts from the start of the workload. */
   readonly timesUs: ReadonlyMap<string, number>;
+  /** Only for programs, where tracing costs little compared to the run. */
+  readonly trace?: Trace | undefined;
 }
 
 export interface TrialRunner {
@@ -184,6 +197,7 @@ export class Trials implements TrialRunner {
       result,
       patternMatches: patternMatchesOf(execution),
       timesUs: timesOf(execution, schedule),
+      trace: tried.trace,
     };
     this.#latest = { name: hashOf(failing), failing };
     return failing;
@@ -249,6 +263,7 @@ interface TrialRun {
   readonly execution: Execution;
   /** Whether a limit of this file ended the run. It has not failed then. */
   readonly isCutShort: boolean;
+  readonly trace: Trace | undefined;
 }
 
 interface ExecuteOptions {
@@ -259,7 +274,7 @@ interface ExecuteOptions {
 
 /** Undefined if scenario, protocol and schedule do not fit each other. */
 function executeCandidate(
-  { prepared, schedule }: Candidate,
+  { prepared, schedule, alignedTo }: Candidate,
   { maxEvents, healWithinUs, recordDecisions = false }: ExecuteOptions,
   onProgress: () => void,
 ): TrialRun | undefined {
@@ -271,12 +286,16 @@ function executeCandidate(
     limits: bounded,
     heal: { ...heal, withinUs: healWithinUs ?? heal.withinUs },
   };
+  const entries: TraceEntry[] = [];
+  const { occurrences, translateAt } = new Alignment(alignedTo);
+  const tracing = scenario.programs && { translateAt, tracer: { record: (entry: TraceEntry) => entries.push(entry) } };
   try {
     const { result, execution } = runWithDetails(
       { ...runOptions, scenario, keepGoing: false, onProgress },
-      { recordDecisions },
+      { recordDecisions, ...tracing },
     );
-    return { result, execution, isCutShort: execution.end === 'events' && bounded.events < limits.events };
+    const isCutShort = execution.end === 'events' && bounded.events < limits.events;
+    return { result, execution, isCutShort, trace: tracing && { execution, entries, occurrences } };
   } catch (error) {
     if (error instanceof SetupError) return undefined;
     throw error;
@@ -296,11 +315,12 @@ function patternMatchesOf({ simulator }: Execution): FailingCandidate['patternMa
 }
 
 function timesOf(
-  { simulator, nemesis, phases }: Execution,
+  { simulator, nemesis, phases, requests }: Execution,
   { operations = [] }: Schedule,
 ): ReadonlyMap<string, number> {
   const { workloadStartUs = 0 } = phases;
   const timesUs = new Map(operations.map((timed) => [operationName(timed), timed.atUs]));
+  for (const [name, { atUs }] of requests.ofBursts) timesUs.set(name, atUs - workloadStartUs);
   for (const { fault, atUs } of nemesis.injectedFaults) timesUs.set(fault, atUs - workloadStartUs);
   for (const { decisionId, pattern = decisionId, atUs } of simulator.decisions.recorded ?? []) {
     const name = elementOf(pattern)?.name;
@@ -314,8 +334,8 @@ function verdictOf(tried: TrialRun | undefined): string {
   return tried.isCutShort ? 'runs too long' : (signatureOf(tried.result) ?? 'held');
 }
 
-function hashOf({ prepared, schedule }: Candidate): string {
+function hashOf({ prepared, schedule, alignedTo }: Candidate): string {
   const { base, overrides, operations, faults, healAtUs } = schedule;
-  const text = JSON.stringify([prepared.data, base, overrides, operations, faults, healAtUs]);
+  const text = JSON.stringify([prepared.data, base, overrides, operations, faults, healAtUs, alignedTo !== undefined]);
   return createHash('sha1').update(text).digest('base64');
 }

@@ -50,6 +50,55 @@ it('a lost write shrinks at once, although the number of earlier writes is rando
   expect(small.counterexample?.elements.filter(({ kind }) => kind === 'random')).toEqual([]);
 });
 
+it('a narrow race between two send queues shrinks to a few messages in a few runs', () => {
+  const server = `let last = { us: 0, socket: undefined };
+    require('net').createServer((socket) => socket.on('error', () => {}).on('data', () => {
+      const us = performance.now() * 1000;
+      require('tutti/user').always(socket === last.socket || us - last.us > 10, 'two writers at once');
+      last = { us, socket };
+      socket.write('ok');
+    })).listen(80);`;
+  const client = `const { user } = require('tutti/user');
+    const queue = [];
+    const socket = require('net').connect(80, 'server').on('error', () => {}).on('data', () => {
+      user.accepted(queue.shift());
+      if (queue.length > 0) socket.write(queue[0]);
+    });
+    user.on('broadcast', ({ text }) => queue.push(text) === 1 && socket.write(text));`;
+  const programs = { server: { run: 'server.cjs' }, client: { run: 'client.cjs', role: 'client', count: 2 } };
+  const operations = [
+    { at: '1s', client: 'c1', broadcast: 'general', count: 300, every: '0s' },
+    { at: '1.05s', client: 'c2', broadcast: 'general', count: 300, every: '0s' },
+  ];
+  const run = simulateWith(
+    { programs, operations, workload: { broadcasts: 0 } },
+    { 'server.cjs': server, 'client.cjs': client },
+  );
+  const small = shrink(run, { runs: 6 });
+  expect(small.violation.description).toContain('two writers at once');
+  expect(small.schedule.operations?.length).toBeLessThanOrEqual(4);
+  const file = writeFailureFile(small, { folder: temporaryFolder(), protocol: 'programs' });
+  expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
+});
+
+it('shrinking removes single messages of a burst, and lists those that are left', () => {
+  const client = `const { user, always } = require('tutti/user');
+    let count = 0;
+    user.on('broadcast', ({ room, text }) => {
+      always(!text.includes('-b') || ++count < 2, 'two of the burst');
+      user.accepted(text), user.delivered(room, text);
+    });`;
+  const faults = [{ at: '1s', burst: 'c1', messages: 20, for: '1ms' }];
+  const small = shrink(
+    simulateWith({ topology: { rooms: 1 }, workload: { broadcasts: 1 }, faults }, { 'client.cjs': client }),
+  );
+  expect(small.counterexample?.elements.map(({ description }) => description.replace(/ \(.*/, ''))).toEqual([
+    'a burst of messages from c1',
+    'c1 is asked to broadcast c1-b1 in general',
+    'c1 is asked to broadcast c1-b2 in general',
+  ]);
+});
+
 it('a timeline follows an id that straddles two packets', () => {
   const client = `const { user } = require('tutti/user');
     const socket = require('net').connect(80, 'server');
