@@ -223,7 +223,7 @@ class TargetResolver {
         return idsOf(this.#nodes.filter((node) => node.id === eventNode && isEligible(node)));
       }
       case 'named':
-        return idsOf(target.names.map((name) => this.#nodeNamed(name)).filter(isEligible));
+        return idsOf([...new Set(target.names)].map((name) => this.#nodeNamed(name)).filter(isEligible));
       case 'all':
         return idsOf(this.#nodesOfRole(target.role).filter(isEligible));
       case 'one':
