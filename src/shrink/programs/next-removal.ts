@@ -30,15 +30,14 @@ export function nextRemoval<Item extends Removable>(
   }
   const risk = ({ name, weight }: Item) => probabilityOf(name) / weight;
   const chosen: Item[] = [];
-  const chosenNames = new Set<string>();
+  const notChosen = suspects.map((names) => new Set(names));
   let best = { count: 0, gain: 0 };
   let [weight, success] = [0, 1];
   for (const item of items.toSorted((one, other) => risk(one) - risk(other))) {
-    const isChosen = (name: string) => name === item.name || chosenNames.has(name);
     // The probabilities assume independence, and so allow a removal that includes a failed one.
-    if (suspects.some((names) => names.length > 0 && names.every(isChosen))) continue;
+    if (notChosen.some((names) => names.size === 1 && names.has(item.name))) continue;
     chosen.push(item);
-    chosenNames.add(item.name);
+    for (const names of notChosen) names.delete(item.name);
     weight += item.weight;
     success *= 1 - probabilityOf(item.name);
     if (weight * success > best.gain) best = { count: chosen.length, gain: weight * success };
