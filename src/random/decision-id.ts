@@ -25,12 +25,20 @@ export const packetDecisionKinds = [
   'copy 2 order',
 ] as const;
 
+/** Whether this decides that a client sends one message of the fault `burst`: `fault burst-c1 #1 c1 sends 3`. */
+export function isBurstMessage(decisionId: string): boolean {
+  return decisionId.startsWith('fault ') && / sends \d+$/.test(decisionId);
+}
+
+export const burstMessagePattern = 'fault * sends *';
+
 /**
  * The wildcard pattern that matches similar decisions: one kind of packet on one link (`send s1>s3 append * loss`), one
- * kind of disk operation on similarly named files (`write s2 log #* sector * kept`), or all random numbers that a
- * process draws under one name.
+ * kind of disk operation on similarly named files (`write s2 log #* sector * kept`), all random numbers that a
+ * process draws under one name, or all messages of the fault `burst`.
  */
 export function wildcardPatternOf(decisionId: string): string {
+  if (isBurstMessage(decisionId)) return burstMessagePattern;
   const packet = /^(send \S+ \S+) (?:.* )?#\d+ ([^#]+)$/.exec(decisionId);
   if (packet !== null) return `${packet[1]} * ${packet[2]}`;
   return decisionId.replaceAll(/#\d+/g, '#*').replace(/ sector \d+ /, ' sector * ');

@@ -1,4 +1,4 @@
-export { type NodeNameLookup, wildcardPatternOf } from './decision-id.ts';
+export { burstMessagePattern, isBurstMessage, type NodeNameLookup, wildcardPatternOf } from './decision-id.ts';
 export { Decisions } from './decisions.ts';
 export { bernoulli, hashText, mix32, uniformBelow } from './hash.ts';
 export type { IdTranslation, RecordedDecision } from './overrides.ts';

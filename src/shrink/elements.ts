@@ -5,7 +5,7 @@
  * to s3 is lost. The schedule's `overrides` list the decisions that differ from their fault-free defaults. There, a `*`
  * in an id is a wildcard.
  */
-import type { Schedule } from '../random/index.ts';
+import { isBurstMessage, type Schedule } from '../random/index.ts';
 
 export interface ScheduleElement {
   /** `random` is a choice that is no fault, such as a latency. */
@@ -40,8 +40,7 @@ export function elementOf(decisionId: string): ScheduleElement | undefined {
   const [first = ''] = decisionId.split(' ', 1);
   switch (first) {
     case 'fault': {
-      // One message of the fault `burst`.
-      if (/ sends \d+$/.test(decisionId))
+      if (isBurstMessage(decisionId))
         return { kind: 'operation', category: 'broadcast', link: undefined, name: decisionId };
       // `crash-leader #3` is the third fault of the scenario's rule `crash-leader`.
       const [, name, rule] = /^fault ((\S+) #\d+) /.exec(decisionId) ?? [];
@@ -79,6 +78,11 @@ export function elementOf(decisionId: string): ScheduleElement | undefined {
   }
 }
 
+/** Whether this names a fault that only makes clients send messages. Each of those is an operation. */
+export function isBurst(fault: string): boolean {
+  return fault.startsWith('burst-');
+}
+
 /** Faults first, then operations, then decisions. */
 export function elementsOf({ faults = [], operations = [], overrides }: Schedule): readonly ScheduleElement[] {
   const elements = new Map<string, ScheduleElement>();
@@ -95,6 +99,10 @@ export function elementsOf({ faults = [], operations = [], overrides }: Schedule
     if (element !== undefined) add(element);
   }
   return [...elements.values()];
+}
+
+export function countFaultsAndOperations(schedule: Schedule): number {
+  return elementsOf(schedule).filter(({ kind }) => kind !== 'random').length;
 }
 
 /** Removes elements with all decisions about them. */

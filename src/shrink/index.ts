@@ -22,7 +22,7 @@ import {
   withShortTimeLimit,
 } from '../loader/prepare.ts';
 import { categoriesOf, reduceCoarsely } from './coarse.ts';
-import { elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
+import { countFaultsAndOperations, elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
   isDiskFault,
@@ -165,7 +165,8 @@ function shrinkWith(
     trials.allow(newSeedRuns, attemptFraction);
     const reproducible = shrinkWithNewSeeds(start, trials, onImprovement);
     // If the failure needs many faults and operations with any seed, another scenario may show it with fewer.
-    if (reproducible !== undefined && countFaultsAndOperations(reproducible) <= 2 * shortLength) consider(reproducible);
+    if (reproducible !== undefined && countFaultsAndOperations(reproducible.schedule) <= 2 * shortLength)
+      consider(reproducible);
     else if (reproducible !== undefined)
       unfinished = shorterOf(unfinished, {
         shrinker: new Shrinker(reproducible, trials, onImprovement),
@@ -236,10 +237,6 @@ function shorterOf(one: Reduction | undefined, other: Reduction): Reduction {
 
 function lengthOf({ shrinker }: Reduction): number {
   return shrinker.elements.length;
-}
-
-function countFaultsAndOperations({ schedule }: FailingCandidate): number {
-  return elementsOf(schedule).filter(({ kind }) => kind !== 'random').length;
 }
 
 /**

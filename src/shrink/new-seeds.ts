@@ -6,7 +6,8 @@
  */
 
 import type { PreparedScenario } from '../loader/prepare.ts';
-import { type Schedule, scheduleOfSeed } from '../random/index.ts';
+import { burstMessagePattern, type Schedule, scheduleOfSeed } from '../random/index.ts';
+import { countFaultsAndOperations, isBurst } from './elements.ts';
 import { Shrinker } from './shrinker.ts';
 import { fewerMessages, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
 import type { Candidate, FailingCandidate, TrialRunner, Trials } from './trials.ts';
@@ -105,9 +106,9 @@ export function shrinkWithNewSeeds(
     break;
   }
   if (shrinker === undefined) return undefined;
-  const countFaultsAndOperations = ({ elements }: Shrinker) => elements.filter(({ kind }) => kind !== 'random').length;
-  for (let before = Number.POSITIVE_INFINITY; countFaultsAndOperations(shrinker) < before && !shrinker.isOver; ) {
-    before = countFaultsAndOperations(shrinker);
+  const sizeOf = ({ failing }: Shrinker) => countFaultsAndOperations(failing.schedule);
+  for (let before = Number.POSITIVE_INFINITY; sizeOf(shrinker) < before && !shrinker.isOver; ) {
+    before = sizeOf(shrinker);
     shrinkWindows(shrinker);
     // Only the faults of single packets have a `link`.
     shrinker.reduce(({ kind, link }) => kind === 'fault' && link === undefined);
@@ -131,6 +132,8 @@ function shrinkWindows(shrinker: Shrinker): void {
 export function withNewSeed(schedule: Schedule, seed: number): Schedule {
   // An override fixes the value of one random choice (a decision).
   const overrides = schedule.overrides.filter(({ decision }) => decision.startsWith('fault '));
+  // With a seed, a burst sends all its messages, even those that shrinking has removed.
+  if (schedule.faults?.some(({ fault }) => isBurst(fault))) overrides.push({ decision: burstMessagePattern, value: 0 });
   return { ...schedule, base: { seed: String(seed) }, overrides };
 }
 

@@ -11,7 +11,14 @@ import { execute } from '../run/execution.ts';
 import { describeEvent, type Execution } from '../run/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Simulator, TraceEntry } from '../simulator/index.ts';
-import { elementOf, elementsOf, operationName, type ScheduleElement, withoutElements } from './elements.ts';
+import {
+  countFaultsAndOperations,
+  elementOf,
+  elementsOf,
+  operationName,
+  type ScheduleElement,
+  withoutElements,
+} from './elements.ts';
 import type { Candidate, FailingCandidate, TrialRunner } from './trials.ts';
 
 /** A candidate may take twice the events of the best one, plus this many. */
@@ -50,8 +57,14 @@ export class Shrinker {
     schedule = this.failing.schedule,
     alignedTo,
   }: Partial<Candidate>): boolean {
-    const maxEvents = 2 * this.failing.result.events + extraEvents;
-    return this.#adopt(this.#trials.reproduce({ prepared, schedule, alignedTo }, maxEvents));
+    return this.#adopt(this.#reproduce({ prepared, schedule, alignedTo }));
+  }
+
+  /** Adopts the candidate only if it fails with fewer faults and operations. One with a seed may draw new faults. */
+  tryIfShorter(candidate: Candidate): boolean {
+    const failing = this.#reproduce(candidate);
+    const sizeOf = ({ schedule }: Candidate) => countFaultsAndOperations(schedule);
+    return failing !== undefined && sizeOf(failing) < sizeOf(this.#failing) && this.#adopt(failing);
   }
 
   /** Like `tryCandidate` without a limit on events, which costs more. */
@@ -90,6 +103,10 @@ export class Shrinker {
     for (let kept = 0; kept < chosen.length / 2; kept = 2 * kept + 1) {
       if (this.drop(chosen.slice(0, chosen.length - kept))) return;
     }
+  }
+
+  #reproduce(candidate: Candidate): FailingCandidate | undefined {
+    return this.#trials.reproduce(candidate, 2 * this.#failing.result.events + extraEvents);
   }
 
   #adopt(failing: FailingCandidate | undefined): boolean {
@@ -192,6 +209,9 @@ function describeDecision(decision: string, value: number | string): string {
   const [, host, choice] = /^kernel (\S+)\/\d+ (join|split) /.exec(decision) ?? [];
   if (choice === 'join') return `TCP on ${host} puts consecutive writes into one packet`;
   if (choice === 'split') return `a read on ${host} returns only a part of the bytes that have arrived`;
+  // The messages that a burst does send are described like operations.
+  const [, client, nth] = /^fault .* (\S+) sends (\d+)$/.exec(decision) ?? [];
+  if (client !== undefined) return `message ${nth} of a burst from ${client}, which is never sent`;
   const clock = /^clock (\S+) (\w+)$/.exec(decision);
   if (clock !== null) {
     const [, node, decisionKind] = clock;

@@ -3,10 +3,10 @@
  * can be removed. If the race is frequent, another instance needs fewer.
  */
 import { type PreparedScenario, prepareWith } from '../../loader/prepare.ts';
-import { type ScheduleElement, withoutElements } from '../elements.ts';
+import { isBurst, type ScheduleElement, withoutElements } from '../elements.ts';
 import { withNewSeed } from '../new-seeds.ts';
 import type { Candidate } from '../trials.ts';
-import { type ElementGroup, type FailingRun, isBurst } from './priors.ts';
+import type { ElementGroup, FailingRun } from './priors.ts';
 
 /** An element with a lower prior is probably not needed. */
 const likelyPrior = 0.06;

@@ -4,13 +4,13 @@
  * bugs of programs are races, so the remaining elements keep their timing.
  */
 import { type Schedule, wildcardPatternOf } from '../../random/index.ts';
-import { withoutElements } from '../elements.ts';
+import { isBurst, withoutElements } from '../elements.ts';
 import type { Shrinker } from '../shrinker.ts';
 import type { Candidate } from '../trials.ts';
 import { departuresOf, withSameDepartures } from './departures.ts';
 import { guessOf } from './guesses.ts';
 import { type FailedRemoval, nextRemoval } from './next-removal.ts';
-import { type ElementGroup, type FailingRun, groupsOf, isBurst, timingCategory } from './priors.ts';
+import { type ElementGroup, type FailingRun, groupsOf, timingCategory } from './priors.ts';
 
 export interface ProgramShrinkOptions {
   /** Shrinking ends after this many attempts in a row that remove nothing. */
@@ -44,7 +44,7 @@ export function reducePrograms(shrinker: Shrinker, { maxMisses, splitsTiming }: 
       failedRemovals.push(new Set(removal.map(({ name }) => name)));
       if (++misses % missesPerGuess !== 0) continue;
       const guess = guessOf(run, groups, guesses++) ?? guessOf(run, groups, guesses++);
-      if (guess === undefined || !shrinker.tryCandidate(guess)) continue;
+      if (guess === undefined || !shrinker.tryIfShorter(guess)) continue;
       // The failed removals were about another instance of the race.
       failedRemovals = [];
     }

@@ -5,10 +5,11 @@
  */
 import type { MessageId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
+import { isBurstMessage } from '../../random/index.ts';
 import type { RunResult } from '../../run/index.ts';
 import { isDelivery } from '../../run/timeline/deliveries.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
-import { operationName, type ScheduleElement } from '../elements.ts';
+import { isBurst, operationName, type ScheduleElement } from '../elements.ts';
 import type { FailingCandidate, Trace } from '../trials.ts';
 import type { Departures } from './departures.ts';
 import type { Removable } from './next-removal.ts';
@@ -51,11 +52,6 @@ export interface FailingRun {
   readonly trace: Trace;
   readonly departures: Departures;
   readonly elements: readonly ScheduleElement[];
-}
-
-/** Whether this names a fault that only makes clients send messages. Each of those is an operation. */
-export function isBurst(fault: string): boolean {
-  return fault.startsWith('burst-');
 }
 
 /** Each fault and operation is a group. So is each category of random choices, unless `isSplit` accepts it. */
@@ -103,7 +99,8 @@ function relationToViolation({ failing, trace, departures, elements }: FailingRu
     if (isNamed(element)) return rankings.namedMessage;
     const departure = departureOf(element);
     const isUnsent = messageIds.has(element.name) && departure === undefined && departures.size > 0;
-    if (isUnsent || timeUsOf(element) > violationUs) return rankings.unused;
+    const isNeverRequested = isBurstMessage(element.name) && !messageIds.has(element.name);
+    if (isUnsent || isNeverRequested || timeUsOf(element) > violationUs) return rankings.unused;
     if (element.kind === 'fault')
       return timeUsOf(element) < Math.min(...focusUs) && namedUs.length > 0 ? rankings.earlierFault : rankings.fault;
     if (timeUsOf(element) > Math.max(...focusUs)) return rankings.laterOperation;

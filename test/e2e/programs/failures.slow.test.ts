@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { writeFailureFile } from '../../../src/api/failures.ts';
-import { replay, shrink, simulate } from '../../../src/index.ts';
+import { type Failure, replay, shrink, simulate } from '../../../src/index.ts';
 import '../../../src/vitest.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -81,22 +81,62 @@ it('a narrow race between two send queues shrinks to a few messages in a few run
   expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
 });
 
-it('shrinking removes single messages of a burst, and lists those that are left', () => {
+/** Fails at the message number `count` of a burst. */
+function simulateBurst(count: number, fault: object) {
   const client = `const { user, always } = require('tutti/user');
     let count = 0;
     user.on('broadcast', ({ room, text }) => {
-      always(!text.includes('-b') || ++count < 2, 'two of the burst');
+      always(!text.includes('-b') || ++count < ${count}, 'too many of the burst');
       user.accepted(text), user.delivered(room, text);
     });`;
-  const faults = [{ at: '1s', burst: 'c1', messages: 20, for: '1ms' }];
-  const small = shrink(
-    simulateWith({ topology: { rooms: 1 }, workload: { broadcasts: 1 }, faults }, { 'client.cjs': client }),
-  );
-  expect(small.counterexample?.elements.map(({ description }) => description.replace(/ \(.*/, ''))).toEqual([
+  const faults = [{ at: '1s', burst: 'c1', for: '1ms', ...fault }];
+  return simulateWith({ topology: { rooms: 1 }, workload: { broadcasts: 1 }, faults }, { 'client.cjs': client });
+}
+
+const descriptionsOf = ({ counterexample }: Failure) =>
+  counterexample?.elements.map(({ description }) => description.replace(/ \(.*/, ''));
+
+it('shrinking removes single messages of a burst, and lists those that are left', () => {
+  expect(descriptionsOf(shrink(simulateBurst(2, { messages: 20 })))).toEqual([
     'a burst of messages from c1',
     'c1 is asked to broadcast c1-b1 in general',
     'c1 is asked to broadcast c1-b2 in general',
   ]);
+});
+
+it('a failure that needs several messages of a long burst becomes minimal', () => {
+  const small = shrink(simulateBurst(6, { messages: 100 }), { runs: 100 });
+  expect(small.counterexample?.isMinimal).toBe(true);
+  expect(small.counterexample?.elements).toHaveLength(7);
+});
+
+it('an unfinished shrink describes the messages of a burst that come after the violation', () => {
+  const small = shrink(simulateBurst(1, { messages: 2 }), { runs: 1 });
+  expect(descriptionsOf(small)).toContain('message 2 of a burst from c1, which is never sent');
+});
+
+it('a burst that names a client twice sends each message once', () => {
+  expect(simulateBurst(4, { burst: ['c1', 'c1'], messages: 3 }).violations).toEqual([]);
+});
+
+it('shrinking ends although each new seed fails too, with as many faults as before', () => {
+  const files = {
+    'server.cjs': `require('net').createServer((socket) => socket.on('data', () => socket.write(Date.now() + ''))).listen(80);`,
+    'client.cjs': `const { user, always } = require('tutti/user');
+      const roundTripsMs = [];
+      let sentMs;
+      const ping = () => ((sentMs = performance.now()), socket.write('time?'));
+      const socket = require('net').connect(80, 'server', ping).on('data', (serverMs) => {
+        if (roundTripsMs.push(performance.now() - sentMs) < 3) return ping();
+        const hasJitter = Math.abs(roundTripsMs[1] - roundTripsMs[2]) > 0.1;
+        always(!hasJitter || Math.abs(serverMs - Date.now()) < 1000, 'skew and jitter');
+      });
+      user.on('broadcast', ({ room, text }) => setTimeout(() => (user.accepted(text), user.delivered(room, text)), 2000));`,
+  };
+  const keys = { workload: { broadcasts: 1 }, clocks: { skew: '1h' }, network: { latency: 'wan' } };
+  const small = shrink(simulateWith(keys, files), { runs: 80 });
+  expect(small.violation.description).toContain('skew and jitter');
+  expect(small.counterexample?.isMinimal).toBe(true);
 });
 
 it('a timeline follows an id that straddles two packets', () => {

@@ -9,12 +9,12 @@ import { type FailingCandidate, Trials } from '../../../src/shrink/trials.ts';
 import { relay } from '../../fixtures/protocols/relay.ts';
 
 /** A server that throws now and then, and how it did once: as that seed has it, or by what was decided. */
-function whimsical(share: number, schedule: Schedule): { start: FailingCandidate; trials: Trials } {
+function whimsical(share: number, schedule: Schedule, faults = '[]'): { start: FailingCandidate; trials: Trials } {
   const protocol = relay('whimsical', (host, packet) => {
     if (packet.kind === 'say' && host.random('whim') < share) throw new Error('a whim');
   });
   const text = `{ name: x, summary: s, protocol: whimsical, topology: { clients: 4, rooms: 1 },
-    workload: { broadcasts: 60, every: 5ms..15ms } }`;
+    workload: { broadcasts: 60, every: 5ms..15ms }, faults: ${faults} }`;
   const prepared = prepare(
     { file: 'x.yaml', text },
     { protocolSpecifier: 'whimsical', protocol, contractViolations: [], fingerprint: '' },
@@ -38,6 +38,13 @@ describe('a failure that other seeds reproduce', () => {
   it('keeps only the operations that it needs', () => {
     const { start, trials } = often();
     expect(asked(start)).toBeGreaterThan(10);
+    const loose = shrinkWithNewSeeds(start, trials, () => undefined);
+    expect(loose && asked(loose)).toBeLessThanOrEqual(6);
+  });
+
+  it('keeps only the messages of a burst that it needs', () => {
+    const { start, trials } = whimsical(0.1, scheduleOfSeed('8'), '[{ at: 0s, burst: c1, messages: 100, for: 1ms }]');
+    expect(asked(start)).toBeGreaterThanOrEqual(100);
     const loose = shrinkWithNewSeeds(start, trials, () => undefined);
     expect(loose && asked(loose)).toBeLessThanOrEqual(6);
   });
