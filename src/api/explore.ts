@@ -96,7 +96,7 @@ export async function explore(
     workers,
     heartbeatTimeoutMs,
     memoryMb: undefined,
-    onShrinkStatus: ignore,
+    onShrinkRun: ignore,
     onOutput: ignore,
   });
   const testCases = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));

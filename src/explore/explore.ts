@@ -327,7 +327,7 @@ async function recordFailures(
     others.flatMap(({ ran, signature }) => loop.recorded(ran, signature) ?? []),
     loop,
     pool,
-    options,
+    { ...options, doneBefore: shortest.length },
   );
 }
 

@@ -8,20 +8,22 @@ import type { Pool } from './workers/pool.ts';
  * A run with real programs takes about a second. So all their failures together get `total` runs for shrinking, and
  * each failure at most a share between `min` and `max`. `tutti shrink` goes further.
  */
-const programShrinkRuns = { total: 240, min: 20, max: 80 };
+const programShrinkRuns = { total: 90, min: 12, max: 30 };
 
 /** Once its time is up, shrinking records the result with its timeline. That takes up to twice as long as a run. */
 const runsAfterDeadline = 2;
 
 export interface ShrinkListener {
-  /** `waiting` counts the failures that come after this one. */
-  onShrinkStart?(waiting: number): void;
+  /** `total` grows when further failures of a group are recorded. */
+  onShrinkProgress?(done: number, total: number): void;
 }
 
 interface ShrinkLimits {
   readonly shrinkRuns: number;
   readonly endMs: number;
   readonly listener: ShrinkListener;
+  /** The number of failures that an earlier call has shrunk. */
+  readonly doneBefore?: number;
 }
 
 /** Shrinks the failures until `endMs`, a time of `performance.now()`. Each gets an equal share of the time. */
@@ -29,9 +31,11 @@ export async function shrinkFailures(
   failures: readonly RecordedFailure[],
   loop: SeedLoop,
   pool: Pool,
-  { shrinkRuns, endMs, listener }: ShrinkLimits,
+  { shrinkRuns, endMs, listener, doneBefore = 0 }: ShrinkLimits,
 ): Promise<void> {
   const queue = [...failures];
+  let done = doneBefore;
+  const reportProgress = () => listener.onShrinkProgress?.(done, doneBefore + failures.length);
   const { total, min, max } = programShrinkRuns;
   // Only failures of programs have a `folder`.
   const programFailureCount = failures.filter(({ failure }) => failure.folder !== undefined).length;
@@ -43,11 +47,13 @@ export async function shrinkFailures(
     const found = loop.runs.find((ran) => ran.testCase === testCase && ran.seedIndex === recorded.seedIndex);
     const leftMs = endMs - performance.now() - runsAfterDeadline * (found?.result.wallMs ?? 0);
     if (leftMs <= 0) return;
-    listener.onShrinkStart?.(queue.length);
+    reportProgress();
     const share = Math.min(1, pool.size / (queue.length + 1));
     const untilMs = Date.now() + leftMs * share;
     const abortAtMs = Date.now() + endMs - performance.now();
     const reply = await pool.run({ kind: 'shrink', testCase, failure, runs, untilMs, abortAtMs }, worker);
+    done++;
+    reportProgress();
     // A `bug` is an error in tutti itself.
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'recorded' && reply.failure !== undefined)

@@ -10,7 +10,7 @@ import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
 import { type ChangesSinceRecording, changesSinceRecordingSection, section } from './sections.ts';
-import { violationLines } from './violation.ts';
+import { sizeAfterShrinking, violationLines } from './violation.ts';
 
 export interface ExplainTextOptions {
   readonly colors: Colors;
@@ -41,13 +41,13 @@ export function explainText(explanation: Explanation, { colors, file, protocol, 
 }
 
 function explanationHeadline({ failure, result, wasShrunkFirst }: Explanation, colors: Colors): string {
-  const { elements = [], sizeBeforeShrinking = 0 } = failure.counterexample ?? {};
+  const { sizeBeforeShrinking = 0 } = failure.counterexample ?? {};
   const of = wasShrunkFirst ? `, shrunk from ${formatCount(sizeBeforeShrinking)}` : '';
   return [
     colors.bad('✗'),
     colors.bad('explained'),
     runTitle({ ...result, seed: undefined }, colors),
-    `${pluralize(elements.length, 'element')}${of}`,
+    `${pluralize(sizeAfterShrinking(failure), 'element')}${of}`,
   ].join('  ');
 }
 

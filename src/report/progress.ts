@@ -15,8 +15,8 @@ export class ExplorationProgress {
   readonly #startMs: number;
   #runs = 0;
   #last = '';
-  #shrinking: string | undefined;
-  #waiting = 0;
+  #shrunk: string | undefined;
+  #shrinkRuns = 0;
   readonly #failureFiles = new Set<string>();
   /** The runs in progress by name, oldest first, with their start times. */
   readonly #startsMs = new Map<string, number>();
@@ -55,24 +55,23 @@ export class ExplorationProgress {
     this.#failureFiles.add(file);
   }
 
-  /** The number of failures that still wait for shrinking. */
-  setWaiting(failures: number): void {
-    this.#waiting = failures;
+  /** `done` failures are shrunk, of the `total` that are known to need it. */
+  setShrunk(done: number, total: number): void {
+    this.#shrunk = `${formatCount(done)} of ${pluralize(total, 'failure')} done`;
   }
 
-  /** Called before each run that shrinks a failure. `elements` counts the faults, operations and random values left. */
-  setShrinkStatus(elements: number | undefined, runs: number): void {
-    const left = elements === undefined ? '' : `, ${pluralize(elements, 'element')} left`;
-    this.#shrinking = `shrinking: ${pluralize(runs, 'run')}${left}`;
+  /** Called before each run that shrinks a failure. */
+  addShrinkRun(): void {
+    this.#shrinkRuns++;
   }
 
   text(): string {
     const found = this.#failureFiles.size === 0 ? [] : [pluralize(this.#failureFiles.size, 'failure')];
     const elapsedMs = this.#nowMs() - this.#startMs;
-    if (this.#shrinking !== undefined) {
+    if (this.#shrunk !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
-      const waiting = this.#waiting === 0 ? [] : [`${formatCount(this.#waiting)} still to shrink; Ctrl-C skips that`];
-      return [this.#shrinking, ...left, ...found, ...waiting].join('  ');
+      const shrinking = `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
+      return [shrinking, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
     }
     const longRun = this.#longRun();
     const parts = [

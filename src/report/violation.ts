@@ -102,16 +102,24 @@ const maxElements = 30;
 /** More messages are only counted, unless each one is known to be needed. */
 const maxUnprovenMessages = 3;
 
-function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
-  if (counterexample === undefined) return [];
-  const { elements, sizeBeforeShrinking, isMinimal } = counterexample;
+/** The random choices of programs count as one element, their timing, as they do in `sizeBeforeShrinking`. */
+export function sizeAfterShrinking({ counterexample, scenario }: ShrunkFailure): number {
+  const { elements = [] } = counterexample ?? {};
+  const others = elements.filter(({ kind }) => kind !== 'random');
+  return scenario?.programs === undefined ? elements.length : Math.min(elements.length, others.length + 1);
+}
+
+function counterexampleLines(failure: ShrunkFailure): string[] {
+  if (failure.counterexample === undefined) return [];
+  const { elements, sizeBeforeShrinking, isMinimal } = failure.counterexample;
+  const size = sizeAfterShrinking(failure);
   if (!isMinimal && elements.length >= sizeBeforeShrinking)
     return [`not yet: it has all ${pluralize(sizeBeforeShrinking, 'element')}`];
   const minimal = isMinimal ? ', and each one is needed' : ', which may not all be needed';
   const needed =
     elements.length === 0
       ? `from ${pluralize(sizeBeforeShrinking, 'element')} to none: the run fails without any fault or client operation`
-      : `from ${pluralize(sizeBeforeShrinking, 'element')} to ${formatCount(elements.length)}${minimal}`;
+      : `from ${pluralize(sizeBeforeShrinking, 'element')} to ${formatCount(size)}${minimal}`;
   // Before shrinking is done there can be hundreds of delays and random numbers, and most of them do not matter.
   const others = elements.filter(({ kind }) => kind !== 'random');
   const listed = isMinimal || elements.length - others.length === 1 ? elements : others;
@@ -125,6 +133,11 @@ function counterexampleLines({ counterexample }: ShrunkFailure): string[] {
       return resultWithout === undefined ? description : `${description} (without this: ${resultWithout})`;
     });
   const rest = elements.length - elementLines.length - counted.length;
+  // Random choices come last.
+  if (isMinimal && size < elements.length) {
+    const choices = elementLines.splice(others.length);
+    elementLines.push('this timing:', ...choices.map((line) => `  ${line}`));
+  }
   const countLines = counted.length === 0 ? [] : [pluralize(counted.length, 'message')];
   return [needed, ...elementLines, ...countLines, ...(rest === 0 ? [] : [`and ${formatCount(rest)} more`])];
 }

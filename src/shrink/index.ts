@@ -22,6 +22,7 @@ import {
   withShortTimeLimit,
 } from '../loader/prepare.ts';
 import { categoriesOf, reduceCoarsely } from './coarse.ts';
+import { describeElements } from './describe-elements.ts';
 import { countFaultsAndOperations, elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
 import { findOtherFailures, shrinkWithNewSeeds } from './new-seeds.ts';
 import {
@@ -35,13 +36,15 @@ import {
 } from './passes.ts';
 import { reducePrograms } from './programs/index.ts';
 import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
-import { describeElements, Shrinker } from './shrinker.ts';
+import { Shrinker } from './shrinker.ts';
 import { inSmallerCluster, reduceTopology } from './smaller-scenario.ts';
 import { type FailingCandidate, type TrialHooks, Trials } from './trials.ts';
 
 /** The size of the smallest failure so far, and the number of runs. */
 export interface ShrinkProgress {
   readonly elements: number;
+  /** The random choices that are no faults, such as latencies. For programs they count as one of the `elements`. */
+  readonly choices: number;
   readonly events: number;
   readonly runs: number;
 }
@@ -136,7 +139,12 @@ function shrinkWith(
     trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY);
   if (original === undefined) return undefined;
   const onImprovement = (smaller: FailingCandidate) =>
-    progress?.({ elements: listedElements(smaller).length, events: smaller.result.events, runs: trials.runs });
+    progress?.({
+      elements: listedElements(smaller).length,
+      choices: elementsOf(smaller.schedule).length - countFaultsAndOperations(smaller.schedule),
+      events: smaller.result.events,
+      runs: trials.runs,
+    });
   if (prepared.scenario.programs !== undefined) {
     const reduction = reduceFailureOfPrograms(new Shrinker(original, trials, onImprovement), trials, isQuick);
     return toFailure(reduction, trials, failure, original);
@@ -207,18 +215,22 @@ interface Reduction {
 }
 
 const programPasses = {
-  quick: { maxMisses: 10, splitsTiming: false },
+  quick: { maxMisses: 8, splitsTiming: false },
   full: { maxMisses: 30, splitsTiming: true },
 } as const;
 
-/** The passes for protocols take a few runs for each element, so they follow only if few elements are left. */
+/** The last passes take a few runs for each element, so they follow only if few elements are left. */
 function reduceFailureOfPrograms(shrinker: Shrinker, trials: Trials, isQuick = false): Reduction {
   reducePrograms(shrinker, isQuick ? programPasses.quick : programPasses.full);
   if (shrinker.elements.length > (isQuick ? shortLength : maxRemovableDecisions)) return { shrinker, isMinimal: false };
-  if (isQuick) while (dropSingles(shrinker));
-  else reduceAll(shrinker, trials);
-  const reduction = { shrinker, isMinimal: !trials.isOver };
-  return isQuick ? reduction : withFewerLines(reduction, trials);
+  if (isQuick) {
+    while (dropSingles(shrinker));
+    return { shrinker, isMinimal: !trials.isOver };
+  }
+  dropScriptedOperations(shrinker);
+  reduceTopology(shrinker);
+  finish(shrinker);
+  return withFewerLines({ shrinker, isMinimal: !trials.isOver }, trials);
 }
 
 /** Removes the lines of the scenario that the failure does not need. More elements may become needless then. */
@@ -261,6 +273,11 @@ function reduceAll(shrinker: Shrinker, trials: Trials): void {
     if (!isSmaller && now >= size) break;
     size = now;
   }
+  finish(shrinker);
+}
+
+/** Simplifies the details, and ends when each element is needed. */
+function finish(shrinker: Shrinker): void {
   splitPatterns(shrinker);
   makeFaultTimesRelativeToEvents(shrinker);
   do simplify(shrinker);
@@ -345,8 +362,7 @@ function toFailure(
   if (shrunk === undefined) return undefined;
   // `checkpoints`, the hashes taken during the run, stay the last key of the failure file.
   const { checkpoints, ...fields } = shrunk.failure;
-  const hasDecisions = isMinimal && elements.some(({ kind }) => kind === 'random');
-  const sizeBeforeShrinking = listedElements(original, hasDecisions).length;
+  const sizeBeforeShrinking = listedElements(original).length;
   const counterexample = { elements, sizeBeforeShrinking, runs: trials.runs, isMinimal };
   const found = failureAsFound(failure);
   return { ...shrunk, failure: { ...fields, counterexample, found, ...(checkpoints && { checkpoints }) } };

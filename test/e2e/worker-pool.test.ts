@@ -8,7 +8,7 @@ import { ackBeforeSync, failing, powerLoss } from '../support/failures.ts';
 const options = {
   heartbeatTimeoutMs: 600_000,
   memoryMb: undefined,
-  onShrinkStatus: () => undefined,
+  onShrinkRun: () => undefined,
   onOutput: () => undefined,
 };
 

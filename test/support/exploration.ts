@@ -17,7 +17,7 @@ export function optionsWith(given: Partial<ExplorationOptions> = {}): Exploratio
     heartbeatTimeoutMs: 60_000,
     memoryMb: undefined,
     signal: undefined,
-    onShrinkStatus: () => undefined,
+    onShrinkRun: () => undefined,
     onOutput: () => undefined,
     listener: {},
     ...given,

@@ -95,7 +95,7 @@ export async function exploreExhaustively(
       memoryMb: undefined,
       signal: abortController.signal,
       onOutput: (text) => terminal.log(text.trimEnd()),
-      onShrinkStatus: () => undefined,
+      onShrinkRun: () => undefined,
       onProgress: (progress) => terminal.progress(`${prepared.scenario.name}  ${describeProgress(progress)}`),
     });
     const wallMs = performance.now() - startedMs;

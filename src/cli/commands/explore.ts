@@ -127,14 +127,13 @@ export async function exploreScenarios(
       signal: abortController.signal,
       isInterrupted: () => interrupts.isInterrupted,
       onOutput: (text) => terminal.log(text.trimEnd()),
-      // Elements: the faults, operations and random values that the failure still has.
-      onShrinkStatus: ({ elements, runs }) => {
-        progress.setShrinkStatus(elements, runs);
+      onShrinkRun: () => {
+        progress.addShrinkRun();
         show();
       },
       listener: {
         onStart: (all) => testCases.push(...all),
-        onShrinkStart: (waitingFailures) => progress.setWaiting(waitingFailures),
+        onShrinkProgress: (done, total) => progress.setShrunk(done, total),
         onRunStart: (run) => progress.startRun(runName(run, testCases)),
         onRunEnd: (run) => progress.endRun(runName(run, testCases)),
         onRun: ({ result }) => {
@@ -174,7 +173,7 @@ function runName({ testCase, seed }: RunRequest, testCases: readonly TestCase[])
   return isRegression ? name : `${name} seed ${seed}`;
 }
 
-type ExploreSettings = Omit<ExplorationOptions, 'signal' | 'listener' | 'onOutput' | 'onShrinkStatus' | 'shard'> & {
+type ExploreSettings = Omit<ExplorationOptions, 'signal' | 'listener' | 'onOutput' | 'onShrinkRun' | 'shard'> & {
   readonly shardOption: ShardOption | undefined;
 };
 

@@ -138,9 +138,9 @@ async function shrinkUntilInterrupted(
 ): Promise<string | undefined> {
   const startedMs = performance.now();
   let progressText = 'shrinking';
-  const shrinking = shrinkInWorker({ file, text, protocol, runs }, ({ elements, events, runs: done }) => {
+  const shrinking = shrinkInWorker({ file, text, protocol, runs }, ({ elements, choices, events, runs: done }) => {
     // Elements are the faults, operations and random values that are left.
-    progressText = `${elements} elements, ${events} events, after ${done} runs`;
+    progressText = `${elements} elements with ${choices} random choices, ${events} events, after ${done} runs`;
   });
   signal.addEventListener('abort', () => shrinking.stop());
   const clock = setInterval(() => {

@@ -15,8 +15,8 @@ import { execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { formatDuration } from '../../scenario/index.ts';
+import { describeElements } from '../../shrink/describe-elements.ts';
 import { elementOf } from '../../shrink/elements.ts';
-import { describeElements } from '../../shrink/shrinker.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { openPool, type Pool, type PoolOptions } from '../workers/pool.ts';
 import {

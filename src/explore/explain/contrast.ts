@@ -11,8 +11,8 @@ import { eventListOf } from '../../run/event-list.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import { runWithDetails, signatureOf, type TimelineStep, type Verdict } from '../../run/index.ts';
 import { type Execute, firstDivergence } from '../../run/self-check.ts';
+import { describeElements } from '../../shrink/describe-elements.ts';
 import { elementsOf, type ScheduleElement, withoutElements } from '../../shrink/elements.ts';
-import { describeElements } from '../../shrink/shrinker.ts';
 
 /** Events of the two runs at the same time. A `TimelineStep` is one event, as a line of text. */
 export interface ContrastRow {

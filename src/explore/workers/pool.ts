@@ -11,7 +11,7 @@ import type { SeedReply } from '../../batch/tasks.ts';
 import {
   type Heartbeat,
   openTaskRunner,
-  type ShrinkStatus,
+  type ShrinkRun,
   type Task,
   type TaskResult,
   type TestCaseSource,
@@ -27,7 +27,7 @@ export interface PoolOptions {
   readonly memoryMb: number | undefined;
   /** Without threads, a task blocks the caller of `stop`. So tasks poll this too. */
   readonly isInterrupted?: (() => boolean) | undefined;
-  readonly onShrinkStatus: (status: ShrinkStatus) => void;
+  readonly onShrinkRun: () => void;
   /** Called with the output of protocol code. */
   readonly onOutput: (text: string) => void;
 }
@@ -57,7 +57,7 @@ export function openPool(sources: readonly TestCaseSource[], options: PoolOption
   return options.workers === 0 ? singleThreadPool(sources, options) : new ThreadPool(sources, options);
 }
 
-function singleThreadPool(sources: readonly TestCaseSource[], { onShrinkStatus, isInterrupted }: PoolOptions): Pool {
+function singleThreadPool(sources: readonly TestCaseSource[], { onShrinkRun, isInterrupted }: PoolOptions): Pool {
   let isStopped = false;
   let hasGivenUp = false;
   const taskRunner = openTaskRunner(sources, () => isStopped || isInterrupted?.() === true);
@@ -68,7 +68,7 @@ function singleThreadPool(sources: readonly TestCaseSource[], { onShrinkStatus, 
       await nextTurn();
       if (hasGivenUp) return { kind: 'given-up' };
       return taskRunner.run(task, (status) => {
-        if (status.kind === 'progress') onShrinkStatus(status);
+        if (status.kind === 'shrink-run') onShrinkRun();
       });
     },
     stop() {
@@ -140,7 +140,7 @@ class WorkerThread {
   #checksWithoutHeartbeat = 0;
 
   constructor(workerData: WorkerData, options: PoolOptions & { readonly memoryMb: number }) {
-    const { memoryMb, heartbeatTimeoutMs, onOutput, onShrinkStatus } = options;
+    const { memoryMb, heartbeatTimeoutMs, onOutput, onShrinkRun } = options;
     this.#heartbeatTimeoutMs = heartbeatTimeoutMs;
     this.#worker = new Worker(new URL('./worker.js', import.meta.url), {
       workerData,
@@ -149,13 +149,13 @@ class WorkerThread {
     });
     this.#worker.stdout.setEncoding('utf8').on('data', onOutput);
     this.#worker
-      .on('message', (message: 'ready' | ShrinkStatus | Heartbeat | TaskResult) => {
+      .on('message', (message: 'ready' | ShrinkRun | Heartbeat | TaskResult) => {
         if (message === 'ready') {
           this.#started();
           return;
         }
         this.#checksWithoutHeartbeat = 0;
-        if (message.kind === 'progress') onShrinkStatus(message);
+        if (message.kind === 'shrink-run') onShrinkRun();
         else if (message.kind !== 'alive') this.#reply(message);
       })
       .on('error', (error: Error) => {

@@ -23,7 +23,7 @@ import {
   type ScenarioInput,
 } from '../../loader/prepare.ts';
 import type { InvalidScenario } from '../../scenario/index.ts';
-import { type ShrinkProgress, shrinkAndExplain } from '../../shrink/index.ts';
+import { shrinkAndExplain } from '../../shrink/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 
 /**
@@ -54,12 +54,9 @@ export type Task =
 
 export type TaskResult = SeedReply | { readonly kind: 'expanded'; readonly expansion: Expansion };
 
-/** Progress of shrinking, sent before each run. */
-export interface ShrinkStatus {
-  readonly kind: 'progress';
-  /** Number of faults, operations and random values left. Undefined before the first reduction. */
-  readonly elements: number | undefined;
-  readonly runs: number;
+/** Sent when shrinking has made another run. */
+export interface ShrinkRun {
+  readonly kind: 'shrink-run';
 }
 
 /** Sent during a long run. */
@@ -68,7 +65,7 @@ export interface Heartbeat {
 }
 
 export interface TaskRunner {
-  run(task: Task, report: (status: ShrinkStatus | Heartbeat) => void): TaskResult;
+  run(task: Task, report: (status: ShrinkRun | Heartbeat) => void): TaskResult;
 }
 
 /** `isStopped` is called during runs and during shrinking. */
@@ -101,7 +98,7 @@ export function openTaskRunner(sources: readonly TestCaseSource[], isStopped: ()
 function runTask(
   task: Task,
   testCase: LoadedTestCase,
-  report: (status: ShrinkStatus | Heartbeat) => void,
+  report: (status: ShrinkRun | Heartbeat) => void,
   isStopped: () => boolean,
 ): TaskResult {
   const { prepared } = testCase;
@@ -112,13 +109,11 @@ function runTask(
     case 'expand':
       return { kind: 'expanded', expansion: expandBranch(prepared, task.branch, task.options) };
     case 'shrink': {
-      let elements: number | undefined;
-      const progress = (smaller: ShrinkProgress) => {
-        elements = smaller.elements;
-      };
+      let reportedRuns = 0;
       // Called before each run, so it also serves as a heartbeat.
       const isOver = (runs: number) => {
-        report({ kind: 'progress', elements, runs });
+        report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
+        reportedRuns = runs;
         return isStopped() || Date.now() >= task.untilMs;
       };
       // Runs of real programs take seconds, so shrinking only removes faults and operations, and gives up early.
@@ -128,7 +123,7 @@ function runTask(
         if (Date.now() >= (task.abortAtMs ?? Infinity)) throw new GivenUp();
       };
       const abortsTrial = () => Date.now() >= task.untilMs;
-      const settings = { runs: task.runs, isQuick, progress, isStopped: isOver, abortsTrial, onRunProgress };
+      const settings = { runs: task.runs, isQuick, isStopped: isOver, abortsTrial, onRunProgress };
       const shrink = (): TaskResult => {
         const shrunk = shrinkAndExplain(prepared, task.failure, settings);
         return { kind: 'recorded', failure: shrunk?.failure, report: shrunk?.report };

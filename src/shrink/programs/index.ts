@@ -3,7 +3,7 @@
  * Each run therefore removes all *elements* (faults, operations and random choices) that are probably not needed. Most
  * bugs of programs are races, so the remaining elements keep their timing.
  */
-import { type Schedule, wildcardPatternOf } from '../../random/index.ts';
+import { isBurstMessage, type Schedule, wildcardPatternOf } from '../../random/index.ts';
 import { isBurst, withoutElements } from '../elements.ts';
 import type { Shrinker } from '../shrinker.ts';
 import type { Candidate } from '../trials.ts';
@@ -42,10 +42,10 @@ export function reducePrograms(shrinker: Shrinker, { maxMisses, splitsTiming }: 
     shrinker.tryCandidate(candidateWithout(run, removal));
     if (shrinker.failing === run.failing) {
       failedRemovals.push(new Set(removal.map(({ name }) => name)));
-      if (++misses % missesPerGuess !== 0) continue;
-      const guess = guessOf(run, groups, guesses++) ?? guessOf(run, groups, guesses++);
+      const nextGuess = () => guessOf(run, groups, guesses++) ?? guessOf(run, groups, guesses++);
+      const guess = ++misses % missesPerGuess === 0 ? nextGuess() : withBurstsAsOperations(run);
       if (guess === undefined || !shrinker.tryIfShorter(guess)) continue;
-      // The failed removals were about another instance of the race.
+      // The failed removals were about other elements, or another instance of the race.
       failedRemovals = [];
     }
     run = failingRunOf(shrinker);
@@ -65,6 +65,22 @@ function candidateWithout({ failing, trace, departures }: FailingRun, removal: r
   let schedule = withSameDepartures(smaller, failing.schedule, departures);
   if (removal.some(({ name }) => name === timingCategory)) schedule = withAllUnsyncedSectorsLost(schedule);
   return { prepared: failing.prepared, schedule, alignedTo: hasShiftingIds(schedule) ? trace.occurrences : undefined };
+}
+
+/**
+ * A burst waits for an event, such as a reconnect, and so keeps the fault that causes this event. As operations, its
+ * messages are sent at the same times without it. Undefined if there is no burst.
+ */
+function withBurstsAsOperations({ failing, trace, elements }: FailingRun): Candidate | undefined {
+  const { requests, phases, simulator } = trace.execution;
+  if (requests.ofBursts.size === 0) return undefined;
+  const ofBursts = elements.flatMap(({ name }) => (isBurst(name) || isBurstMessage(name) ? name : []));
+  const schedule = withoutElements(failing.schedule, new Set(ofBursts));
+  const messages = Array.from(requests.ofBursts.values(), ({ atUs, node, operation }) => {
+    return { atUs: atUs - (phases.workloadStartUs ?? 0), node: simulator.node(node).name, operation };
+  });
+  const operations = [...(schedule.operations ?? []), ...messages].sort((one, other) => one.atUs - other.atUs);
+  return { prepared: failing.prepared, schedule: { ...schedule, operations }, alignedTo: trace.occurrences };
 }
 
 /** Each message of the fault `burst` has a decision, such as `fault burst-c1 #1 c1 sends 3`. */

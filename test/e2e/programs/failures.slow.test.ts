@@ -81,6 +81,18 @@ it('a narrow race between two send queues shrinks to a few messages in a few run
   expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
 });
 
+it('a failure that needs a slow packet shrinks to that packet, and shows its content', () => {
+  const client = `const { always } = require('tutti/user');
+    const socket = require('net').connect(80, 'server').on('error', () => {});
+    let sentMs;
+    setInterval(() => ((sentMs = performance.now()), socket.write('ping')), 100);
+    socket.on('data', () => always(performance.now() - sentMs < 3, 'slow echo'));`;
+  const run = simulateWith({ workload: { broadcasts: 1, every: '30s' } }, { 'client.cjs': client });
+  const small = shrink(run);
+  expect(small.counterexample?.isMinimal).toBe(true);
+  expect(descriptionsOf(small)).toContainEqual(expect.stringMatching(/^the packet "ping" from \w+ to \w+ takes /));
+});
+
 /** Fails at the message number `count` of a burst. */
 function simulateBurst(count: number, fault: object) {
   const client = `const { user, always } = require('tutti/user');
@@ -98,7 +110,6 @@ const descriptionsOf = ({ counterexample }: Failure) =>
 
 it('shrinking removes single messages of a burst, and lists those that are left', () => {
   expect(descriptionsOf(shrink(simulateBurst(2, { messages: 20 })))).toEqual([
-    'a burst of messages from c1',
     'c1 is asked to broadcast c1-b1 in general',
     'c1 is asked to broadcast c1-b2 in general',
   ]);
@@ -107,7 +118,7 @@ it('shrinking removes single messages of a burst, and lists those that are left'
 it('a failure that needs several messages of a long burst becomes minimal', () => {
   const small = shrink(simulateBurst(6, { messages: 100 }), { runs: 100 });
   expect(small.counterexample?.isMinimal).toBe(true);
-  expect(small.counterexample?.elements).toHaveLength(7);
+  expect(small.counterexample?.elements).toHaveLength(6);
 });
 
 it('an unfinished shrink describes the messages of a burst that come after the violation', () => {

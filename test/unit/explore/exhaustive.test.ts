@@ -34,7 +34,7 @@ async function exhausted(prepared: PreparedScenario, options: Partial<SearchOpti
     memoryMb: undefined,
     signal: undefined,
     onOutput: () => undefined,
-    onShrinkStatus: () => undefined,
+    onShrinkRun: () => undefined,
     onProgress: () => undefined,
     ...options,
   });

@@ -20,7 +20,7 @@ it('does not say that everything holds with fewer deviations if a worker died', 
     memoryMb: undefined,
     signal: undefined,
     onOutput: ignore,
-    onShrinkStatus: ignore,
+    onShrinkRun: ignore,
     onProgress: ignore,
   });
   const found = result.found.map((each) => ({ replay: replay(each.failure, each.prepared), file: 'a.json' }));

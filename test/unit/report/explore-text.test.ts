@@ -262,8 +262,11 @@ describe('progress', () => {
     expect(progress.text()).toBe('50 of 200 runs  25/s  6s left  leader-crash seed 25');
     for (const file of ['a', 'b', 'a']) progress.addFailure(file);
     expect(progress.text()).toContain('  2 failures  ');
-    progress.setShrinkStatus(12, 40);
-    expect(progress.text()).toBe('shrinking: 40 runs, 12 elements left  2 failures');
+    progress.setShrunk(1, 2);
+    for (let nth = 0; nth < 40; nth++) progress.addShrinkRun();
+    expect(progress.text()).toBe(
+      'shrinking: 1 of 2 failures done, 40 runs  Ctrl-C skips the rest and prints the report',
+    );
   });
 
   it('names a run that takes long, in place of estimates', () => {
