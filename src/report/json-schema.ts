@@ -253,7 +253,7 @@ const runSchema = z.strictObject({
     .describe('the cause of a stuck run, with the last output of programs'),
   latencyUs: z
     .strictObject({ p50: countSchema, p99: countSchema, max: countSchema })
-    .describe('from the broadcast to each delivery'),
+    .describe('from the broadcast to its first delivery at each client'),
   reconnects: z
     .strictObject({ count: countSchema, p50: countSchema, p99: countSchema, max: countSchema })
     .describe('clients that were disconnected, and microseconds until they had caught up'),

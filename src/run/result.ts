@@ -193,7 +193,7 @@ export interface RunResult {
   readonly endedEarly: boolean;
   /** Faults beyond what the protocol claims to survive. They excuse late and missing messages. */
   readonly beyondBudget: readonly string[];
-  /** Virtual time from the request for a message to each of its deliveries; zeros without deliveries. */
+  /** Virtual time from the request for a message to its first delivery at each client; zeros without deliveries. */
   readonly latencyUs: Percentiles;
   /** How often clients were disconnected and missed something, and how long it took them to catch up. */
   readonly reconnects: Percentiles & { readonly count: number };

@@ -3,23 +3,47 @@
  * check nothing.
  */
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../contract/index.ts';
+import { getOrCreate } from '../contract/maps.ts';
 import { isLivenessProbe } from '../workload/index.ts';
 import { Histogram } from './result.ts';
+
+interface Broadcast {
+  readonly requestedUs: number;
+  /** Numbers the clients of the message's room from 0, so that `receivedBits` stays short if there are many rooms. */
+  readonly clientIndexes: Map<NodeId, number>;
+  /** One bit for each client that has the message. A run may have millions of deliveries. */
+  readonly receivedBits: number[];
+}
+
+/** Returns whether this is the first delivery of the message to the client. */
+function markReceived({ clientIndexes, receivedBits }: Broadcast, client: NodeId): boolean {
+  let index = clientIndexes.get(client);
+  if (index === undefined) {
+    index = clientIndexes.size;
+    clientIndexes.set(client, index);
+  }
+  const before = receivedBits[index >>> 5] ?? 0;
+  const after = before | (1 << (index & 31));
+  receivedBits[index >>> 5] = after;
+  return after !== before;
+}
 
 /** Counts messages, outcomes and latencies. The test messages at the end of a run (probes) are left out. */
 export class Statistics implements Property {
   broadcasts = 0;
   deliveries = 0;
   readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
+  /** Only of first deliveries: a client that restarts may get the whole history again. */
   readonly latenciesUs = new Histogram();
   /** How often the protocol reached each coverage point: a rare code path that it marks with `sometimes`. */
   readonly sometimesCounts = new Map<string, number>();
-  readonly #requestedUs = new Map<MessageId, number>();
+  readonly #broadcastOf = new Map<MessageId, Broadcast>();
+  readonly #clientIndexesOf = new Map<RoomId, Map<NodeId, number>>();
   readonly #outcomeOf = new Map<MessageId, Outcome>();
   readonly #nowUs: () => number;
   /** Consecutive deliveries are mostly of the same message. */
   #latest: Message | undefined;
-  #latestRequestedUs: number | undefined;
+  #latestBroadcast: Broadcast | undefined;
 
   constructor(nowUs: () => number) {
     this.#nowUs = nowUs;
@@ -28,7 +52,8 @@ export class Statistics implements Property {
   requested(_node: NodeId, operation: Operation): void {
     if (operation.kind !== 'broadcast' || isLivenessProbe(operation.message.id)) return;
     this.broadcasts++;
-    this.#requestedUs.set(operation.message.id, this.#nowUs());
+    const clientIndexes = getOrCreate(this.#clientIndexesOf, operation.room, () => new Map<NodeId, number>());
+    this.#broadcastOf.set(operation.message.id, { requestedUs: this.#nowUs(), clientIndexes, receivedBits: [] });
   }
 
   outcome(_node: NodeId, _room: RoomId, messageId: MessageId, outcome: Outcome): void {
@@ -40,14 +65,15 @@ export class Statistics implements Property {
     this.outcomes[outcome]++;
   }
 
-  delivered(_node: NodeId, _room: RoomId, _position: number, message: Message): void {
+  delivered(client: NodeId, _room: RoomId, _position: number, message: Message): void {
     if (message !== this.#latest) {
       this.#latest = message;
-      this.#latestRequestedUs = this.#requestedUs.get(message.id);
+      this.#latestBroadcast = this.#broadcastOf.get(message.id);
     }
-    if (this.#latestRequestedUs === undefined) return;
+    const broadcast = this.#latestBroadcast;
+    if (broadcast === undefined) return;
     this.deliveries++;
-    this.latenciesUs.add(this.#nowUs() - this.#latestRequestedUs);
+    if (markReceived(broadcast, client)) this.latenciesUs.add(this.#nowUs() - broadcast.requestedUs);
   }
 
   /** The protocol has reached the coverage point with this name. */
