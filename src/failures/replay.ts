@@ -13,6 +13,7 @@ import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import { causesOf, type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
+import { type ChangedScenario, changedScenarioOf } from './changed-scenario.ts';
 import {
   compressCheckpoints,
   eventCount,
@@ -43,6 +44,8 @@ export interface Replay {
   readonly isChanged: boolean;
   /** The binaries that differ from those in the file, by name. */
   readonly changedBinaries: readonly string[];
+  /** Set if the scenario file now differs from the stored scenario, which the replay has used. */
+  readonly changedScenario: ChangedScenario | undefined;
   /** Decisions and faults in the file that this run never used. */
   readonly unusedDecisions: readonly string[];
 }
@@ -102,6 +105,7 @@ export function replay(
     divergence: divergenceRange && { ...divergenceRange, steps: stepsAt(options, divergenceRange, violation?.event) },
     isChanged: isProtocolChanged(failure, prepared),
     changedBinaries,
+    changedScenario: changedScenarioOf(failure, prepared.folder),
     unusedDecisions: unusedDecisionsIn(options, execution),
   };
 }

@@ -5,8 +5,10 @@
 
 import { isAtomicBroadcast } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
+import type { ChangedScenario } from '../failures/changed-scenario.ts';
 import type { Failure } from '../failures/failure.ts';
 import type { Percentiles, RunResult } from '../run/index.ts';
+import { commandLine } from './command.ts';
 import { guaranteesText, persistenceText, toleratedText, totalCounts } from './finding.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
@@ -204,16 +206,25 @@ export interface ChangesSinceRecording {
   /** Whether the code under test has changed. */
   readonly isChanged: boolean;
   readonly changedBinaries: readonly string[];
+  readonly changedScenario: ChangedScenario | undefined;
   /** Name and version of this tutti. */
   readonly toolVersion: string;
 }
 
 export function changesSinceRecordingSection(
-  { failure, isChanged, changedBinaries, toolVersion }: ChangesSinceRecording,
+  { failure, isChanged, changedBinaries, changedScenario, toolVersion }: ChangesSinceRecording,
   colors: Colors,
 ): string[] {
   const lines = isChanged ? ['the code under test has changed since the file was written'] : [];
   for (const name of changedBinaries) lines.push(`the file was written with another build of ${name}`);
+  if (changedScenario !== undefined) {
+    const { file, sections, seed } = changedScenario;
+    const keys = sections.map((key) => `\`${key}\``).join(', ');
+    lines.push(
+      `${file} now differs in ${keys}, but this run used the scenario stored in the failure file`,
+      `to test the change: ${commandLine({ command: 'run', file, options: { seed } })}`,
+    );
+  }
   if (failure.toolVersion !== toolVersion)
     lines.push(`the file was written by ${failure.toolVersion}; this is ${toolVersion}`);
   return section('changed', lines, colors.warn);

@@ -60,7 +60,7 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['history-files', ['contract', 'bytes', 'checker', 'scenario']],
   ['files', []],
   ['loader', [...beforeRun, 'run', 'chaos', 'files', 'programs']],
-  ['failures', [...beforeRun, 'run', 'loader']],
+  ['failures', [...beforeRun, 'run', 'files', 'loader']],
   ['batch', [...beforeRun, 'run', 'loader', 'failures']],
   ['shrink', [...beforeRun, 'run', 'chaos', 'loader', 'failures']],
   ['explore', [...beforeRun, 'run', 'chaos', 'files', 'programs', 'loader', 'failures', 'batch', 'shrink']],

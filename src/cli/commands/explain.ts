@@ -1,5 +1,6 @@
 /** `tutti explain`: compares a failing run with a similar run that holds (has no violation). */
 import { type Explanation, explain } from '../../explore/explain/index.ts';
+import { changedScenarioOf } from '../../failures/changed-scenario.ts';
 import { changedBinariesOf, isProtocolChanged } from '../../failures/replay.ts';
 import { changesSinceRecordingSection, commandLine, explainText } from '../../report/index.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -37,7 +38,8 @@ export async function explainFailure(given: string, options: ExplainRequest, ter
   );
   const isChanged = isProtocolChanged(openedFailure.failure, openedFailure.prepared);
   const changedBinaries = changedBinariesOf(openedFailure.failure, openedFailure.prepared);
-  const fileChanges = { failure: openedFailure.failure, isChanged, changedBinaries, toolVersion };
+  const changedScenario = changedScenarioOf(openedFailure.failure, openedFailure.prepared.folder);
+  const fileChanges = { failure: openedFailure.failure, isChanged, changedBinaries, changedScenario, toolVersion };
   const exitCode = explanation === undefined ? ExitCode.diverged : ExitCode.asExpected;
   if (json) {
     terminal.print(

@@ -199,7 +199,7 @@ function replayExitCode(result: Replay): ExitCode {
  * after shrinking.
  */
 function replayJson(
-  { outcome, failure, result, violation: found, divergence, isChanged, changedBinaries, unusedDecisions }: Replay,
+  { outcome, failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes }: Replay,
   { file, exitCode, listing }: { file: string; exitCode: ExitCode; listing: EventList | undefined },
 ): object {
   const { verdict, digest, events, scenario, protocol, mutant, timeline, copiesBeforeLoss } = result;
@@ -218,7 +218,8 @@ function replayJson(
     replayed: { verdict, violation: found ?? null, digest, events },
     divergence: divergence ?? null,
     codeChanged: isChanged,
-    ...(failure.binaries && { changedBinaries }),
+    ...(failure.binaries && { changedBinaries: changes.changedBinaries }),
+    ...(changes.changedScenario && { changedScenario: changes.changedScenario }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,
     copiesBeforeLoss,

@@ -41,7 +41,13 @@ const contrast: NonNullable<Explanation['contrast']> = {
   sameEvents: 3,
   unrelated: 12,
 };
-const changes = { failure, isChanged: false, changedBinaries: [], toolVersion: failure.toolVersion };
+const changes = {
+  failure,
+  isChanged: false,
+  changedBinaries: [],
+  changedScenario: undefined,
+  toolVersion: failure.toolVersion,
+};
 
 function told(given: Partial<Explanation> = {}): readonly string[] {
   const result = resultWith({ violations: [violationOf('ordered/gap')] });
