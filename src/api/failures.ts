@@ -2,6 +2,7 @@
 import { dirname, join } from 'node:path';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
+import { availableFileName } from '../failures/file-names.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
 import { createFolder, writeAtomically } from '../files/write.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../loader/prepare.ts';
@@ -73,9 +74,9 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
   throw InputError.of('shrink', `the run does not violate ${failure.violation.signature} any more`, remedy);
 }
 
-/** Writes a failure file. Creates the folder if necessary. Returns the path. @throws FileError */
+/** Writes a failure file, and overwrites no other failure. Creates the folder if necessary. Returns the path. @throws FileError */
 export function writeFailureFile(failure: Failure, { folder, protocol, as = failure }: WriteFailureOptions): string {
-  const file = join(folder, failureFileName(as, protocol));
+  const file = join(folder, availableFileName(folder, failureFileName(as, protocol), failure));
   createFolder(dirname(file));
   writeAtomically(file, [failureText(failure)]);
   return file.replaceAll('\\', '/');

@@ -3,6 +3,7 @@
 import type { Failure } from '../failures/failure.ts';
 import {
   type Batch,
+  type BatchOptions,
   evaluateBatch,
   type FailureReport,
   isFailure,
@@ -65,7 +66,7 @@ export interface RecordedFailure {
 export function batchOf(
   testCase: Pick<BatchTestCase, 'expect' | 'seed'>,
   records: readonly RunRecord[],
-  options: { readonly isPartial: boolean; readonly unit?: Batch['unit'] },
+  options: Omit<BatchOptions, 'selfChecks'>,
 ): Batch {
   const results = records.map(({ result }) => result);
   return evaluateBatch(testCase, results, {

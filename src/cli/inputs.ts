@@ -271,8 +271,7 @@ function writeFailure(failure: Failure, prepared: PreparedScenario): string {
     throw new InputError([problem]);
   });
   const name = failureFileName(failure, prepared.protocol.name, fileNamePartsOf(prepared));
-  saveFailure(output, name, failure);
-  return output.pathOf(name);
+  return output.pathOf(saveFailure(output, name, failure));
 }
 
 /**

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureText, readFailure } from '../failures/file.ts';
+import { availableFileName } from '../failures/file-names.ts';
 import { FileError } from '../files/file-error.ts';
 import { readText } from '../files/read.ts';
 import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../files/write.ts';
@@ -20,6 +21,8 @@ export class OutputFolder {
   readonly failedFiles = new Set<string>();
   /** Files that this command has written, with their texts. */
   readonly #written = new Map<string, string>();
+  /** Those of them that did not exist before. */
+  readonly #created = new Set<string>();
   readonly #appended = new Set<string>();
   readonly #problems = new Map<string, ScenarioError>();
   readonly #onProblem: (problem: ScenarioError) => void;
@@ -51,7 +54,10 @@ export class OutputFolder {
   /** Writes the complete file or nothing. */
   write(name: string, text: string): void {
     if (this.#written.get(name) === text) return;
-    if (this.#attempt(name, (path) => writeAtomically(path, [text]))) this.#written.set(name, text);
+    const isNew = !existsSync(join(this.path, name));
+    if (!this.#attempt(name, (path) => writeAtomically(path, [text]))) return;
+    this.#written.set(name, text);
+    if (isNew) this.#created.add(name);
   }
 
   /** Writes the complete file or nothing. Adds a line end to each chunk. */
@@ -69,13 +75,18 @@ export class OutputFolder {
     });
   }
 
-  /** Removes all files that this command has written, except these. */
-  removeWrittenExcept(names: ReadonlySet<string>): void {
-    for (const name of this.#written.keys()) {
-      if (names.has(name)) continue;
-      removeIfPossible(join(this.path, name));
-      this.#written.delete(name);
+  /** Removes all files that this command has created, except these. */
+  removeCreatedExcept(names: ReadonlySet<string>): void {
+    for (const name of this.#created) {
+      if (!names.has(name)) this.removeIfCreated(name);
     }
+  }
+
+  /** Keeps a file of an earlier command. */
+  removeIfCreated(name: string): void {
+    if (!this.#created.delete(name)) return;
+    removeIfPossible(join(this.path, name));
+    this.#written.delete(name);
   }
 
   /** Whether the file was written. */
@@ -122,12 +133,16 @@ export function fileWithSameFailure(shrunk: Failure, file: string): string | und
   return undefined;
 }
 
-/** Writes a failure file, unless it exists with the same failure of the same code in a smaller form. */
-export function saveFailure(output: OutputFolder, name: string, failure: Failure): void {
-  const file = join(output.path, name);
-  const existing = readExisting(file);
+/**
+ * Writes a failure file, unless it exists with the same failure of the same code in a smaller form. Returns its name,
+ * which has a number if another failure has the preferred one.
+ */
+export function saveFailure(output: OutputFolder, preferredName: string, failure: Failure): string {
+  const name = availableFileName(output.path, preferredName, failure);
+  const existing = readExisting(join(output.path, name));
   const hasSmaller = existing !== undefined && isSmaller(existing, failure);
   if (!hasSmaller) output.write(name, failureText(failure));
+  return name;
 }
 
 /** Undefined if the file is missing or no valid failure file. */

@@ -7,7 +7,7 @@ import { InputError } from '../api/inputs.ts';
 import { isMissed } from '../explore/mutation-check.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../explore/results.ts';
 import { blobLines, blobName } from '../explore/shards.ts';
-import type { ExplorationSummary } from '../explore/summary.ts';
+import { type ExplorationSummary, summarize } from '../explore/summary.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
 import { appendText } from '../files/write.ts';
@@ -66,12 +66,12 @@ export interface ReportRequest {
 }
 
 /** Returns the exit code. */
-export function writeReports(exploration: ExplorationSummary, request: ReportRequest): ExitCode {
+export function writeReports(results: ExplorationResults, request: ReportRequest): ExitCode {
   const { output, terminal, json, knownErrors = [], environment } = request;
-  const { results, failures, batches } = exploration;
+  const exploration = summarize(results, (name, failure) => saveFailure(output, name, failure));
+  const { failures, batches } = exploration;
   const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
-  output.removeWrittenExcept(names);
-  for (const { file } of failures) if (file !== undefined) saveFailure(output, file.name, file.recorded.failure);
+  output.removeCreatedExcept(names);
   // `results.bug` is a bug in tutti itself.
   const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
   const errors = () => [...knownErrors, ...[...results.errors, ...output.problems, ...bug].map(errorJson)];

@@ -11,7 +11,7 @@ import type { RecordedFailure, RunRecord } from '../batch/records.ts';
 import { batchOf, eventsToFailure, unexpectedSignature } from '../batch/records.ts';
 import type { FailedRun } from '../batch/seed-loop.ts';
 import { getOrCreate } from '../contract/maps.ts';
-import { failureFileName } from '../failures/failure.ts';
+import { type Failure, failureFileName } from '../failures/failure.ts';
 import { faultCounterNames } from '../faults/index.ts';
 import { type Batch, type FailureReport, type RunResult, signatureOf } from '../run/index.ts';
 import { elementsOf } from '../shrink/elements.ts';
@@ -36,6 +36,8 @@ export interface FoundFailure {
   readonly cell: Cell | undefined;
   /** An earlier failure has the same signature, and needs the same kinds of faults, or none. */
   readonly isSameAsEarlier: boolean;
+  /** The seed of that failure. */
+  readonly earlierSeed: string | undefined;
   readonly description: string;
   /** Has a timeline if the failure was recorded. */
   readonly report: FailureReport;
@@ -67,8 +69,11 @@ interface SlowestRun {
   readonly result: RunResult;
 }
 
+/** Returns the name of the file, which differs from the preferred name if another failure has that. */
+type SaveFailure = (preferredName: string, failure: Failure) => string;
+
 /** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
-export function summarize(results: ExplorationResults): ExplorationSummary {
+export function summarize(results: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
   const { testCases, runs, ended, shard, testCasesEndedByError } = results;
   const isPartial = ended !== 'done' || shard !== undefined;
   const seedsWithoutResult = (testCase: TestCase) =>
@@ -77,12 +82,15 @@ export function summarize(results: ExplorationResults): ExplorationSummary {
     const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
     const isAborted = testCasesEndedByError.includes(index);
-    const batch = batchOf(testCase, own, { isPartial: (isPartial || isAborted) && !testCase.isRegression });
+    const batch = batchOf(testCase, own, {
+      isPartial: (isPartial || isAborted) && !testCase.isRegression,
+      byFinding: (result) => resultsByFinding(result, testCase),
+    });
     return isAborted && batch.asExpected
       ? []
       : [{ testCase, batch: withUnfinished(batch, seedsWithoutResult(testCase)) }];
   });
-  const failures = markRepeats(failuresOf(results));
+  const failures = markRepeats(failuresOf(results, save));
   const survival = batches.flatMap(({ testCase, batch }) => {
     if (testCasesEndedByError.includes(testCases.indexOf(testCase))) return [];
     const own = failures.filter((failure) => failure.testCase === testCase);
@@ -91,7 +99,7 @@ export function summarize(results: ExplorationResults): ExplorationSummary {
     const recorded = results.recorded.filter((one) => testCases[one.testCase] === testCase);
     return testCase.faultClasses === null || testCase.isRegression
       ? []
-      : survivalOf(testCase, batch.runs, fileOf, recorded, seedsWithoutResult(testCase));
+      : survivalOf(testCase, batch.runs, fileOf, recorded, seedsWithoutResult(testCase), own);
   });
   return { results, batches, failures, coverage: coverageOf(results), survival, slowestRuns: slowestRunsOf(results) };
 }
@@ -123,7 +131,7 @@ export function recordedFileName(
   return failureFileName(failure, protocol, { inputHash, seed });
 }
 
-type UnmarkedFailure = Omit<FoundFailure, 'isSameAsEarlier'>;
+type UnmarkedFailure = Omit<FoundFailure, 'isSameAsEarlier' | 'earlierSeed'>;
 
 /** A failure repeats in several rows of a table if it needs no fault, or only a fault that those rows share. */
 function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailure[] {
@@ -132,16 +140,17 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
     return isComparable ? `${testCase.file} ${signature} ${neededKindsOf(file.recorded, 'fault')}` : undefined;
   });
   return failures.map((failure, index) => {
-    const cells = failures.filter(({ testCase }) => testCase === failure.testCase).map(({ cell }) => cell);
     const isShrunk = keys[index] !== undefined;
-    return {
-      ...failure,
-      isSameAsEarlier: isShrunk ? keys.indexOf(keys[index]) < index : alsoFailsWithoutFaults(failure.cell, cells),
-    };
+    const earlier = failures.find(({ testCase, cell }, at) =>
+      isShrunk
+        ? at < index && keys[at] === keys[index]
+        : testCase === failure.testCase && alsoFailsWithoutFaults(failure.cell, [cell]),
+    );
+    return { ...failure, isSameAsEarlier: earlier !== undefined, earlierSeed: earlier?.seed };
   });
 }
 
-function failuresOf(results: ExplorationResults): readonly UnmarkedFailure[] {
+function failuresOf(results: ExplorationResults, save: SaveFailure): readonly UnmarkedFailure[] {
   return groupFailures(results).flatMap(({ testCase: index, signature, runs }) => {
     const testCase = results.testCases[index];
     const [shortest] = runs;
@@ -160,7 +169,7 @@ function failuresOf(results: ExplorationResults): readonly UnmarkedFailure[] {
         report: one.report ?? (runs.find(({ result }) => result.seed === one.seed) ?? shortest).result,
         seed: one.seed,
         seeds,
-        file: { name: recordedFileName(one, testCase), recorded: one },
+        file: { name: save(recordedFileName(one, testCase), one.failure), recorded: one },
       }),
     );
     const { seed, violations, reason } = shortest.result;

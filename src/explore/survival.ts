@@ -132,13 +132,30 @@ export interface Survival {
   /** Classes that pass alone, and are left out of `passingSettings` because a mix with them has failed. */
   readonly failsInMix: readonly FaultClass[];
   /** Failures that also happen with fewer classes than their runs had. They count in the row `to`. */
-  readonly reclassified: readonly { readonly seed: string; readonly from: string; readonly to: string }[];
+  readonly reclassified: readonly {
+    readonly seed: string;
+    readonly kind: string;
+    readonly from: string;
+    readonly to: string;
+  }[];
+  /** Failures with a file in the table that are not printed, because they are like the one of `earlierSeed`. */
+  readonly repeats: readonly (Cell & { readonly seed: string; readonly earlierSeed: string })[];
+  /** The name of a failure file of the `mixed` row that may not need all its faults. */
+  readonly fileToShrink: string | undefined;
   /** The number of power losses, if none of them lost or tore unsynced data. Otherwise 0. */
   readonly harmlessPowerLosses: number;
   /** The vacuous runs, by the row in which they would count. */
   readonly vacuous: readonly { readonly faults: string; readonly seeds: readonly string[] }[];
   /** Weaker guarantees that tolerate every finding of some rows. */
   readonly weaker: { readonly claims: readonly string[]; readonly rows: readonly string[] } | undefined;
+}
+
+/** The parts of a `FoundFailure` that the notes of the table need. */
+interface TableFailure {
+  readonly cell: Cell | undefined;
+  readonly seed: string;
+  readonly earlierSeed: string | undefined;
+  readonly file: { readonly name: string; readonly recorded: RecordedFailure } | undefined;
 }
 
 const usualColumns = ['lost', 'duplicated', 'out-of-order', 'stuck'];
@@ -150,12 +167,18 @@ export function survivalOf(
   fileOf: (cell: Cell) => string | undefined,
   recorded: readonly RecordedFailure[] = [],
   seedsWithoutResult: readonly string[] = [],
+  found: readonly TableFailure[] = [],
 ): Survival {
   const asFound = failedRuns(results).flatMap((result) => resultsByFinding(result, testCase));
   const failures = asFound.map((failed) => withFaultsLeft(failed, recorded));
   const cells = failures.map((failed) => cellOf(failed, testCase)!);
   const reclassified = asFound
-    .map((failed, at) => ({ seed: failed.seed, from: rowOf(failed, testCase), to: cells[at]!.row }))
+    .map((failed, at) => ({
+      seed: failed.seed,
+      kind: columnOf(failed),
+      from: rowOf(failed, testCase),
+      to: cells[at]!.row,
+    }))
     .filter(({ from, to }) => from !== to);
   const counted = [...results.filter(({ verdict }) => verdict === 'held'), ...failures];
   const isUsed = (kind: string) => usualColumns.includes(kind) || cells.some(({ column }) => column === kind);
@@ -188,6 +211,12 @@ export function survivalOf(
     classesNotDrawn: missing.filter((name) => !picked.has(name)),
     classesWithoutEffect: missing.filter((name) => picked.has(name)),
     reclassified,
+    repeats: found.flatMap(({ cell, seed, earlierSeed, file }) =>
+      cell && file && earlierSeed !== undefined && fileOf(cell) === file.name ? { ...cell, seed, earlierSeed } : [],
+    ),
+    fileToShrink: found.find(
+      ({ cell, file }) => cell?.row === mixed && file && !file.recorded.failure.counterexample?.isMinimal,
+    )?.file?.name,
     harmlessPowerLosses: harmlessPowerLosses(results),
     vacuous,
     seedsWithoutResult,

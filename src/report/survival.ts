@@ -15,10 +15,14 @@ export function survivalTitle({ testCase }: Survival): string {
   return `What the programs of ${testCase.file} survive`;
 }
 
+function columnTitle(kind: string): string {
+  return kind.replaceAll('-', ' ');
+}
+
 /** The header, then a row for each class. The last cell has the paths of the row's failure files, in column order. */
 export function survivalGrid({ columns, rows }: Survival, outFolder: string): readonly (readonly string[])[] {
   return [
-    ['', 'runs', ...columns.map((kind) => kind.replaceAll('-', ' ')), ''],
+    ['', 'runs', ...columns.map(columnTitle), ''],
     ...rows.map(({ faults, runs, findings }) => [
       faults,
       formatCount(runs),
@@ -34,13 +38,15 @@ export function survivalGrid({ columns, rows }: Survival, outFolder: string): re
 /** A row with fewer runs proves little: a race may need a dozen runs to show. */
 const minConvincingRuns = 20;
 
-export function survivalNotes(survival: Survival): readonly string[] {
+export function survivalNotes(survival: Survival, outFolder: string): readonly string[] {
   const {
     rows,
     classesNotDrawn,
     classesWithoutEffect,
     failsInMix,
     reclassified,
+    repeats,
+    fileToShrink,
     harmlessPowerLosses,
     vacuous,
     weaker,
@@ -52,10 +58,17 @@ export function survivalNotes(survival: Survival): readonly string[] {
   const vacuousCounts = vacuous.map(({ faults, seeds }) => `${faults} (${pluralize(seeds.length, 'run')})`);
   const notes = [
     ...reclassifiedNotes(reclassified),
+    ...repeats.map(
+      ({ row, column, seed, earlierSeed }) =>
+        `${row}: the \`${columnTitle(column)}\` failure of seed ${seed} probably repeats that of seed ${earlierSeed}; replay its file for a timeline`,
+    ),
     classesNotDrawn.length > 0 && `${classesNotDrawn.join(', ')}: not tried yet`,
     classesWithoutEffect.length > 0 && `${classesWithoutEffect.join(', ')}: drawn, but no such fault happened`,
     onlyVacuous.length > 0 && `${onlyVacuous.join(', ')}: not tested, because every run was vacuous`,
     failsInMix.length > 0 && `${failsInMix.join(', ')}: held alone, but not in a mix; left out of the lines below`,
+    failsInMix.length > 0 &&
+      fileToShrink !== undefined &&
+      `the mix may not need all these classes, so shrinking may win some back: ${commandLine({ command: 'shrink', file: pathInFolder(outFolder, fileToShrink) })}`,
     harmlessPowerLosses > 0 &&
       `power-loss: no unsynced data was lost or torn in ${pluralize(harmlessPowerLosses, 'power loss', 'power losses')}, so recovery from that is untested`,
     hasFewRuns && `a green row with fewer than ${minConvincingRuns} runs proves little: explore for longer`,
@@ -71,12 +84,13 @@ function weakerGuaranteesNote({ rows, claims }: NonNullable<Survival['weaker']>)
   return `${rows.join(', ')}: if this is by design${condition}, claim ${claims.join(' and ')}, and explore again`;
 }
 
-/** A failure moves to another row if it also happens with fewer classes of faults. One note for each pair of rows. */
+/** A failure moves to another row if it also happens with fewer classes of faults. One note for each column and pair of rows. */
 function reclassifiedNotes(reclassified: Survival['reclassified']): readonly string[] {
-  const notes = reclassified.map(({ from, to }) => {
-    const seeds = new Set(reclassified.filter((each) => each.from === from && each.to === to).map(({ seed }) => seed));
+  const notes = reclassified.map(({ kind, from, to }) => {
+    const alike = reclassified.filter((each) => each.kind === kind && each.from === from && each.to === to);
+    const seeds = new Set(alike.map(({ seed }) => seed));
     const faults = to === 'no faults' ? 'without faults' : `with ${to} alone`;
-    return `${from}: the failure of seed ${[...seeds].join(', ')} also happens ${faults}, and counts in that row`;
+    return `${from}: the \`${columnTitle(kind)}\` failure of seed ${[...seeds].join(', ')} also happens ${faults}, and counts in that row`;
   });
   return [...new Set(notes)];
 }
@@ -148,7 +162,7 @@ export function survivalText(survival: Survival, outFolder: string, colors: Colo
     colors.strong(survivalTitle(survival)),
     '',
     ...lines,
-    ...survivalNotes(survival).map((note) => `  ${note}`),
+    ...survivalNotes(survival, outFolder).map((note) => `  ${note}`),
     '',
     advice.sentence,
     ...(advice.lines.length === 0 ? [] : ['', ...advice.lines]),
@@ -169,7 +183,7 @@ export function survivalMarkdown(survival: Survival, outFolder: string): readonl
     line(header.map((_, column) => (column === 0 || column === header.length - 1 ? '---' : '--:'))),
     ...rows.map((row) => line([...row.slice(0, 2), ...row.slice(2, -1).map(mark), code(row.at(-1)!)])),
     '',
-    ...survivalNotes(survival).map((note) => `- ${note}`),
+    ...survivalNotes(survival, outFolder).map((note) => `- ${note}`),
     '',
     advice.sentence,
     ...(advice.lines.length === 0 ? [] : ['', '```yaml', ...advice.lines, '```']),

@@ -41,10 +41,12 @@ export interface Batch {
 /** The runs of a batch differ by their `seed`, or by the disk `sync` after which a node loses power. */
 export type BatchDimension = 'seed' | 'sync';
 
-interface BatchOptions {
+export interface BatchOptions {
   readonly unit?: BatchDimension;
   readonly isPartial?: boolean;
   readonly selfChecks?: readonly SelfCheck[];
+  /** Copies of a run with each finding first that it counts under. By default it counts under its first finding. */
+  readonly byFinding?: (run: RunResult) => readonly RunResult[];
 }
 
 type BatchExpectation = Pick<Scenario, 'expect' | 'seed'>;
@@ -56,7 +58,7 @@ type BatchExpectation = Pick<Scenario, 'expect' | 'seed'>;
 export function evaluateBatch(
   scenario: BatchExpectation,
   runs: readonly RunResult[],
-  { isPartial = false, selfChecks = [], unit = 'seed' }: BatchOptions = {},
+  { isPartial = false, selfChecks = [], unit = 'seed', byFinding = (run) => [run] }: BatchOptions = {},
 ): Batch {
   const [first] = runs;
   if (first === undefined) throw new Error('a batch has at least one run, not 0');
@@ -64,7 +66,7 @@ export function evaluateBatch(
   const isSingle = runs.length === 1 && !isPartial;
   const problems = isSingle
     ? singleRunProblems(scenario, first)
-    : batchProblems(scenario, runs, { unmet, isPartial, unit });
+    : batchProblems(scenario, runs, { unmet, isPartial, unit, byFinding });
   problems.unshift(...divergenceProblems(selfChecks));
   return {
     scenario: first.scenario,
@@ -100,16 +102,14 @@ function singleRunProblems(scenario: BatchExpectation, run: RunResult): BatchPro
   return [{ kind: run.verdict === 'vacuous' ? 'vacuous' : 'verdict', description }];
 }
 
-interface BatchFacts {
+interface BatchFacts extends Required<Omit<BatchOptions, 'selfChecks'>> {
   readonly unmet: readonly string[];
-  readonly isPartial: boolean;
-  readonly unit: BatchDimension;
 }
 
 function batchProblems(
   scenario: BatchExpectation,
   runs: readonly RunResult[],
-  { unmet, isPartial, unit }: BatchFacts,
+  { unmet, isPartial, unit, byFinding }: BatchFacts,
 ): BatchProblem[] {
   const { expect } = scenario;
   const problems: BatchProblem[] = [];
@@ -117,7 +117,7 @@ function batchProblems(
     if (!isPartial) problems.push(...missingViolations(expect.names, runs, { unmet, unit }));
     problems.push(...unexpectedViolations(expect, runs, unit));
   } else {
-    problems.push(...unexpectedVerdicts(expect, runs, unit));
+    problems.push(...unexpectedVerdicts(expect, runs, { unit, byFinding }));
     for (const expectation of unmet) problems.push({ kind: 'vacuous', description: expectation });
   }
   // Other seeds may miss the expected violation, but the scenario's own `seed:` must show it.
@@ -131,9 +131,13 @@ function batchProblems(
 }
 
 /** Each seed must reach the expected verdict. Whether too little happened is decided for the whole batch. */
-function unexpectedVerdicts(expect: Expectation, runs: readonly RunResult[], unit: BatchDimension): BatchProblem[] {
+function unexpectedVerdicts(
+  expect: Expectation,
+  runs: readonly RunResult[],
+  { unit, byFinding }: Pick<BatchFacts, 'unit' | 'byFinding'>,
+): BatchProblem[] {
   const seedsByVerdict = new Map<string, { readonly vacuous: boolean; readonly seeds: string[] }>();
-  for (const run of runs) {
+  for (const run of runs.flatMap(byFinding)) {
     const isExpected = run.asExpected || (run.verdict === 'vacuous' && expect.kind === 'held');
     if (isExpected) continue;
     const [violation] = run.violations;

@@ -5,6 +5,7 @@
 export {
   type Batch,
   type BatchDimension,
+  type BatchOptions,
   type BatchProblem,
   evaluateBatch,
   isFailure,

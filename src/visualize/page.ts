@@ -90,7 +90,7 @@ function survivalTable(survival: Survival, out: string, runs: readonly PicturedR
   const { sentence, lines } = adviceToMakeItPass(survival);
   return markup`<h2>${survivalTitle(survival)}</h2>
 <table><tr>${header.slice(0, -1).map((title) => markup`<th>${title}`)}</tr>${rows}</table>
-${[...survivalNotes(survival), sentence].map((note) => markup`<p>${note}</p>`)}
+${[...survivalNotes(survival, out), sentence].map((note) => markup`<p>${note}</p>`)}
 <pre>${lines.join('\n')}</pre>`;
 }
 

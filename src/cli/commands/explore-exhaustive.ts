@@ -8,6 +8,7 @@ import { ignoredSections } from '../../explore/exhaustive/deviations.ts';
 import { type SearchProgress, type SearchResult, searchExhaustively } from '../../explore/exhaustive/index.ts';
 import { failureFileName } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
+import { availableFileName } from '../../failures/file-names.ts';
 import { replay } from '../../failures/replay.ts';
 import { asScenarioError, type PreparedScenario } from '../../loader/prepare.ts';
 import {
@@ -131,7 +132,7 @@ function saveFailures({ found }: SearchResult, protocol: string, output: OutputF
   return found.map(({ failure, prepared }) => {
     // These runs have no seed, so the file is named after the violated check: the signature is `property/check`.
     const [, check = ''] = failure.violation.signature.split('/');
-    const name = failureFileName(failure, protocol, { seed: check });
+    const name = availableFileName(output.path, failureFileName(failure, protocol, { seed: check }), failure);
     output.write(name, failureText(failure));
     return { replay: replay(failure, prepared), file: output.pathOf(name) };
   });

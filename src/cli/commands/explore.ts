@@ -9,7 +9,7 @@ import type { RecordedFailure } from '../../batch/records.ts';
 import type { RunRequest } from '../../batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../explore/explore.ts';
 import { type TestCase, unsharded } from '../../explore/results.ts';
-import { recordedFileName, summarize } from '../../explore/summary.ts';
+import { recordedFileName } from '../../explore/summary.ts';
 import { setV8Flags } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
@@ -144,14 +144,12 @@ export async function exploreScenarios(
         onFailure: (recorded) => {
           const testCase = testCases[recorded.testCase];
           if (testCase === undefined) return;
-          const file = recordedFileName(recorded, testCase);
-          saveFailure(output, file, recorded.failure);
-          progress.addFailure(file);
+          progress.addFailure(saveFailure(output, recordedFileName(recorded, testCase), recorded.failure));
           announce(recorded, testCase);
         },
       },
     });
-    return writeReports(summarize(results), { reporters, json, output, terminal, environment });
+    return writeReports(results, { reporters, json, output, terminal, environment });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();

@@ -4,7 +4,6 @@
  */
 import { InputError } from '../../api/inputs.ts';
 import { mergeShards, readBlob, type ShardFile } from '../../explore/shards.ts';
-import { summarize } from '../../explore/summary.ts';
 import { readLines } from '../../files/read.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { errorJson, fileProblem, usageError } from '../errors.ts';
@@ -42,7 +41,7 @@ export async function mergeReports(
   for (const error of knownErrors) if (!json) terminal.log(formatError(error));
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   const reportRequest = { reporters, json, output, terminal, environment, knownErrors: knownErrors.map(errorJson) };
-  return writeReports(summarize(results), reportRequest);
+  return writeReports(results, reportRequest);
 }
 
 interface ShardFiles {

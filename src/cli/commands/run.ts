@@ -8,7 +8,6 @@ import { SeedLoop } from '../../batch/seed-loop.ts';
 import { failureFileName, fileNamePartsOf } from '../../failures/failure.ts';
 import { regressionExpectation } from '../../failures/file.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
-import { removeIfPossible } from '../../files/write.ts';
 import { runOptionsOf } from '../../loader/prepare.ts';
 import { scheduleOfSeed } from '../../random/index.ts';
 import {
@@ -198,7 +197,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   const { expect, seed } = regression === undefined ? prepared.scenario : regressionExpectation;
   // The loop can run several scenarios (test cases). Here it has one, with index 0.
   const testCase = { expect, seed, isRegression: regression !== undefined };
-  let recorded: RecordedFailure | undefined;
+  let saved: { readonly recorded: RecordedFailure; readonly name: string } | undefined;
   const nameParts = batchUnit(runs) === 'seed' ? fileNamePartsOf(prepared) : {};
   const fileNameOf = ({ failure }: RecordedFailure) => failureFileName(failure, prepared.protocol.name, nameParts);
   const loop = new SeedLoop([testCase], worker, {
@@ -215,10 +214,9 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
     listener: {
       // Saved at once, in case the process is killed. A failure with fewer events replaces the file.
       onFailure(shorter) {
-        const [name, earlier] = [fileNameOf(shorter), recorded && fileNameOf(recorded)];
-        saveFailure(output, name, shorter.failure);
-        if (earlier !== undefined && earlier !== name) removeIfPossible(output.pathOf(earlier));
-        recorded = shorter;
+        const name = saveFailure(output, fileNameOf(shorter), shorter.failure);
+        if (saved !== undefined && saved.name !== name) output.removeIfCreated(saved.name);
+        saved = { recorded: shorter, name };
       },
     },
   });
@@ -229,7 +227,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   });
   const isPartial = records.length < runs.length;
   const batch = records.length === 0 ? undefined : batchOf(testCase, records, { unit: batchUnit(runs), isPartial });
-  return { loop, batch, failure: batch && recorded && savedFailureOf(recorded, fileNameOf(recorded), batch, output) };
+  return { loop, batch, failure: batch && saved && savedFailureOf(saved.recorded, saved.name, batch, output) };
 }
 
 function savedFailureOf(

@@ -58,7 +58,7 @@ it('a finding that needs no fault is shrunk and printed once, and saved for each
 it('a failure of a seed with faults counts under "no faults" if it needs none, and `run` keeps its file', async () => {
   const folder = chaosChat('double no-dedupe', { chaos: ['clocks'] });
   const { out } = await tutti(folder, ['explore', 'chat.yaml', '--seed', '8', '--seeds', '1']);
-  expect(out).toContain('clocks: the failure of seed 8 also happens without faults');
+  expect(out).toMatch(/clocks: the `[a-z ]+` failure of seed 8 also happens without faults/);
   const [, name = ''] = /\n {2}no faults .* failures\/(\S+)/.exec(out) ?? [];
   await tutti(folder, ['run', 'chat.yaml', '--seed', '8']);
   expect(readdirSync(join(folder, 'failures'))).toEqual([name]);

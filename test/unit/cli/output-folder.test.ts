@@ -25,7 +25,7 @@ describe('an output folder', () => {
     const folder = temporaryFolder({ 'old.json': '' });
     const { output } = openFolder(folder);
     for (const name of ['a.json', 'b.json']) output.write(name, name);
-    output.removeWrittenExcept(new Set(['b.json']));
+    output.removeCreatedExcept(new Set(['b.json']));
     expect(readdirSync(folder).sort()).toEqual(['b.json', 'old.json']);
   });
 

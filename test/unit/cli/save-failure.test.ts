@@ -28,10 +28,18 @@ describe('a failure file of the same name', () => {
     expect(keptOf(fresh, shrunk)).toBe(failureText(shrunk));
   });
 
-  it('is replaced if it has other code, another signature or another format', () => {
+  it('is kept if it has another run, another signature or another format, or is a regression', () => {
+    const others = [
+      { ...fresh, digest: 'e'.repeat(16) },
+      { ...shrunk, violation: { ...shrunk.violation, signature: 'ordered/other' } },
+      { ...fresh, format: 99 },
+      { ...fresh, expect: 'held' as const },
+    ];
+    for (const other of others) expect(keptOf(other, fresh)).toBe(failureText(other));
+  });
+
+  it('is replaced if it has the same run of other code, or no failure', () => {
     expect(keptOf({ ...shrunk, fingerprint: 'f'.repeat(16) }, fresh)).toBe(failureText(fresh));
-    const other = { ...shrunk, violation: { ...shrunk.violation, signature: 'ordered/other' } };
-    expect(keptOf(other, fresh)).toBe(failureText(fresh));
     const folder = temporaryFolder({ 'f.json': 'none' });
     saveFailure(new OutputFolder(folder, () => undefined), 'f.json', fresh);
     expect(readFileSync(join(folder, 'f.json'), 'utf8')).toBe(failureText(fresh));

@@ -147,7 +147,7 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
     expect(failures.map(({ cell }) => cell?.row)).toEqual(['no faults']);
     expect(text).toMatch(/no faults +2 +1 .* failures\/\S+-7-/);
     expect(text).not.toMatch(/disk-errors +\d/);
-    expect(text).toContain('disk-errors: the failure of seed 7 also happens without faults');
+    expect(text).toContain('disk-errors: the `lost` failure of seed 7 also happens without faults');
     expect(table.passingSettings).toBeUndefined();
   });
 
@@ -157,6 +157,35 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
     expect(leftOut()).toEqual(['power-loss', 'disk-errors']);
     expect(leftOut(['power-loss'])).toEqual(['power-loss']);
     expect(summaryWith('10', ['power-loss']).text).toMatch(/power-loss +2 +1 .* failures/);
+  });
+
+  it('advises to shrink a failed mix, unless each of its faults is known to be needed', () => {
+    expect(summaryWith('10').text).toMatch(/shrinking may win some back: npx tutti shrink failures\/\S+-10-/);
+    expect(summaryWith('10', ['power-loss', 'failed-sync']).text).not.toContain('tutti shrink');
+  });
+
+  describe('with several findings in one run', () => {
+    const ranWith = (seed: string, kinds: readonly FindingKind[]) => {
+      const violations = kinds.map((kind) => ({ ...violationOf(`persisted/${kind}`), kind }));
+      const result = { ...runOf(seed, () => 'lost'), violations };
+      return { testCase: 0, seedIndex: Number(seed), result, selfCheck: undefined };
+    };
+    const runs = [ranWith('1', ['altered']), ranWith('10', ['lost', 'altered'])];
+    const recorded = [runs[0]!, runs[1]!, ranWith('10', ['altered'])].map((ran) => recordedAt(ran));
+    const { batches, survival } = summarize(explorationWith({ testCases: [testCase], runs, recorded }));
+
+    it('counts the same seeds as the lines above the table', () => {
+      expect(batches[0]?.batch.problems.map(({ description }) => description)).toEqual([
+        'expected held, but violated (altered) with 2 of 2 seeds (1, 10)',
+        'expected held, but violated (lost) with 1 of 2 seeds (10)',
+      ]);
+    });
+
+    it('explains a file whose failure is not printed', () => {
+      expect(survivalText(survival[0]!, 'failures', colorsAt(0)).match(/.*probably.*/g)).toEqual([
+        '  mixed: the `altered` failure of seed 10 probably repeats that of seed 1; replay its file for a timeline',
+      ]);
+    });
   });
 
   it('says so if no power loss has lost unsynced data', () => {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type ExploreRequest, exploreScenarios } from '../../../../src/cli/commands/explore.ts';
@@ -49,6 +49,29 @@ describe('tutti explore', () => {
     expect(logged[0]).toContain(`timeline now: npx tutti run ${join(folder, 'a.yaml')} --seed ${found[0]}`);
     for (const seed of found) expect(printed[0]).toMatch(new RegExp(`a  newsfeed  fails with .*[( ]${seed}[,)]`));
     for (const name of names) expect(printed[0]).toContain(`npx tutti replay ${join(folder, 'out', name)}`);
+  });
+
+  it('keeps the failure file of other code, and writes the same failure only once', async () => {
+    const { folder } = await explored(lossy, { seeds: '1' });
+    const out = join(folder, 'out');
+    const [name = ''] = readdirSync(out);
+    const text = readFileSync(join(out, name), 'utf8');
+    const earlier = JSON.stringify({ ...JSON.parse(text), fingerprint: 'f'.repeat(16), digest: 'e'.repeat(16) });
+    writeFileSync(join(out, name), earlier);
+    const second = name.replace('.json', '-2.json');
+    for (const _ of ['writes', 'finds']) {
+      expect((await explored(lossy, { seeds: '1', out })).printed[0]).toContain(`replay ${join(out, second)}`);
+      expect(readdirSync(out).sort()).toEqual([second, name]);
+      expect([name, second].map((each) => readFileSync(join(out, each), 'utf8'))).toEqual([earlier, text]);
+    }
+  });
+
+  it('removes no failure file of an earlier exploration when it finds a shorter failure', async () => {
+    const { folder } = await explored(lossy, { seeds: '1' });
+    const out = join(folder, 'out');
+    const [name] = readdirSync(out);
+    expect((await explored(lossy, { seeds: '30', out })).printed[0]).not.toContain(name);
+    expect(readdirSync(out)).toContain(name);
   });
 
   it('exits with 3 if too little happened or the wanted coverage was not reached', async () => {
