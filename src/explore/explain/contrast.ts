@@ -29,7 +29,7 @@ export interface Contrast {
   readonly verdict: Verdict;
   /** The first event that differs. */
   readonly event: number;
-  /** Up to the violation. A long list lacks its middle. */
+  /** Up to the violation. A long list lacks its middle, except for the events of the timeline. */
   readonly rows: readonly ContrastRow[];
   /** The rows omitted from the middle: `count` rows after the first `after`. */
   readonly omitted: { readonly after: number; readonly count: number } | undefined;
@@ -45,11 +45,15 @@ const maxTried = 60;
 /** The most rows at the beginning and at the end of the list. */
 const maxRows = { first: 14, last: 10 };
 
-/** Undefined if the run fails whichever single element is removed. */
+/**
+ * Undefined if the run fails whichever single element is removed. The events of the failure's `timeline` are listed
+ * from the divergence on, even if both runs have them or they are about another message.
+ */
 export function contrastOf(
   prepared: PreparedScenario,
   schedule: Schedule,
   violation: Pick<FailureViolation, 'event' | 'atUs' | 'messageId' | 'room' | 'position'>,
+  timeline: readonly TimelineStep[] = [],
 ): Contrast | undefined {
   const optionsFor = (tried: Schedule): RunOptions => ({
     ...runOptionsOf(prepared, tried),
@@ -79,18 +83,25 @@ export function contrastOf(
     eventListOf(options, violating, { until: { atUs }, follow }).steps.filter(({ event }) => event >= found.event);
   const keysOf = (follow: string) =>
     [...stepsOf(failing, violationEvent, follow), ...stepsOf(holding, undefined, follow)].map(keyOf);
-  const { rows, alike: sameEvents } = sideBySide(stepsOf(failing, violationEvent), stepsOf(holding));
+  const timelineKeys = new Set(timeline.map((step) => keyOf({ ...step, text: step.detail ?? step.text })));
+  const { rows, alike: sameEvents } = sideBySide(stepsOf(failing, violationEvent), stepsOf(holding), timelineKeys);
   const isShort = rows.length <= maxRows.first + maxRows.last;
   const relatedKeys = isShort ? [] : messageAndPosition(violation).map((follow) => keysOf(follow));
-  const shownRows = relatedKeys.length === 0 ? rows : rowsAbout(rows, new Set(relatedKeys.flat()));
-  const count = shownRows.length - maxRows.first - maxRows.last;
+  const related = relatedKeys.length === 0 ? rows : rowsAbout(rows, new Set([...relatedKeys.flat(), ...timelineKeys]));
+  const shownRows = related.filter(
+    ({ failing: step }, nth) =>
+      nth < maxRows.first ||
+      nth >= related.length - maxRows.last ||
+      (step !== undefined && timelineKeys.has(keyOf(step))),
+  );
+  const count = related.length - shownRows.length;
   return {
     ...found,
     element: describeElements({ prepared, schedule })(of),
-    rows: count > 0 ? [...shownRows.slice(0, maxRows.first), ...shownRows.slice(-maxRows.last)] : shownRows,
+    rows: shownRows,
     omitted: count > 0 ? { after: maxRows.first, count } : undefined,
     sameEvents,
-    unrelated: rows.length - shownRows.length,
+    unrelated: rows.length - related.length,
   };
 }
 
@@ -115,13 +126,14 @@ function executionOf(options: RunOptions): Execute {
   return (wanted) => execute(options, wanted);
 }
 
-/** Merges two event lists by time. Leaves out events that both have at the same time, except violations. */
+/** Merges two event lists by time. Leaves out events that both have at the same time, except violations and `keptKeys`. */
 export function sideBySide(
   failing: readonly TimelineStep[],
   holding: readonly TimelineStep[],
+  keptKeys: ReadonlySet<string> = new Set(),
 ): { readonly rows: readonly ContrastRow[]; readonly alike: number } {
-  const violating = new Set(failing.filter(({ mark }) => mark === 'violation').map(keyOf));
-  const [left, right] = [stepsMissingIn(holding, failing, violating), stepsMissingIn(failing, holding, violating)];
+  const always = new Set([...keptKeys, ...failing.filter(({ mark }) => mark === 'violation').map(keyOf)]);
+  const [left, right] = [stepsMissingIn(holding, failing, always), stepsMissingIn(failing, holding, always)];
   const rows: ContrastRow[] = [];
   let [one, other] = [0, 0];
   for (;;) {

@@ -52,11 +52,13 @@ export function explain(
   progress?.('looking for the nearest run that holds');
   // A handler that never returns: each run would wait for the time limit.
   const exceedsLimit = violation.signature === 'contract/limit-exceeded';
-  const contrast = contrastOf(exceedsLimit ? withShortTimeLimit(scenario) : scenario, schedule, violation);
+  const causes = causesOf(runOptions, result);
+  const compared = exceedsLimit ? withShortTimeLimit(scenario) : scenario;
+  const contrast = contrastOf(compared, schedule, violation, causes.timeline);
   return {
     failure: explained,
     wasShrunkFirst: explained !== failure,
-    result: { ...result, ...causesOf(runOptions, result) },
+    result: { ...result, ...causes },
     contrast,
   };
 }

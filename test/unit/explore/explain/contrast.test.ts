@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { contrastOf, sideBySide } from '../../../../src/explore/explain/contrast.ts';
 import { scheduleOfSeed } from '../../../../src/index.ts';
-import { prepareWith } from '../../../../src/loader/prepare.ts';
+import { prepareWith, runOptionsOf } from '../../../../src/loader/prepare.ts';
+import { eventListOf } from '../../../../src/run/event-list.ts';
 import type { TimelineStep } from '../../../../src/run/result.ts';
 import { elementsOf } from '../../../../src/shrink/elements.ts';
 import { shrink } from '../../../../src/shrink/index.ts';
@@ -43,6 +44,11 @@ describe('two runs side by side', () => {
     expect(told(steps('1 a'), steps('1 a'))).toEqual([1]);
   });
 
+  it('show an event of the timeline, even if both runs have it', () => {
+    const { rows } = sideBySide(steps('1 a', '2 b'), steps('1 a', '2 b'), new Set(['2 b']));
+    expect(rows).toMatchObject([{ failing: { text: 'b' }, holding: { text: 'b' } }]);
+  });
+
   it('show the violation, even if the other run has the same event', () => {
     expect(told(steps('1 a', 'x2 b'), steps('1 a', '2 b'))).toEqual(['2 b | b', 1]);
   });
@@ -63,6 +69,12 @@ describe('a contrast', () => {
     expect(contrast?.rows.at(-1)?.failing).toMatchObject({ mark: 'violation' });
     expect(contrast?.rows).toHaveLength(24);
     expect(contrast?.omitted?.count).toBeGreaterThan(0);
+
+    // An event of the timeline is listed, although it is about something else and in the middle.
+    const { steps: all } = eventListOf(runOptionsOf(world, small.schedule), small.violation.event, {});
+    const timeline = all.filter(({ event }) => event > contrast!.event);
+    const { rows } = contrastOf(world, small.schedule, small.violation, timeline)!;
+    expect(rows.filter((row) => row.failing !== undefined).length).toBeGreaterThan(24);
   });
 
   it('is undefined if there is no element to remove', () => {
