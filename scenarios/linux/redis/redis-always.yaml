@@ -4,6 +4,7 @@ summary: Redis syncs its log before each reply, and keeps every confirmed messag
 programs:
   redis:
     # A power loss may tear the unsynced end of the log, and Redis then starts only after this repair.
+    # The repair also takes a read error for damage, and then deletes confirmed writes from the log.
     # After a crash, Redis serves that end without syncing it.
     exec: |
       echo y | redis-check-aof --fix appendonlydir/appendonly.aof.manifest || true

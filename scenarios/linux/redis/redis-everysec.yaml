@@ -5,6 +5,7 @@ programs:
   # With `--appendfsync always`, nothing is lost.
   redis:
     # A power loss may tear the unsynced end of the log, and Redis then starts only after this repair.
+    # The repair also takes a read error for damage, and then deletes confirmed writes from the log.
     exec: |
       echo y | redis-check-aof --fix appendonlydir/appendonly.aof.manifest || true
       exec redis-server --protected-mode no --appendonly yes --appendfsync everysec
