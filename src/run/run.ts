@@ -16,6 +16,7 @@ import { rejectProgramMisuse } from './program-misuse.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
 import { crashesOf, warningsOf } from './stuck.ts';
 import { DiskDamage } from './timeline/disk-damage.ts';
+import { Removals } from './timeline/removals.ts';
 import { timelineOf } from './timeline/timeline.ts';
 import type { TimelineFinding } from './timeline/types.ts';
 import { notesOnUnusedSettings } from './unused-notes.ts';
@@ -200,7 +201,7 @@ export function causesOf(
   };
   const finding = violation ?? (result.undecidedCheck === null ? undefined : end);
   if (finding === undefined || finding.event > maxExplainedEvents) return { timeline: [], copiesBeforeLoss: null };
-  const { entries, damage, execution } =
+  const { entries, damage, removals, execution } =
     traceOf?.(finding, options) ??
     (violation?.check === 'limit-exceeded' ? traceUntilTimeout(violation, options) : traceUntil(finding, options));
   const { nodes } = execution.simulator;
@@ -209,6 +210,7 @@ export function causesOf(
     finding: violation ?? { ...end, nodes: stuckNodes },
     entries,
     damage,
+    removals,
     // A timeline may leave out unrelated faults, but not if the schedule lists them, as after shrinking.
     showsAllFaults: seedOf(options.schedule) === undefined || options.schedule.faults !== undefined,
     isQueue: options.scenario.guarantees.to === 'one',
@@ -241,24 +243,28 @@ class TraceRecorder {
   readonly options: Pick<ExecutionOptions, 'tracer' | 'onStart'>;
   readonly #entries: TraceEntry[] = [];
   #damage: DiskDamage | undefined;
+  #removals: Removals | undefined;
 
   constructor(messageId: TimelineFinding['messageId'], lastEvent: number, stopsThere: boolean) {
     let running: Simulator | undefined;
     const record = (entry: TraceEntry) => {
       this.#damage?.record(entry);
+      this.#removals?.record(entry);
       if (entry.event <= lastEvent) this.#entries.push(entry);
       else if (stopsThere) running?.stop();
     };
     const onStart = ({ simulator }: Pick<Execution, 'simulator'>) => {
       running = simulator;
       this.#damage = new DiskDamage(simulator, messageId);
+      this.#removals = new Removals(simulator, messageId);
     };
     this.options = { tracer: { record }, onStart };
   }
 
   traceUntil(event: number, execution: Execution) {
     this.#damage!.flush();
-    return { entries: this.#entries.filter((entry) => entry.event <= event), damage: this.#damage!.byEvent, execution };
+    const entries = this.#entries.filter((entry) => entry.event <= event);
+    return { entries, damage: this.#damage!.byEvent, removals: this.#removals!.byEvent, execution };
   }
 }
 

@@ -66,16 +66,20 @@ export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Arra
       .flatMap((id) => messages.get(id) ?? []);
 }
 
-/** `c1-12` and `c1-1.2` do not contain `c1-1`. Any byte may precede an id, such as its length in a binary format. */
 function contains(bytes: Uint8Array, messageId: MessageId): boolean {
+  return indexOfId(bytes, messageId) >= 0;
+}
+
+/** `c1-12` and `c1-1.2` do not contain `c1-1`. Any byte may precede an id, such as its length in a binary format. */
+export function indexOfId(bytes: Uint8Array, messageId: MessageId): number {
   const codes = Array.from(messageId, (character) => character.charCodeAt(0));
   const [first = -1] = codes;
   for (let at = bytes.indexOf(first); at >= 0; at = bytes.indexOf(first, at + 1)) {
     if (!codes.every((code, nth) => bytes[at + nth] === code)) continue;
     const next = bytes.subarray(at + codes.length, at + codes.length + 2);
-    if (!continuesId.test(String.fromCharCode(...next))) return true;
+    if (!continuesId.test(String.fromCharCode(...next))) return at;
   }
-  return false;
+  return -1;
 }
 
 /** The payloads of the masked frames at the start of the bytes (RFC 6455, section 5.2). */

@@ -4,9 +4,10 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
+import { describeEvent } from '../describe.ts';
 import { isRoutine, patternOf } from '../routine-output.ts';
 import { entriesAbout } from './mentions.ts';
-import { type ErrorReplies, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
+import { type ErrorReplies, type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** This many of the latest output lines of the involved processes are shown. */
 const maxPrinted = 3;
@@ -44,6 +45,28 @@ export function workerOutputOnReceivingJob(failure: TracedFailure): readonly Tra
     const receipt = receipts.findLast(({ node }) => node === worker);
     return entries.find((entry) => isOutput(entry) && entry.event === receipt?.event) ?? [];
   });
+}
+
+/**
+ * The last line that names the file of a disk operation, in the output just after the operation, or else just before.
+ * Buffered output arrives as one entry with many lines.
+ */
+export function outputAboutFile(
+  operation: TraceEntry,
+  path: string,
+  { entries, nameOf }: TracedFailure,
+): readonly Line[] {
+  const { node, cause } = operation;
+  const file = path.slice(path.lastIndexOf('/') + 1);
+  const output = entries.filter((entry) => isOutput(entry) && entry.node === node && entry.event >= cause);
+  const before = output.filter((entry) => entry.event === cause);
+  for (const entry of output.slice(0, before.length + 1).reverse()) {
+    const line = textOf(entry)
+      .split('\n')
+      .findLast((each) => each.split(/[^\w.-]+|\.+(?!\w)/).includes(file));
+    if (line !== undefined) return [{ entry, text: describeEvent({ ...entry, detail: [line] }, nameOf) }];
+  }
+  return [];
 }
 
 /** For each exit of a program, tutti's note with the reason: `ends with SIGTERM`. */

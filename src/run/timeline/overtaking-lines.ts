@@ -8,6 +8,7 @@ import type { TraceEntry } from '../../simulator/index.ts';
 import { isDelivery, messageOf } from './deliveries.ts';
 import { entriesAbout, isSegment, messageFinder } from './mentions.ts';
 import { commandOf } from './message-lines.ts';
+import { skippedPositionOf } from './skipped-position.ts';
 import { isMessageMissing, type Line, type TracedFailure } from './types.ts';
 
 /** This many deliveries of the affected client are examined. Each costs a pass over the trace. */
@@ -36,18 +37,37 @@ export function overtakingLines(failure: TracedFailure): readonly Line[] {
   const deliveries = entries
     .filter((entry) => isDelivery(entry) && entry.node === finding.nodes[0] && entry.event > sentEvent)
     .filter(({ detail }) => (detail as readonly unknown[])[0] === finding.room);
+  const skipped = skippedPositionOf(failure, sentEvent);
+  if (skipped !== undefined) {
+    const { delivery, position, isOfMissingMessage } = skipped;
+    const later = trailOf(messageOf(delivery).id);
+    const byPosition = { since: sentEvent, reason: isOfMissingMessage ? ', which has a lower position' : '' };
+    const precedence = precedenceOf(missing, later, failure) ?? byPosition;
+    // The line of the violation already says that the client lacks the message.
+    const skip = delivery.event === finding.event ? '' : `, and skips position ${position}`;
+    const text = `${nameOf(delivery.node)} gets ${later.id}${skip}`;
+    return [...serverLines(delivery, missing, later, precedence, failure), { entry: delivery, text }];
+  }
   for (const delivery of deliveries.slice(0, maxCandidates)) {
     const later = trailOf(messageOf(delivery).id);
     const precedence = precedenceOf(missing, later, failure);
-    if (precedence === undefined) continue;
-    const lines = serverReceiptsBefore(delivery, later, failure)
-      .filter(({ event }) => event > precedence.since)
-      .flatMap((receipt) => overtakingLine(receipt, missing, later, precedence, failure) ?? []);
-    if (lines.length === 0) continue;
-    const ends = lines.filter((_, nth) => nth === 0 || nth === lines.length - 1);
-    return [...ends, { entry: delivery, text: `${nameOf(delivery.node)} gets ${later.id}` }];
+    const lines = precedence === undefined ? [] : serverLines(delivery, missing, later, precedence, failure);
+    if (lines.length > 0) return [...lines, { entry: delivery, text: `${nameOf(delivery.node)} gets ${later.id}` }];
   }
   return [];
+}
+
+function serverLines(
+  delivery: TraceEntry,
+  missing: Trail,
+  later: Trail,
+  precedence: Precedence,
+  failure: TracedFailure,
+): readonly Line[] {
+  return serverReceiptsBefore(delivery, later, failure)
+    .filter(({ event }) => event > precedence.since)
+    .flatMap((receipt) => overtakingLine(receipt, missing, later, precedence, failure) ?? [])
+    .filter((_, nth, lines) => nth === 0 || nth === lines.length - 1);
 }
 
 /** Undefined if nothing shows that `missing` is the earlier message. */

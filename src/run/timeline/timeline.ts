@@ -16,6 +16,7 @@ import { mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
 import { latestOutput, workerOutputOnReceivingJob } from './output-lines.ts';
 import { overtakingLines } from './overtaking-lines.ts';
+import { removalLines } from './removals.ts';
 import { RequestLines } from './request-lines.ts';
 import { lineSuffixesOf } from './tags.ts';
 import { isMessageMissing, type Line, type TracedFailure } from './types.ts';
@@ -32,8 +33,12 @@ export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
   const connections = new Connections(failure);
   const faults = faultLines(failure, involved, connections);
   const errors = errorRepliesOf(failure);
+  const removals = removalLines(failure);
+  const isAfterRemoval = ({ node, event }: TraceEntry) =>
+    removals.some(({ entry }) => entry.node === node && entry.event < event);
   const context = [
-    ...latestOutput(failure, involved, errors),
+    // The output about a removal says more than the node's later output.
+    ...latestOutput(failure, involved, errors).filter((entry) => !isAfterRemoval(entry)),
     ...workerOutputOnReceivingJob(failure),
     ...contextOf(failure),
   ].map((entry) => plainLine(entry, failure));
@@ -54,6 +59,7 @@ export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
       ...faults.filter((line) => !isReplaced(line, ofRequests)),
       ...ofRequests,
       ...ofFinding,
+      ...removals,
       // A later message does not overtake a rejected one.
       ...(errors.rejection === undefined ? overtakingLines(failure) : []),
       ...ofRequests.filter(({ entry }) => entry.what === 'send'),

@@ -12,12 +12,23 @@ export interface TracedFailure {
   readonly entries: readonly TraceEntry[];
   /** Damage to a disk that the trace does not show, in words, by the number of its event. */
   readonly damage: ReadonlyMap<number, string>;
+  /** The disk operations that destroy a copy of the finding's message, by event number. */
+  readonly removals: ReadonlyMap<number, Removal>;
   /** Whether every fault is shown. True if the run replays a list of faults, as a shrunk failure does. */
   readonly showsAllFaults: boolean;
   /** Whether the system is a work queue: each message is a job for one client, whichever takes it. */
   readonly isQueue?: boolean;
   readonly nameOf: NameOf;
   isClient(node: NodeId): boolean;
+}
+
+export interface Removal {
+  /** The file that had the copy. */
+  readonly file: string;
+  /** In words: `deletes data/log`. */
+  readonly operation: string;
+  /** A file on the same disk that still has a copy. */
+  readonly otherFile: string | undefined;
 }
 
 export interface Line {

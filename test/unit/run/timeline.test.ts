@@ -17,6 +17,7 @@ function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, opt
     finding: { nodes: [], event: trace.length, atUs: 0, ...finding },
     entries,
     damage: new Map(),
+    removals: new Map(),
     showsAllFaults: false,
     nameOf: (node) => ['the environment', 'q1', 'c1', 'c2', 'q2', 'q3'][node] ?? '?',
     isClient: (node) => node === 2 || node === 3,
@@ -94,6 +95,14 @@ describe('the timeline', () => {
     const reset: Entry = { event: 3, what: 'send', other: 2, detail: { kind: 'rst', connection: '2.1' } };
     expect(linesOf([sent, { what: 'crash' }, segment, reset], lost)).toContain(
       'q1 drops a packet with c1-1 from c1, because the connection is gone',
+    );
+  });
+
+  it('shows the removal of a lost message, even if a file that recovery ignores has a copy', () => {
+    const removal = { file: 'data/log', operation: 'deletes data/log', otherFile: 'dump' };
+    const trace: Entry[] = [sent, written, { name: 'remove', diskArguments: ['data/log'] }];
+    expect(linesOf(trace, lost, { removals: new Map([[3, removal]]) })).toContain(
+      'q1 deletes data/log, which destroys c1-1 there (dump has a copy)',
     );
   });
 
@@ -447,6 +456,46 @@ describe('a message that overtakes the missing one', () => {
     expect(aboutLater([...stored, forwards('c1-1', api, at(50)), forwards('c2-1', api, at(0))])).toContain(
       'q1 receives c2-1 from q2, and reads it before c1-1, which was stored first',
     );
+  });
+
+  describe('with a higher position', () => {
+    const probe = makeMessage('probe-general-c1', 'hi');
+    /** c2-1 is stored first, and another client sent it: only the positions show that it is the later message. */
+    const race = (position: number, ...others: Entry[]) =>
+      aboutLaterIn([
+        sent,
+        sentLater,
+        ...stores('c2-1'),
+        forwards('c2-1'),
+        packet(api, client, '[c2-1 x]'),
+        report(client, 'delivered', 'general', position, later),
+        ...stores('c1-1'),
+        forwards('c1-1'),
+        ...others,
+        report(client, 'delivered', 'general', position + 1, probe),
+      ]);
+    const aboutLaterIn = (trace: readonly Entry[]) =>
+      linesOf(trace, { ...lost, kind: 'not-delivered', related: probe.id }).filter((line) => line.includes('c2-1'));
+
+    it('is shown if it leaves a gap that the missing message would fill', () => {
+      expect(race(2)).toEqual([
+        'q2 receives c2-1 (rpush) from q1 before c1-1',
+        'q1 receives c2-1 from q2 before c1-1',
+        'c2 gets c2-1, and skips position 1',
+      ]);
+    });
+
+    it('is shown if another client has got the position of the missing message', () => {
+      expect(race(900, report(2, 'delivered', 'general', 500, message)).at(-1)).toBe(
+        'c2 gets c2-1, and skips position 500',
+      );
+    });
+
+    it('is not claimed without a gap, or if the service leaves gaps anyway', () => {
+      expect(race(1)).toEqual([]);
+      expect(race(900)).toEqual([]);
+      expect(race(2, report(2, 'delivered', 'general', 1, makeMessage('c1-0', 'hi')))).toEqual([]);
+    });
   });
 
   it('is not claimed if the servers keep the stored order', () => {
