@@ -29,6 +29,7 @@ export {
 export * from './bytes/index.ts';
 export type { AnomalyCounts, MessageCounts, Persistence } from './checker/messages/events.ts';
 export * from './contract/index.ts';
+export type { ChangedScenario } from './failures/changed-scenario.ts';
 export type {
   Counterexample,
   CounterexampleElement,

@@ -74,7 +74,11 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
   throw InputError.of('shrink', `the run does not violate ${failure.violation.signature} any more`, remedy);
 }
 
-/** Writes a failure file, and overwrites no other failure. Creates the folder if necessary. Returns the path. @throws FileError */
+/**
+ * Writes a failure file, and overwrites no other failure. Creates the folder if necessary. Returns the path.
+ *
+ * @throws FileError
+ */
 export function writeFailureFile(failure: Failure, { folder, protocol, as = failure }: WriteFailureOptions): string {
   const file = join(folder, availableFileName(folder, failureFileName(as, protocol), failure));
   createFolder(dirname(file));

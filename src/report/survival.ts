@@ -84,7 +84,10 @@ function weakerGuaranteesNote({ rows, claims }: NonNullable<Survival['weaker']>)
   return `${rows.join(', ')}: if this is by design${condition}, claim ${claims.join(' and ')}, and explore again`;
 }
 
-/** A failure moves to another row if it also happens with fewer classes of faults. One note for each column and pair of rows. */
+/**
+ * A failure moves to another row if it also happens with fewer classes of faults. One note for each column and pair of
+ * rows.
+ */
 function reclassifiedNotes(reclassified: Survival['reclassified']): readonly string[] {
   const notes = reclassified.map(({ kind, from, to }) => {
     const alike = reclassified.filter((each) => each.kind === kind && each.from === from && each.to === to);

@@ -1,7 +1,7 @@
 /**
  * The smallest failing candidate so far, and ways to reduce it further. A candidate is a scenario with a schedule: the
- * *elements* of one run, which are its faults, operations and *decisions* (the values of random choices). A *trial* is a
- * run of a candidate.
+ * *elements* of one run, which are its faults, operations and *decisions* (the values of random choices). A *trial* is
+ * a run of a candidate.
  */
 
 import { type PreparedScenario, runOptionsOf } from '../loader/prepare.ts';

@@ -126,7 +126,9 @@ function executionOf(options: RunOptions): Execute {
   return (wanted) => execute(options, wanted);
 }
 
-/** Merges two event lists by time. Leaves out events that both have at the same time, except violations and `keptKeys`. */
+/**
+ * Merges two event lists by time. Leaves out events that both have at the same time, except violations and `keptKeys`.
+ */
 export function sideBySide(
   failing: readonly TimelineStep[],
   holding: readonly TimelineStep[],

@@ -1,7 +1,7 @@
 /**
  * Chooses what to remove next, so that each run removes as much as can be expected. This is probabilistic delta
- * debugging (Wang et al., "Probabilistic Delta Debugging", ESEC/FSE 2021, section 3), with a prior and a weight for each
- * item.
+ * debugging (Wang et al., "Probabilistic Delta Debugging", ESEC/FSE 2021, section 3), with a prior and a weight for
+ * each item.
  */
 
 export interface Removable {
