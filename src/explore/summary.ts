@@ -139,13 +139,16 @@ function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailur
     const isComparable = cell !== undefined && file?.recorded.failure.counterexample !== undefined;
     return isComparable ? `${testCase.file} ${signature} ${neededKindsOf(file.recorded, 'fault')}` : undefined;
   });
+  // Unless shrinking has shown that each fault is needed, the faults may only have changed the timing.
+  const withoutFaults = failures.map(({ testCase, cell, file }) =>
+    file?.recorded.failure.counterexample?.isMinimal
+      ? undefined
+      : failures.find((other) => other.testCase === testCase && alsoFailsWithoutFaults(cell, [other.cell])),
+  );
   return failures.map((failure, index) => {
-    const isShrunk = keys[index] !== undefined;
-    const earlier = failures.find(({ testCase, cell }, at) =>
-      isShrunk
-        ? at < index && keys[at] === keys[index]
-        : testCase === failure.testCase && alsoFailsWithoutFaults(failure.cell, [cell]),
-    );
+    const hasSameKey = (at: number) => keys[at] !== undefined && keys[at] === keys[index];
+    const earlier =
+      withoutFaults[index] ?? failures.find((_, at) => at < index && hasSameKey(at) && withoutFaults[at] === undefined);
     return { ...failure, isSameAsEarlier: earlier !== undefined, earlierSeed: earlier?.seed };
   });
 }

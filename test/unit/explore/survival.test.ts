@@ -186,6 +186,17 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
         '  mixed: the `altered` failure of seed 10 probably repeats that of seed 1; replay its file for a timeline',
       ]);
     });
+
+    it.each([
+      [false, '1'],
+      [true, undefined],
+    ])('blames the faults that shrinking left only if each is needed: %s', (isMinimal, earlierSeed) => {
+      const one = recorded[2]!;
+      const counterexample = { elements: [], sizeBeforeShrinking: 9, runs: 5, isMinimal };
+      const shrunk = recorded.with(2, { ...one, failure: { ...one.failure, counterexample } });
+      const { failures } = summarize(explorationWith({ testCases: [testCase], runs, recorded: shrunk }));
+      expect(failures.find(({ file }) => file?.recorded === shrunk[2])?.earlierSeed).toBe(earlierSeed);
+    });
   });
 
   it('says so if no power loss has lost unsynced data', () => {
